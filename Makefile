@@ -4,7 +4,7 @@ S ?= default
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-lab setup-test hosts up down test test-all lint unit integration alerts oracle molecule
+.PHONY: help setup setup-lab setup-test hosts up down test test-all lint unit integration alerts conformance molecule
 .PHONY: verify drill bench docs site
 
 help:                   ## List the targets
@@ -46,8 +46,8 @@ integration: setup-test ## Test against real server processes on loopback
 alerts: setup-test      ## Test the alert rules with promtool
 	@tests/run alerts
 
-oracle: setup-lab       ## Compare configuration validation with real Redis servers
-	@tests/run oracle
+conformance: setup-lab       ## Compare configuration validation with real Redis servers
+	@tests/run conformance
 
 molecule: setup-test    ## Run one scenario in full: make molecule S=default
 	@tests/run molecule:$(S)

@@ -24,7 +24,7 @@ ROOT = Path(__file__).resolve().parents[1]
 sys.path += [str(ROOT / "examples/chat/tests"), str(ROOT / "tests/support")]
 
 from inventory import host_vars_of  # noqa: E402 - needs sys.path
-from people import Person, client_of, until  # noqa: E402
+from simulated_users import User, create_client, wait_until  # noqa: E402
 
 PORT, UNCACHED_PORT = 8000, 8001
 # Conversations per user, and messages per conversation.
@@ -111,7 +111,7 @@ async def generate_load(users, address, port, seconds, pause, latencies):
 async def is_ready(url):
     """Return whether /health responds with 200."""
     try:
-        async with client_of(url) as client:
+        async with create_client(url) as client:
             return (await client.get("/health")).status_code == 200
     except httpx.TransportError:
         return False
@@ -120,9 +120,9 @@ async def is_ready(url):
 async def measure(host, database, user_count, rounds, seconds, pauses):
     """Return ({(pause, port, path): [latency in ms]}, cache hit ratio)."""
     latencies = {key: [] for key in itertools.product(pauses, (PORT, UNCACHED_PORT), PATHS)}
-    await until(lambda: is_ready(f"http://{host.address}:{UNCACHED_PORT}"))
-    async with client_of(f"http://{host.address}:{PORT}") as client:
-        users = [await Person.register(client) for _each in range(user_count)]
+    await wait_until(lambda: is_ready(f"http://{host.address}:{UNCACHED_PORT}"))
+    async with create_client(f"http://{host.address}:{PORT}") as client:
+        users = [await User.register(client) for _each in range(user_count)]
         create_conversations(users, database)
         before = (await client.get("/cache/stats")).json()["families"]
         for round_number, pause, port in itertools.product(range(rounds + 1), pauses, (PORT, UNCACHED_PORT)):

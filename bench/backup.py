@@ -25,18 +25,18 @@ import sys
 import time
 from pathlib import Path
 
-import contenders
+import provisioners
 
-sys.path[:0] = [str(contenders.ROOT / "tests/support"), str(contenders.ROOT / "collections")]
+sys.path[:0] = [str(provisioners.ROOT / "tests/support"), str(provisioners.ROOT / "collections")]
 
 import backups  # noqa: E402 - needs sys.path
 import cache_report  # noqa: E402
 import instances  # noqa: E402
 from waiting import wait_for  # noqa: E402
 
-INVENTORY = contenders.INVENTORY / "backup.yml"
+INVENTORY = provisioners.INVENTORY / "backup.yml"
 NETWORK, SUBNET = "bench-backup", "10.213.15"
-LAB = contenders.ROOT / "lab/podman"
+LAB = provisioners.ROOT / "lab/podman"
 LAST_CORE = os.cpu_count() - 1
 EVERY_CORE = f"0-{LAST_CORE}"
 # {layout: (cores of the primary's host and the client, cores of all other hosts)}. LIMIT applies to the first.
@@ -44,7 +44,7 @@ DEDICATED, SHARED = "dedicated core", "shared cores"
 CORES = {DEDICATED: (str(LAST_CORE), f"0-{LAST_CORE - 1}"), SHARED: (EVERY_CORE, EVERY_CORE)}
 LIMIT = 0.05
 VALUE_BYTES = 100
-PAGE = contenders.ROOT / "docs/redis-backup.md"
+PAGE = provisioners.ROOT / "docs/redis-backup.md"
 BEGIN, END = "<!-- written by bench/backup.py -->\n", "<!-- end of what bench/backup.py writes -->"
 # Create an SFTP-only account for the repository.
 SFTP_SETUP = """
@@ -60,7 +60,7 @@ def build_inventory():
     lab_file = "{{ lookup('ansible.builtin.file', __lab_state ~ '/%s') }}"
     backup = {
         "repository": f"sftp:vault@{SUBNET}.21:/srv/vault/cache",
-        "password": contenders.PASSWORD,
+        "password": provisioners.PASSWORD,
         "ssh_key": lab_file % "id_ed25519",
         "known_hosts": lab_file % "known_hosts",
         # The benchmark starts these jobs itself.
@@ -70,8 +70,8 @@ def build_inventory():
     settings = {
         "redis_deployment": "cache",
         "redis_mode": "sentinel",
-        "redis_password": contenders.PASSWORD,
-        "redis_sentinel_password": contenders.PASSWORD,
+        "redis_password": provisioners.PASSWORD,
+        "redis_sentinel_password": provisioners.PASSWORD,
         # Automatic snapshots would disturb some rounds and not others.
         "redis_group_config": {"maxmemory": "1gb", "save": ""},
         "redis_backup": backup,
@@ -85,23 +85,23 @@ def build_inventory():
 
 
 def manage_hosts(operation):
-    command = [sys.executable, contenders.ROOT / "lab/hosts.py", operation, "-i", INVENTORY]
+    command = [sys.executable, provisioners.ROOT / "lab/hosts.py", operation, "-i", INVENTORY]
     subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
 
 
 def provision():
     """Create and provision the hosts, and return {name: Redis instance}."""
-    contenders.write_json(INVENTORY, build_inventory())
+    provisioners.write_json(INVENTORY, build_inventory())
     manage_hosts("up")
     subprocess.run([LAB, "exec", f"cistern-{NETWORK}-store1", "sh", "-ec", SFTP_SETUP], check=True)
     playbook = [
         Path(sys.executable).with_name("ansible-playbook"),
         "-i",
         INVENTORY,
-        contenders.ROOT / "playbooks/site.yml",
+        provisioners.ROOT / "playbooks/site.yml",
     ]
-    contenders.STATE.mkdir(exist_ok=True)
-    with (contenders.STATE / "backup.log").open("wb") as log:
+    provisioners.STATE.mkdir(exist_ok=True)
+    with (provisioners.STATE / "backup.log").open("wb") as log:
         subprocess.run(playbook, check=True, stdout=log, stderr=subprocess.STDOUT)
     return instances.read(INVENTORY)
 
@@ -110,9 +110,9 @@ class Deployment:
     """The servers, a client of the primary, and the backup job, which runs on the first replica by name."""
 
     def __init__(self, cache):
-        wait_for(lambda: backups.in_line(cache), 60)
-        self.cache, self.primary = cache, backups.primary(cache)
-        self.backups = backups.Backups(backups.replicas(cache)[0], store=None)
+        wait_for(lambda: backups.is_replicating(cache), 60)
+        self.cache, self.primary = cache, backups.find_primary(cache)
+        self.backups = backups.Backups(backups.list_replicas(cache)[0], store=None)
         self.client = cache_report.Client(self.primary)
 
     def fill(self, keys):

@@ -151,7 +151,7 @@ def measure_rounds(scanner, clients, args):
 
 
 def default_policy():
-    return cache_policy.resolved("cache", {}, cache_policy.BASELINE)
+    return cache_policy.resolve_policy("cache", {}, cache_policy.BASELINE)
 
 
 def summarize_microseconds(values, quantile=None):

@@ -18,7 +18,7 @@ def main():
         resources = {
             "ours": [],
             "ports": [{"port": listener.getsockname()[1]}],
-            "folders": [{"path": "/var/lib/redis"}],
+            "directories": [{"path": "/var/lib/redis"}],
             "units": [{"unit": "redis-server.service"}],
             "binds": [{"addresses": ["127.0.0.1"]}],
             "clusters": [],

@@ -8,7 +8,7 @@ import re
 import statistics
 import subprocess
 
-import contenders
+import provisioners
 import tls
 
 CASES = {"first": "first run", "unchanged": "no change", "change": "one setting changed"}
@@ -25,7 +25,7 @@ KINDS = {
     "Citus": ("Cistern", "Citus", "standalone Redis"),
 }
 LEGEND = "Median time in seconds. In parentheses: Cistern's time divided by that time. `*`: the server was restarted."
-PAGE = contenders.ROOT / "docs" / "performance.md"
+PAGE = provisioners.ROOT / "docs" / "performance.md"
 BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench` writes -->"
 
 
@@ -35,7 +35,7 @@ def collect_results(benches, sizes, repeat, elapsed_seconds):
     with open("/proc/meminfo", encoding="utf-8") as file:
         memory = int(re.search(r"MemTotal:\s+(\d+)", file.read()).group(1)) // 1024
     pyinfra_version = subprocess.run(
-        [contenders.BENCH / ".venv" / "bin" / "pyinfra", "--version"], capture_output=True, text=True
+        [provisioners.BENCH / ".venv" / "bin" / "pyinfra", "--version"], capture_output=True, text=True
     )
     return {
         "date": datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%d"),
@@ -137,7 +137,7 @@ def write(data, path, is_complete):
 
     A complete run updates docs/performance.md. Any run that measured TLS updates docs/redis-tls.md.
     """
-    contenders.write_json(path, data)
+    provisioners.write_json(path, data)
     table = list(build_rows(data))
     widths = [max(len(row[column]) for row in table) for column in range(len(table[0]))]
     print()
@@ -149,7 +149,7 @@ def write(data, path, is_complete):
             )
         )
     print(f"\n{LEGEND}")
-    print(f"Finished in {data['minutes']} minutes. All timings are in {path.relative_to(contenders.ROOT)}.")
+    print(f"Finished in {data['minutes']} minutes. All timings are in {path.relative_to(provisioners.ROOT)}.")
     if is_complete:
         before, _begin, rest = PAGE.read_text().partition(BEGIN)
         PAGE.write_text(before + BEGIN + format_markdown(data) + END + rest.partition(END)[2])

@@ -23,13 +23,13 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import contenders
+import provisioners
 import redis
 import report
 import tls
 
-HOSTS_PY = contenders.ROOT / "lab" / "hosts.py"
-ALL_HOSTS = contenders.INVENTORY / "all.yml"
+HOSTS_PY = provisioners.ROOT / "lab" / "hosts.py"
+ALL_HOSTS = provisioners.INVENTORY / "all.yml"
 DEFAULT_HOST_COUNTS = [1, 4, 8]
 KINDS = ["sentinel", "tls", "citus"]
 LARGE_SETUPS = ["many", "site"]
@@ -40,8 +40,8 @@ BYTES = {SMALL: 128 << 20, BIG: 192 << 20}
 
 def install_pyinfra():
     """Create bench/.venv if it is missing or does not match bench/requirements.lock."""
-    lock = contenders.BENCH / "requirements.lock"
-    venv = contenders.BENCH / ".venv"
+    lock = provisioners.BENCH / "requirements.lock"
+    venv = provisioners.BENCH / ".venv"
     stamp = venv / ".made-from"
     wanted = lock.read_text() + sys.version
     if stamp.exists() and stamp.read_text() == wanted:
@@ -54,11 +54,11 @@ def install_pyinfra():
 
 def manage_hosts(operation, hosts):
     """Run `lab/hosts.py up` or `down` for {name: address}."""
-    contenders.write_json(
+    provisioners.write_json(
         ALL_HOSTS,
         {
             "all": {
-                "vars": {"lab_network": "bench", "lab_subnet": f"{contenders.SUBNET}.0/24"},
+                "vars": {"lab_network": "bench", "lab_subnet": f"{provisioners.SUBNET}.0/24"},
                 "hosts": {name: {"ansible_host": address} for name, address in hosts.items()},
             }
         },
@@ -73,7 +73,7 @@ def recreate_hosts(participants, count):
     manage_hosts("up", hosts)
 
     def touch(name):
-        podman = [contenders.ROOT / "lab" / "podman", "exec", f"cistern-bench-{name}"]
+        podman = [provisioners.ROOT / "lab" / "podman", "exec", f"cistern-bench-{name}"]
         subprocess.run([*podman, "touch", "/var/lib/apt/lists"], check=True)
 
     with ThreadPoolExecutor() as pool:
@@ -90,16 +90,16 @@ def verify_servers(provisioner, count, maxmemory):
         return None
     identities = []
     for name, address in provisioner.hosts(count).items():
-        with redis.Redis(address, password=contenders.PASSWORD, socket_timeout=5) as server:
+        with redis.Redis(address, password=provisioners.PASSWORD, socket_timeout=5) as server:
             try:
                 actual = int(server.config_get("maxmemory")["maxmemory"])
                 identities.append(server.info("server")["run_id"])
             except redis.RedisError as error:
-                raise contenders.RunFailed(
+                raise provisioners.RunFailed(
                     f"{name} is unreachable after a run of {provisioner.name}: {error}"
                 ) from error
         if actual != BYTES[maxmemory]:
-            raise contenders.RunFailed(
+            raise provisioners.RunFailed(
                 f"{name} has maxmemory {actual} after a run of {provisioner.name}; expected {BYTES[maxmemory]}"
             )
     return identities
@@ -125,7 +125,7 @@ class Bench:
             try:
                 seconds = each.run(count, maxmemory)
                 now = verify_servers(each, count, maxmemory)
-            except (contenders.RunFailed, subprocess.TimeoutExpired) as error:
+            except (provisioners.RunFailed, subprocess.TimeoutExpired) as error:
                 self.failed[each.name] = str(error)
                 print(f"  {each.name} FAILED", end="", flush=True)
                 continue
@@ -143,7 +143,7 @@ class Bench:
         self.run_round("first", 3, SMALL, "3 hosts of each kind, first run")
         for round_index in range(repeat):
             self.run_round("unchanged", 3, SMALL, f"3 hosts of each kind, unchanged {round_index + 1} of {repeat}")
-        sentinel_setups = [each for each in self.participants if isinstance(each, contenders.CisternSentinel)]
+        sentinel_setups = [each for each in self.participants if isinstance(each, provisioners.CisternSentinel)]
         if len(sentinel_setups) == 2 and not self.failed:
             try:
                 self.answers = tls.measure(sentinel_setups, repeat)
@@ -162,8 +162,8 @@ class Bench:
     def run_lab(self, repeat):
         """Time unchanged runs of site.yml and pings on the lab."""
         print("Lab: running make up", flush=True)
-        with (contenders.STATE / "up.log").open("wb") as log:
-            subprocess.run([contenders.ROOT / "lab" / "up"], check=True, stdout=log, stderr=subprocess.STDOUT)
+        with (provisioners.STATE / "up.log").open("wb") as log:
+            subprocess.run([provisioners.ROOT / "lab" / "up"], check=True, stdout=log, stderr=subprocess.STDOUT)
         for round_index in range(repeat):
             self.run_round("unchanged", 8, SMALL, f"Lab, unchanged {round_index + 1} of {repeat}")
 
@@ -193,10 +193,10 @@ def main():
         )
     if peers and not Path(peers).is_dir():
         sys.exit(f"bench: BENCH_PEERS ({peers}) is not a directory.")
-    contenders.STATE.mkdir(exist_ok=True)
-    participants = contenders.create_provisioners(peers)
-    bench, three = Bench(participants), Bench(contenders.create_three_host_setups(selection))
-    many, site = Bench(contenders.create_scaling_setups()), Bench(contenders.create_lab_setups())
+    provisioners.STATE.mkdir(exist_ok=True)
+    participants = provisioners.create_provisioners(peers)
+    bench, three = Bench(participants), Bench(provisioners.create_three_host_setups(selection))
+    many, site = Bench(provisioners.create_scaling_setups()), Bench(provisioners.create_lab_setups())
     start = time.monotonic()
     try:
         install_pyinfra()
@@ -225,7 +225,9 @@ def main():
     )
     is_complete = selection == [*map(str, DEFAULT_HOST_COUNTS), *KINDS, *LARGE_SETUPS] and not bench.failed
     report.write(
-        results, contenders.BENCH / "results.json" if is_complete else contenders.STATE / "results.json", is_complete
+        results,
+        provisioners.BENCH / "results.json" if is_complete else provisioners.STATE / "results.json",
+        is_complete,
     )
     for message in bench.failed.values():
         print(message, file=sys.stderr)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Validate generated inventories of 100 and 1,000 hosts with playbooks/redis_check.yml, which contacts no host.
+"""Validate generated inventories of 100 and 1,000 hosts with playbooks/redis_validate.yml, which contacts no host.
 
 Exits with an error if the larger one takes over 12 times the CPU time of the smaller one, or over 1 GB of memory.
 Wall time is reported but not limited, because it depends on the load of the machine.
@@ -13,7 +13,7 @@ import tempfile
 import time
 from pathlib import Path
 
-import contenders
+import provisioners
 import yaml
 
 SMALL, LARGE = 100, 1000
@@ -49,7 +49,7 @@ def write_inventory(directory, size):
         }
     files["hosts.yml"] = {"redis": {"children": groups}}
     files["group_vars/redis.yml"] = {
-        "vault_password": contenders.PASSWORD,
+        "vault_password": provisioners.PASSWORD,
         "redis_password": "{{ vault_password }}-{{ redis_deployment }}",
         "redis_bind": ["127.0.0.1", "{{ ansible_host }}"],
         "redis_config": {"timeout": 300},
@@ -63,10 +63,15 @@ def measure(size):
     """Print the cost of validating `size` hosts. Return (CPU seconds, peak memory in MB)."""
     with tempfile.TemporaryDirectory(prefix="cistern-scale-") as directory, tempfile.TemporaryFile("w+") as log:
         write_inventory(Path(directory), size)
-        command = [Path(sys.executable).with_name("ansible-playbook"), "-i", directory, "playbooks/redis_check.yml"]
+        command = [Path(sys.executable).with_name("ansible-playbook"), "-i", directory, "playbooks/redis_validate.yml"]
         started = time.monotonic()
         process = subprocess.Popen(
-            command, cwd=contenders.ROOT, env=contenders.ENVIRONMENT, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+            command,
+            cwd=provisioners.ROOT,
+            env=provisioners.ENVIRONMENT,
+            stdin=subprocess.DEVNULL,
+            stdout=log,
+            stderr=log,
         )
         _pid, status, usage = os.wait4(process.pid, 0)
         wall_seconds = time.monotonic() - started

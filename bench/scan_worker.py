@@ -9,8 +9,8 @@ import select
 import sys
 import time
 
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_scan import Scan
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.walk import Scan
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 
@@ -20,7 +20,7 @@ client = connection.connect(job["addresses"], job["port"], job["password"])
 scan = Scan(client, job["rate"])
 started = time.perf_counter()
 statistics = Tally(job["policy"], Families(job["policy"]))
-for page in scan.pages_of(client):
+for page in scan.iter_pages(client):
     statistics.add(page)
     if select.select([sys.stdin], [], [], 0)[0] and sys.stdin.readline():
         break

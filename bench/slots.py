@@ -21,27 +21,27 @@ import threading
 import time
 from pathlib import Path
 
-import contenders
+import provisioners
 
-sys.path.insert(0, str(contenders.ROOT / "tests/support"))
+sys.path.insert(0, str(provisioners.ROOT / "tests/support"))
 
 import instances  # noqa: E402 - needs sys.path
 from redis.cluster import ClusterNode, RedisCluster  # noqa: E402
 
-INVENTORY = contenders.ROOT / "molecule/redis_cluster/inventory.yml"
-PAGE = contenders.ROOT / "docs/redis-cluster.md"
+INVENTORY = provisioners.ROOT / "molecule/redis_cluster/inventory.yml"
+PAGE = provisioners.ROOT / "docs/redis-cluster.md"
 BEGIN, END = "<!-- written by bench/slots.py -->\n", "<!-- end of what bench/slots.py writes -->"
 SLOTS, VALUE_BYTES, REQUESTS_PER_SECOND = 2000, 100, 500
 IDLE, RESHARD, REBALANCE = "No migration", "redis-cli --cluster reshard", "redis_rebalance.yml"
 
 
 def manage_hosts(operation):
-    subprocess.run([sys.executable, contenders.ROOT / "lab/hosts.py", operation, "-i", INVENTORY], check=True)
+    subprocess.run([sys.executable, provisioners.ROOT / "lab/hosts.py", operation, "-i", INVENTORY], check=True)
 
 
 def run_playbook(name, *options):
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", INVENTORY, f"playbooks/{name}.yml", *options]
-    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, cwd=contenders.ROOT)
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, cwd=provisioners.ROOT)
 
 
 class Cluster:
@@ -75,7 +75,7 @@ class Cluster:
         source, target = [each for each in self.nodes.values() if each.role() == "master"][:2]
         ids = [each.direct().execute_command("CLUSTER MYID") for each in (source, target)]
         options = f"--user {source.user} " if source.user else ""
-        if source.by_tls:
+        if source.requires_tls:
             tls = f"/etc/ssl/cistern-redis/{source.vars['redis_deployment']}"
             options += f"--tls --cacert {tls}/ca.crt --cert {tls}/client.crt --key {tls}/client.key "
         source.run(

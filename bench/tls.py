@@ -4,14 +4,14 @@ import csv
 import statistics
 import sys
 
-import contenders
+import provisioners
 
-sys.path.insert(0, str(contenders.ROOT / "tests/support"))
+sys.path.insert(0, str(provisioners.ROOT / "tests/support"))
 
 import instances  # noqa: E402 - needs sys.path
 
 COMMANDS, REQUESTS = ("SET", "GET"), 200_000
-PAGE = contenders.ROOT / "docs/redis-tls.md"
+PAGE = provisioners.ROOT / "docs/redis-tls.md"
 BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench` writes -->"
 
 
@@ -19,7 +19,7 @@ def measure(deployments, repeat):
     """Benchmark the deployments alternately, and return the medians as [{contender, command, per_second, p99_ms}]."""
     results, primaries = {}, {}
     for each in deployments:
-        members = instances.read(contenders.INVENTORY / f"{each.slug}.yml")
+        members = instances.read(provisioners.INVENTORY / f"{each.slug}.yml")
         [primaries[each.name]] = instances.primaries(members)
     for turn in range(repeat):
         print(f"{f'{REQUESTS} requests, {turn + 1} of {repeat}':<44}", end="", flush=True)
@@ -47,7 +47,7 @@ def _run_benchmark(primary):
         "--tls",
         "--cacert",
         f"/etc/ssl/cistern-redis/{primary.vars['redis_deployment']}/ca.crt",
-    ] * primary.by_tls
+    ] * primary.requires_tls
     arguments += ["-n", REQUESTS, "-r", 100_000, "-d", 100, "-t", ",".join(COMMANDS).lower(), "--csv"]
     output = primary.host.check_output(" ".join(["%s"] * len(arguments)), *map(str, arguments))
     rows = csv.DictReader(line for line in output.splitlines() if line.startswith('"'))

@@ -3,7 +3,7 @@
 #
 #   ansible-playbook -i inventories/<environment> playbooks/citus_backup.yml -e citus_backup_now=<database>
 #   ... -e citus_backup_full=true                takes full backups
-#   ... -e citus_backup_point=before-migration   names the restore point
+#   ... -e citus_backup_restore_point=before-migration   names the restore point
 #   ... --check                                  prints the steps and changes nothing
 #
 # Variables: docs/reference/citus.md. Page: docs/citus-backup.md.

@@ -32,6 +32,6 @@ scenario:
     - prepare
     - converge
     - verify
-    - side_effect ../shared/effects.yml   # runs tests/effects/<scenario>
+    - side_effect ../shared/scenario_tests.yml   # runs tests/scenarios/<scenario>
     - side_effect                     # check mode must report no changes afterwards
     - destroy

@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: make test
       - name: Run the remaining stages of test-all, except for the scenarios
-        run: tests/run collection example oracle
+        run: tests/run collection example conformance
 
   list-scenarios:
     runs-on: ubuntu-24.04

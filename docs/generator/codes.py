@@ -19,7 +19,7 @@ them may change, so scripts should match the code. [Doctor findings](../doctor.m
 """
 
 
-def code_sources():
+def find_code_sources():
     """Return {code: relative paths of the files that emit it}, sorted by code."""
     found = {}
     for pattern in ("plugins/**/*.py", "plugins/**/data/*.yml", "roles/*/[tv]*/**/*.yml", "playbooks/*.yml"):
@@ -30,5 +30,7 @@ def code_sources():
 
 
 def render_codes():
-    rows = [f"| `{code}` | {', '.join(f'`{path}`' for path in paths)} |\n" for code, paths in code_sources().items()]
+    rows = [
+        f"| `{code}` | {', '.join(f'`{path}`' for path in paths)} |\n" for code, paths in find_code_sources().items()
+    ]
     return HEADER + "".join(rows)

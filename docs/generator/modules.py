@@ -2,14 +2,14 @@
 
 import yaml
 from generator.markdown import HEADER, build_option_rows, convert_markup, format_table
-from generator.sources import ROOT, documentation, load_yaml, read_constants
+from generator.sources import ROOT, load_yaml, read_constants, read_documentation
 
 
 def render_modules():
     text = HEADER.format("plugins/modules/") + "# cistern.core modules\n"
     for path in sorted((ROOT / "plugins/modules").glob("*.py")):
         found = read_constants(path)
-        spec, returned = documentation(path), yaml.safe_load(found["RETURN"])
+        spec, returned = read_documentation(path), yaml.safe_load(found["RETURN"])
         text += _render_plugin(spec["module"], spec, found["EXAMPLES"])
         rows = [(f"`{name}`", value["type"], convert_markup(value["description"])) for name, value in returned.items()]
         if rows:

@@ -17,7 +17,7 @@ setting, and `''` for an empty value. PostgreSQL validates the new configuration
 ## Baseline
 
 The role writes these values unless the inventory overrides them. Memory settings depend on the host's RAM, worker
-processes on its cores, and connection limits on the number of nodes. `max_connections` is `citus_client_connections`
+processes on its cores, and connection limits on the number of nodes. `max_connections` is `citus_max_client_connections`
 ({clients} in this table), plus `citus.max_shared_pool_size` for each node, plus `superuser_reserved_connections`. The
 node count is rounded up to {room} times a power of two, so adding a node rarely requires a restart of the others.
 
@@ -42,7 +42,7 @@ def render_settings():
     """Return the sections that follow the variables on the citus role's page."""
     module = import_file("plugins/module_utils/citus/server/settings.py")
     options = load_yaml("roles/citus/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
-    clients = options["citus_client_connections"]["default"]
+    clients = options["citus_max_client_connections"]["default"]
     computed = read_constants("plugins/plugin_utils/citus/inventory.py")["COMPUTED"]
     known = load_yaml("plugins/plugin_utils/citus/data/settings.yml")["__citus_settings"]
     since = ", ".join(f"{major}.{minor}" for major, minor in sorted(module.PLUGIN_LIST_SINCE.items()))

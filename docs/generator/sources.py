@@ -27,7 +27,7 @@ def read_constants(path):
     }
 
 
-def documentation(path):
+def read_documentation(path):
     """Return a module's parsed DOCUMENTATION, including the options of its documentation fragments."""
     spec = yaml.safe_load(read_constants(path)["DOCUMENTATION"])
     for name in spec.pop("extends_documentation_fragment", []):

@@ -28,7 +28,7 @@ all:
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: 'throw-away#3\of$molecule {für} "dich"'
-        citus_clients: [10.213.18.0/24]
+        citus_client_networks: [10.213.18.0/24]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-app"
         citus_tables:
           countries: {type: reference}

@@ -15,7 +15,7 @@ all:
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: 'throw-away#1\of$citus {für} "dich"'
         # The application host and the controller. The spare worker has no access until it joins.
-        citus_clients: [10.213.7.10/32, 10.213.7.1/32]
+        citus_client_networks: [10.213.7.10/32, 10.213.7.1/32]
         # The tables of inventories/lab/chat.sql. Few shards keep the tests fast, because shards move one at a time.
         citus_tables:
           countries: {type: reference}

@@ -11,6 +11,6 @@ scenario:
     - converge
     - idempotence
     - verify
-    - side_effect ../shared/effects.yml
+    - side_effect ../shared/scenario_tests.yml
     - side_effect
     - destroy

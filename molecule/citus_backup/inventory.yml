@@ -14,7 +14,7 @@ all:
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: 'throw-away#1\of$molecule {für} "dich"'
-        citus_clients: [10.213.14.0/24]
+        citus_client_networks: [10.213.14.0/24]
         citus_tables:
           countries: {type: reference}
           users: {column: user_id, shard_count: 4}

@@ -13,7 +13,7 @@ all:
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: throw-away-6-of-another-environment
-        citus_clients: [10.213.14.0/24]
+        citus_client_networks: [10.213.14.0/24]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-scratch"
         citus_backup:
           repository: {type: posix, path: /srv/backup}

@@ -41,7 +41,7 @@ all:
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: 'throw-away#3\of$molecule {für} "dich"'
-        citus_clients: [10.213.9.0/24]
+        citus_client_networks: [10.213.9.0/24]
         citus_hba: [{database: chat, user: cache_reader, address: 10.213.9.0/24}]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-monitoring"
         # A local repository on each node. The tests start the jobs.

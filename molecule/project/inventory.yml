@@ -1,4 +1,4 @@
-# No group is called redis, and no Redis variable is set here: the plays in tests/effects/project set them.
+# No group is called redis, and no Redis variable is set here: the plays in tests/scenarios/project set them.
 all:
   vars:
     lab_network: project

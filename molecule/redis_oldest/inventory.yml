@@ -16,7 +16,7 @@ all:
             redis_deployment: cache
             redis_mode: sentinel
             # Sentinel 6.0 has no ACL users, so the exporter cannot log in.
-            monitoring_sentinels: false
+            monitoring_scrape_sentinels: false
             redis_users: [{name: chat, cache: true, password: throw-away-3-of-the-chat}]
             cache_families:
               user_profile:

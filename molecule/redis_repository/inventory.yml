@@ -1,5 +1,5 @@
 # A host that installs Redis from a custom APT repository, as with a mirror or an air-gapped network. The host serves the repository itself;
-# tests/support/archive.py builds it from the distribution's packages with custom version numbers.
+# tests/support/redis_archive.py builds it from the distribution's packages with custom version numbers.
 all:
   vars:
     lab_network: repository

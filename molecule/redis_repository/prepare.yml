@@ -6,7 +6,7 @@
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"
-          - tests/support/archive.py
+          - tests/support/redis_archive.py
           - "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory.yml"
           - 7.0.15
           # The package appears vulnerable to this CVE, and the tests check that it is reported.

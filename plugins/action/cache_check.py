@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
@@ -31,8 +31,8 @@ class ActionModule(InventoryCheck):
         names = self.inventory.groups["redis"]
         hosts = [host for host in (self._read_host(name) for name in names) if host.deployment]
         cluster = self._describe_database()
-        policies, errors = cache_policy.check(hosts, role_files.options("cache"), cache_policy.BASELINE, cluster)
-        errors = errors or [text for policy in policies.values() for text in _absent(policy)]
+        policies, errors = cache_policy.check(hosts, role_files.load_options("cache"), cache_policy.BASELINE, cluster)
+        errors = errors or [text for policy in policies.values() for text in _find_missing_files(policy)]
         return (
             errors,
             [] if errors else list(self._find_warnings(hosts, policies)),
@@ -43,7 +43,7 @@ class ActionModule(InventoryCheck):
                     name: {"instances": [host.name for host in hosts if host.deployment == name]} for name in policies
                 },
                 "databases": {
-                    host.name: cache_warming.database(host.values, cluster)
+                    host.name: cache_warming.resolve_database(host.values, cluster)
                     for host in hosts
                     if host.deployment in policies
                 },
@@ -54,9 +54,11 @@ class ActionModule(InventoryCheck):
         """Yield hash tag warnings for Redis Cluster. They never go away, so they require the option `hash_tags`."""
         if not boolean(self._task.args.get("hash_tags", False)):
             return
-        clusters = {host.deployment for host in hosts if modes.of(self.inventory[host.name]["redis_mode"]).has_slots}
+        clusters = {
+            host.deployment for host in hosts if modes.get_mode(self.inventory[host.name]["redis_mode"]).has_slots
+        }
         for name, policy in policies.items():
-            text = hash_tags.warning(policy) if name in clusters else None
+            text = hash_tags.describe_cross_slot_events(policy) if name in clusters else None
             if text:
                 yield text
 
@@ -66,7 +68,7 @@ class ActionModule(InventoryCheck):
         for name in names:
             node = citus_node.read(self.inventory, name)
             options = citus_schema.options()
-            database = {"host": str(node.address()), "port": integer(node.get("citus_port", options), 5432)}
+            database = {"host": str(node.address()), "port": to_integer(node.get("citus_port", options), 5432)}
             return {**database, "name": node.get("citus_database", options), "ca": f"{node.authority}/ca.crt"}
         return {}
 
@@ -79,8 +81,8 @@ class ActionModule(InventoryCheck):
         read = self.inventory.read(host.name, "redis", ("redis_",), ())
         machine = self.inventory.machine(host.name)
         instance = redis_instance.Instance(name=host.name, machine=machine, baseline={}, **read)
-        options = redis_schema.options()
-        port, announced = instance.own_port(options), integer(instance.values.get("redis_announce_port"), 0)
+        options = redis_schema.load_options()
+        port, announced = instance.local_port(options), to_integer(instance.values.get("redis_announce_port"), 0)
         return {
             "deployment": host.deployment,
             "name": instance.get("redis_instance", options),
@@ -90,7 +92,7 @@ class ActionModule(InventoryCheck):
         }
 
 
-def _absent(policy):
+def _find_missing_files(policy):
     """Yield an error for each cache warming file that is missing on the controller."""
     for name, family in policy["families"].items():
         path = (family["warm"] or {}).get("file")

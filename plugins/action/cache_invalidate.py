@@ -14,7 +14,7 @@ class ActionModule(ReportingAction):
         policies, instances = args.pop("policies"), args.pop("instances")
         arguments = {name for policy in policies.values() for event in policy["events"].values() for name in event}
         variables = {name: self._read_variable(name, task_vars) for name in {*cache_events.VARIABLES, *arguments}}
-        request, errors = cache_events.request(variables, policies)
+        request, errors = cache_events.resolve_request(variables, policies)
         if errors:
             return {
                 "failed": True,

@@ -18,21 +18,21 @@ class ActionModule(ReportingAction):
     _supports_check_mode = True
 
     def execute(self, args, task_vars):
-        deployment, errors = cache_members.request("cache_report", args["deployment"], args["policies"])
+        deployment, errors = cache_members.select_deployment("cache_report", args["deployment"], args["policies"])
         if errors:
             return {"failed": True, "msg": "; ".join(errors)}
         reported = {
-            node["host"]: _reported_by(args["told"].get(node["host"]))
-            for node in cache_members.nodes(deployment, args["instances"])
+            node["host"]: _get_scan_result(args["told"].get(node["host"]))
+            for node in cache_members.list_nodes(deployment, args["instances"])
         }
         try:
-            report = cache_pages.report(deployment, args["policies"][deployment], reported)
+            report = cache_pages.build_report(deployment, args["policies"][deployment], reported)
         except cache_pages.NothingScanned as error:
             return {
                 "failed": True,
                 "msg": f"[CACHE_NO_INSTANCE_SCANNED] No instance of {deployment} could be scanned. {error}.",
             }
-        lines = list(cache_pages.lines(report))
+        lines = list(cache_pages.format_report(report))
         if not self._task.check_mode:
             base = os.path.join(os.path.realpath(args["dir"]), deployment)
             try:
@@ -47,11 +47,11 @@ class ActionModule(ReportingAction):
 
     def _write_report(self, report, base, template):
         _write(f"{base}.json", json.dumps(report, indent=2, ensure_ascii=False) + "\n")
-        page = cache_html.page(report, self._loader.get_real_file(self._find_needle("templates", template)))
+        page = cache_html.render_page(report, self._loader.get_real_file(self._find_needle("templates", template)))
         _write(f"{base}.html", page)
 
 
-def _reported_by(result):
+def _get_scan_result(result):
     """Return a host's scan result, or {why} with the reason if it has none."""
     if not result or result.get("skipped"):
         return {"why": "[CACHE_HOST_EXCLUDED] --limit excludes the host"}

@@ -9,7 +9,7 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
-        deployment, errors = cache_members.request("cache_report", args.pop("deployment"), policies)
+        deployment, errors = cache_members.select_deployment("cache_report", args.pop("deployment"), policies)
         for name, minimum in (("rate", 1000), ("seconds", 1)):
             if isinstance(args[name], bool) or not isinstance(args[name], int) or args[name] < minimum:
                 errors.append(
@@ -28,7 +28,7 @@ class ActionModule(ReportingAction):
         args.update(
             policy=policies[deployment],
             host=host,
-            nodes=cache_members.nodes(deployment, instances),
+            nodes=cache_members.list_nodes(deployment, instances),
             addresses=instance["addresses"],
             port=instance["port"],
         )

@@ -2,20 +2,20 @@
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import sources
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import first_keys
-from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import Progress
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import read_first_keys
+from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
 
 
-class ActionModule(Progress):
+class ActionModule(PollingAction):
     """Takes the module's options. `files` is {family: path on the controller}; the host already has copies."""
 
     def execute(self, args, task_vars):
         if self._task.check_mode and not boolean(args.get("stop", False)):
             # In check mode, send only the row count and the first keys to the host.
-            args["samples"] = {name: _sample(args["families"][name], path) for name, path in args["files"].items()}
+            args["samples"] = {name: _sample_file(args["families"][name], path) for name, path in args["files"].items()}
         return super().execute(args, task_vars)
 
 
-def _sample(family, path):
+def _sample_file(family, path):
     source = sources.File(path)
-    return {"rows": source.count()[0], "keys": [key.decode() for key in first_keys(source, family)]}
+    return {"rows": source.count()[0], "keys": [key.decode() for key in read_first_keys(source, family)]}

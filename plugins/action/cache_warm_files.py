@@ -1,6 +1,6 @@
 """Upload the cache warming data files that are missing or outdated on a host."""
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import digest_of_file
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import hash_file
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
@@ -10,20 +10,20 @@ class ActionModule(ReportingAction):
     def execute(self, args, task_vars):
         paths = {file["family"]: file["file"] for file in args["files"]}
         try:
-            args["files"] = [{"family": family, "sha256": digest_of_file(path)} for family, path in paths.items()]
+            args["files"] = [{"family": family, "sha256": hash_file(path)} for family, path in paths.items()]
         except OSError as error:
             problem = f"{error.filename} cannot be read: {error.strerror}"
             return {"failed": True, "msg": f"[CACHE_WARM_FILE_UNREADABLE] {problem}. No host was touched."}
         result = self._execute_module(module_args=args, task_vars=task_vars)
         if result.get("failed") or self._task.check_mode or not result.get("wanted"):
             return result
-        folder = self._make_tmp_path()
+        directory = self._make_tmp_path()
         for file in args["files"]:
             if file["family"] in result["wanted"]:
-                path = self._connection._shell.join_path(folder, file["family"])
+                path = self._connection._shell.join_path(directory, file["family"])
                 file["sent"] = self._transfer_file(paths[file["family"]], path)
-        self._fixup_perms2((folder, *[file["sent"] for file in args["files"] if "sent" in file]))
+        self._fixup_perms2((directory, *[file["sent"] for file in args["files"] if "sent" in file]))
         try:
             return self._execute_module(module_args=args, task_vars=task_vars)
         finally:
-            self._remove_tmp_path(folder)
+            self._remove_tmp_path(directory)

@@ -8,14 +8,14 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import due as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal as citus_removal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
@@ -46,21 +46,23 @@ class ActionModule(InventoryCheck):
         variable = self._task.args.get("names")
         target = self.vars.get(variable, "") if variable else ""
         if variable:
-            errors = [*errors, *citus_removal.problems(nodes, options, target)]
-        claims = {} if variable else host_claims.of_citus(nodes, options)
+            errors = [*errors, *citus_removal.validate_target(nodes, options, target)]
+        claims = {} if variable else host_claims.build_citus_claims(nodes, options)
         lost = []
         if self._task.args.get("machines"):
             errors += self.find_bystanders(names, self._get_register_name())
             if not errors:
                 errors, lost = self._check_data(self._describe_cluster(nodes, options, target, claims)["nodes"])
-            observed = host_checks.observed(claims, self.vars["hostvars"], self._get_register_name(), "node")
-            host_errors, risks = host_checks.of_citus(claims, observed, nodes)
+            observed = host_checks.collect_observations(
+                claims, self.vars["hostvars"], self._get_register_name(), "node"
+            )
+            host_errors, risks = host_checks.check_citus_hosts(claims, observed, nodes)
             host_errors += [text for node in nodes for text in self._find_node_errors(node)]
             host_errors += opt_in.find_refusals(
                 self.inventory, self.vars["ansible_play_hosts_all"], [self._get_register_name()]
             )
             reasons = {name: self._get_renewal_reason(name) for name in claims}
-            host_errors += certificates.moved_in_part(
+            host_errors += certificates.check_partial_ca_change(
                 "citus_ca_dir", [*reasons.values()], sorted(self.left_out() & {*claims})
             )
             no_ca, new_ca = certificates.check_presence(
@@ -92,7 +94,7 @@ class ActionModule(InventoryCheck):
         return data_safety.check(endpoints, observed, "maintenance" if is_maintenance else "converge", confirm)
 
     def _describe_cluster(self, nodes, options, target, claims):
-        leaving = citus_removal.leaving(nodes, options, target)
+        leaving = citus_removal.select_hosts(nodes, options, target)
         states = {name: {"state": "absent"} for name in leaving}
         endpoints = [{**node.endpoint(options), **states.get(node.name, {})} for node in nodes]
         cluster = {key: nodes[0].get(f"citus_{key}", options) for key in ("database", "role")}
@@ -100,8 +102,8 @@ class ActionModule(InventoryCheck):
             nodes=endpoints,
             coordinator=endpoints[0],
             claims=claims,
-            roles=citus_roles.names(cluster["role"]),
-            names=citus_inventory.issued_names(nodes),
+            roles=citus_roles.derive_role_names(cluster["role"]),
+            names=citus_inventory.list_external_common_names(nodes),
         )
         return {**cluster, "verifier": self._select_verifier(endpoints)}
 
@@ -110,7 +112,11 @@ class ActionModule(InventoryCheck):
         hosts = self.vars["ansible_play_hosts_all"]
         observed = [self.inventory.get_result(name, self._get_register_name()) for name in hosts]
         applies = self.applies_changes(("citus", "citus_topology", "citus_tables", "citus_configure"))
-        return citus_due.first_node(nodes, hosts) if applies or citus_due.has_lasting_problem(observed) else ""
+        return (
+            citus_due.choose_health_check_host(nodes, hosts)
+            if applies or citus_due.has_lasting_problem(observed)
+            else ""
+        )
 
     def _find_node_errors(self, node):
         """Yield the errors that a node reported, and an error if a restore is in progress on it."""
@@ -126,11 +132,11 @@ class ActionModule(InventoryCheck):
     def _check_version(self, node, options):
         """Yield an error if the installed Citus version differs from citus_version. Only an upgrade changes it."""
         facts = self._get_facts(node)
-        other = node.other_version(facts["packages"], options) if facts else ""
+        other = node.find_version_mismatch(facts["packages"], options) if facts else ""
         if other:
             version = node.get("citus_version", options)
             yield (
-                f"[CITUS_UPGRADE_REQUIRED] {label_of(node, 'citus_version')}: is {version}, but {node.name} has "
+                f"[CITUS_UPGRADE_REQUIRED] {format_label(node, 'citus_version')}: is {version}, but {node.name} has "
                 f"{other}. Run playbooks/citus_upgrade.yml to upgrade all nodes, or set the installed version"
             )
 
@@ -140,7 +146,7 @@ class ActionModule(InventoryCheck):
         return report and (report.get("node") or {}).get("tls", {}).get("why", "")
 
     def _get_facts(self, node):
-        return host_checks.facts_of(self.vars["hostvars"], node.name, self._get_register_name(), "node")
+        return host_checks.get_facts(self.vars["hostvars"], node.name, self._get_register_name(), "node")
 
     def _get_register_name(self):
         """Return the name of the register that contains the hosts' observations."""

@@ -1,10 +1,10 @@
 """Run the module of the same name until the shards have moved, and print its progress."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import Progress
+from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
 
 
-class ActionModule(Progress):
+class ActionModule(PollingAction):
     """Takes the module's options, with those that describe the cluster in the dictionary `cluster`."""
 
-    def followed(self, args, task_vars):
-        return super().followed({**args.pop("cluster", {}), **args}, task_vars)
+    def poll_until_done(self, args, task_vars):
+        return super().poll_until_done({**args.pop("cluster", {}), **args}, task_vars)

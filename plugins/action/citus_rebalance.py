@@ -1,7 +1,7 @@
 """Run the module of the same name until the shards have moved, and print its progress."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import Progress
+from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
 
 
-class ActionModule(Progress):
+class ActionModule(PollingAction):
     """Takes the module's options."""

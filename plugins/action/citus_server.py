@@ -8,5 +8,5 @@ class ActionModule(ReportingAction):
     """Takes the module's options, with the node's in the dictionary `node`. Files have `template` or `content`."""
 
     def execute(self, args, task_vars):
-        args.update(module_args.node(self, task_vars, args.pop("node")))
+        args.update(module_args.render_node_args(self, task_vars, args.pop("node")))
         return self._execute_module(module_args=args, task_vars=task_vars)

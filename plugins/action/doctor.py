@@ -8,7 +8,7 @@ import time
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_evaluation
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks as doctor_evaluation
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
 from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
 
@@ -16,7 +16,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import D
 class ActionModule(ReportingAction):
     """Takes `thresholds` and `json`, the path of a file or empty.
 
-    The evidence is the register __doctor_probed of each host of the play.
+    The evidence is the register __doctor_probe_result of each host of the play.
     """
 
     _requires_connection = False
@@ -25,26 +25,26 @@ class ActionModule(ReportingAction):
         hosts = task_vars["ansible_play_hosts_all"]
         doctor = Doctor(hostvars.resolve(self._templar, task_vars, "doctor"))
         want = {
-            "inventory": _inventory(task_vars),
+            "inventory": _format_inventory_options(task_vars),
             **doctor.topology,
             "limits": args["thresholds"],
             "hosts": {host: doctor.describe_host(host) for host in hosts},
         }
-        evidence = {host: _evidence(doctor.get_result("__doctor_probed", host)) for host in hosts}
-        findings = doctor_evaluation.judge(want, evidence)
+        evidence = {host: _extract_evidence(doctor.get_result("__doctor_probe_result", host)) for host in hosts}
+        findings = doctor_evaluation.collect_findings(want, evidence)
         if args["json"]:
             when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-            document = doctor_report.document(findings, evidence, when)
+            document = doctor_report.build_document(findings, evidence, when)
             atomic.write(os.path.expanduser(args["json"]), json.dumps(document, indent=2) + "\n")
         return {
             "changed": False,
-            "counts": doctor_report.counts(findings),
-            "summary": doctor_report.summary(findings, evidence),
-            "report": doctor_report.lines(findings, evidence),
+            "counts": doctor_report.count_by_severity(findings),
+            "summary": doctor_report.format_summary(findings, evidence),
+            "report": doctor_report.format_report(findings, evidence),
         }
 
 
-def _evidence(result):
+def _extract_evidence(result):
     """Return a host's evidence. `clock` has the bounds of its clock offset from the controller, in seconds."""
     if "evidence" not in result:
         state = "unreachable" if result.get("unreachable") else "failed"
@@ -56,7 +56,7 @@ def _evidence(result):
     return evidence
 
 
-def _inventory(task_vars):
+def _format_inventory_options(task_vars):
     """Return the -i options of this run, for the commands in remedies."""
     sources = task_vars.get("ansible_inventory_sources") or []
     short = [min(source, os.path.relpath(source), key=len) for source in sources]

@@ -17,7 +17,7 @@ class ActionModule(ActionBase):
         doctor = Doctor(hostvars.resolve(self._templar, task_vars, "doctor"))
         host, topology = doctor.host, doctor.topology
         try:
-            want = expected.of_host(doctor.variables, topology)
+            want = expected.build_probe_options(doctor.variables, topology)
         except AnsibleError as error:
             reason = str(error).splitlines()[0]
             return {"failed": True, "msg": f"[VAR_TEMPLATE_ERROR] a variable of {host} cannot be evaluated: {reason}"}

@@ -4,8 +4,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
-from ansible_collections.cistern.core.plugins.plugin_utils.firewall import doors as firewall_ports
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.firewall import port_rules as firewall_ports
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 
 # Protect both the plain and the TLS port: a server may use either while TLS is being enabled or disabled.
-BESIDE = {
+TLS_COUNTERPARTS = {
     "redis_port": ("redis_tls_port", redis_instance.Instance.tls_port),
     "redis_sentinel_port": ("redis_sentinel_tls_port", redis_instance.Instance.sentinel_tls_port),
 }
@@ -36,18 +36,18 @@ class ActionModule(InventoryCheck):
             [instances[name] for name in self._groups["redis"]],
             [instances[name] for name in sentinel_hosts],
         )
-        deployments = redis_deployments.deployments(*redis_hosts, redis_schema.options())
-        claims = host_claims.of_redis(*redis_hosts, deployments, redis_schema.options())
+        deployments = redis_deployments.build_deployments(*redis_hosts, redis_schema.load_options())
+        claims = host_claims.build_redis_claims(*redis_hosts, deployments, redis_schema.load_options())
         names = dict.fromkeys([*instances, *(name for group in self._groups.values() for name in group)])
         monitoring = self._describe_monitoring_ports(names, claims)
         hosts = [self._read_host(name, instances.get(name), deployments, claims, monitoring) for name in names]
-        options = role_files.options("firewall")
+        options = role_files.load_options("firewall")
         # Application hosts are only clients: the role does not contact them.
         servers = self.inventory.servers
         play_hosts = servers.keys() & self.vars["ansible_play_hosts"]
 
         def build_result():
-            machines = firewall_ports.doors(hosts, options, play_hosts)
+            machines = firewall_ports.build_port_rules(hosts, options, play_hosts)
             return {"machines": {name: machine for name, machine in machines.items() if name in servers}}
 
         return firewall_ports.check(hosts, options), [], build_result
@@ -68,15 +68,17 @@ class ActionModule(InventoryCheck):
             for name in names
             if name in claims or name in [*self._groups["citus"], *self._groups["monitoring"]]
         ]
-        of_hosts = host_claims.of_monitoring(hosts, role_files.options("monitoring"))
+        of_hosts = host_claims.build_monitoring_claims(hosts, role_files.load_options("monitoring"))
         return {host.name: {"address": host.address(), "ports": of_hosts[host.name]["ports"]} for host in hosts}
 
     def _read_host(self, name, instance, deployments, claims, monitoring):
         addresses, ports, networks = [self.inventory.machine(name)[0]], list(claims.get(name, {}).get("ports", [])), {}
         if instance:
             addresses += [instance.address(), instance.directives().get("bind-source-addr") or ""]
-            for variable, port in [BESIDE[each["variable"]] for each in ports if each["variable"] in BESIDE]:
-                ports.append({"variable": variable, "port": port(instance, redis_schema.options()), "spare": True})
+            for variable, port in [
+                TLS_COUNTERPARTS[each["variable"]] for each in ports if each["variable"] in TLS_COUNTERPARTS
+            ]:
+                ports.append({"variable": variable, "port": port(instance, redis_schema.load_options()), "spare": True})
         if name in monitoring:
             addresses.append(monitoring[name]["address"])
             ports += monitoring[name]["ports"]
@@ -84,8 +86,8 @@ class ActionModule(InventoryCheck):
             # A node that is being removed keeps serving until it is drained.
             node, options = citus_node.read(self.inventory, name), citus_schema.options()
             addresses.append(node.address())
-            ports.append({"variable": "citus_port", "port": integer(node.get("citus_port", options), 5432)})
-            networks = {"citus_port": _let_in_by(node)}
+            ports.append({"variable": "citus_port", "port": to_integer(node.get("citus_port", options), 5432)})
+            networks = {"citus_port": _list_hba_networks(node)}
         return firewall_ports.Host(
             name=name,
             machine=self.inventory.machine(name),
@@ -103,25 +105,25 @@ class ActionModule(InventoryCheck):
             [each for each in deployments.values() if name in {member["host"] for member in each[part]}]
             for part in ("nodes", "sentinels")
         )
-        clients = [*_members(served), *self._groups["app"]]
+        clients = [*_list_members(served), *self._groups["app"]]
         return {
             "redis_port": clients,
             **dict.fromkeys(("redis_tls_port", "tls-port"), clients),
             "cluster-port": [node["host"] for each in served for node in each["nodes"]],
             **dict.fromkeys(
-                ("redis_sentinel_port", "redis_sentinel_tls_port"), [*_members(monitored), *self._groups["app"]]
+                ("redis_sentinel_port", "redis_sentinel_tls_port"), [*_list_members(monitored), *self._groups["app"]]
             ),
             "citus_port": self._groups["citus"],
-            **dict.fromkeys(monitoring_host.OF_THE_MACHINE, self._groups["monitoring"]),
+            **dict.fromkeys(monitoring_host.MACHINE_VARIABLES, self._groups["monitoring"]),
         }
 
 
-def _members(deployments):
+def _list_members(deployments):
     return [member["host"] for each in deployments for member in [*each["nodes"], *each["sentinels"]]]
 
 
-def _let_in_by(node):
+def _list_hba_networks(node):
     """Return the client networks that pg_hba.conf allows in addition to the nodes."""
     rules = [rule for rule in node.values.get("citus_hba") or [] if isinstance(rule, dict)]
     allowed = [rule["address"] for rule in rules if rule.get("address") and rule.get("method") != "reject"]
-    return [*(node.values.get("citus_clients") or []), *allowed]
+    return [*(node.values.get("citus_client_networks") or []), *allowed]

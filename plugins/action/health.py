@@ -17,5 +17,5 @@ class ActionModule(ReportingAction):
         for deployment, members in task_vars.get("__redis_check", {}).get("members", {}).items():
             for name in hosts.keys() & members["instances"]:
                 hosts[name]["redis_deployment"] = deployment
-        result = {"changed": False, **health.verdict(hosts, boolean(args.get("strict", False)))}
+        result = {"changed": False, **health.compute_verdict(hosts, boolean(args.get("strict", False)))}
         return result if result.get("failed") else {**result, "report": summary.describe(inventory, result["health"])}

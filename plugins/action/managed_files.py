@@ -1,9 +1,9 @@
 """Render files on the controller and write all of them in one run of the module of the same name."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import rendered
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
 
 
 class ActionModule(ReportingAction):
     def execute(self, args, task_vars):
-        return super().execute({**args, "files": rendered(self, task_vars, args["files"])}, task_vars)
+        return super().execute({**args, "files": render_files(self, task_vars, args["files"])}, task_vars)

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import THRESHOLDS
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
@@ -39,30 +39,32 @@ class ActionModule(InventoryCheck):
         instances = {name: self._read_instance(name) for name in groups.get("redis", [])}
         instances = {name: each for name, each in instances.items() if each.values.get("redis_deployment")}
         sentinel_hosts = [instances.get(name) or self._read_instance(name) for name in groups.get("redis_sentinel", [])]
-        deployments = redis_deployments.deployments(list(instances.values()), sentinel_hosts, redis_schema.options())
+        deployments = redis_deployments.build_deployments(
+            list(instances.values()), sentinel_hosts, redis_schema.load_options()
+        )
         known = {**{each.name: each for each in sentinel_hosts}, **instances}
         levels = {name: each["tls"] for name, each in deployments.items()}
         sentinels = {
             name: self._format_sentinel_uri(known[name], levels[each["deployments"][0]])
-            for name, each in redis_deployments.sentinels(deployments).items()
+            for name, each in redis_deployments.list_sentinels(deployments).items()
         }
         names = self.inventory.servers
         hosts = [
             self._read_host(name, instances, sentinels, levels)._replace(
-                shown=redis_certificates.shown(name, deployments)
+                shown=redis_certificates.find_client_certificate(name, deployments)
             )
             for name in names
         ]
-        options = role_files.options("monitoring")
+        options = role_files.load_options("monitoring")
         errors = monitoring_inventory.check(hosts, options, THRESHOLDS)
-        warnings = monitoring_inventory.notes(hosts, self.vars["ansible_play_hosts_all"])
+        warnings = monitoring_inventory.list_warnings(hosts, self.vars["ansible_play_hosts_all"])
         return (
             errors,
             warnings,
             lambda: {
-                "machines": monitoring_inventory.runs(hosts, options, self.vars["ansible_play_hosts_all"]),
-                "claims": host_claims.of_monitoring(hosts, options),
-                "targets": monitoring_inventory.targets(hosts, options),
+                "machines": monitoring_inventory.assign_services(hosts, options, self.vars["ansible_play_hosts_all"]),
+                "claims": host_claims.build_monitoring_claims(hosts, options),
+                "targets": monitoring_inventory.build_scrape_targets(hosts, options),
                 "prometheus_addresses": sorted({host.address() for host in hosts if host.watches}),
                 "deployments": [self._describe_deployment(name, each, instances) for name, each in deployments.items()],
                 "instances": [{"host": host.name, **host.instance} for host in hosts if host.instance],
@@ -89,7 +91,7 @@ class ActionModule(InventoryCheck):
 
     def _list_exposed_bus_hosts(self, names, deployments):
         """Return the hosts on machines whose cluster bus port is reachable from outside the cluster."""
-        machines = {self.inventory.machine(name) for name in redis_advisories.open_buses(deployments)}
+        machines = {self.inventory.machine(name) for name in redis_advisories.list_exposed_bus_hosts(deployments)}
         return [name for name in names if self.inventory.machine(name) in machines]
 
     def _read_instance(self, name):
@@ -99,10 +101,10 @@ class ActionModule(InventoryCheck):
 
     def _format_sentinel_uri(self, instance, level):
         bind = instance.values.get("redis_sentinel_bind")
-        address = monitoring_host.reachable(bind if isinstance(bind, list) else [])
-        options = redis_schema.options()
-        if redis_tls.links(level):
-            return f"rediss://{_named(instance, instance.sentinel_bind())}:{instance.sentinel_tls_port(options)}"
+        address = monitoring_host.format_connect_host(bind if isinstance(bind, list) else [])
+        options = redis_schema.load_options()
+        if redis_tls.has_tls_links(level):
+            return f"rediss://{_select_certified_address(instance, instance.sentinel_bind())}:{instance.sentinel_tls_port(options)}"
         return f"redis://{address}:{instance.get('redis_sentinel_port', options)}"
 
     def _read_host(self, name, instances, sentinels, levels):
@@ -122,21 +124,21 @@ class ActionModule(InventoryCheck):
         )
 
     def _describe_redis_target(self, instance, level):
-        settings, options = instance.directives(), redis_schema.options()
-        address = monitoring_host.reachable(instance.bind())
+        settings, options = instance.directives(), redis_schema.load_options()
+        address = monitoring_host.format_connect_host(instance.bind())
         uri = f"redis://{address}:{instance.get('redis_port', options)}"
-        if redis_tls.links(level):
-            uri = f"rediss://{_named(instance, instance.bind())}:{instance.tls_port(options)}"
+        if redis_tls.has_tls_links(level):
+            uri = f"rediss://{_select_certified_address(instance, instance.bind())}:{instance.tls_port(options)}"
         return {
             "deployment": instance.values["redis_deployment"],
             "uri": uri,
-            "max_clients": integer(settings.get("maxclients"), 10000),
+            "max_clients": to_integer(settings.get("maxclients"), 10000),
             "snapshots": int(settings.get("save") not in (None, "", [])),
         }
 
     def _is_sentinel_scraped(self, name):
-        read = self.inventory.read(name, "monitoring", ("monitoring_sentinels",), ())
-        return boolean(read["values"].get("monitoring_sentinels", True), strict=False)
+        read = self.inventory.read(name, "monitoring", ("monitoring_scrape_sentinels",), ())
+        return boolean(read["values"].get("monitoring_scrape_sentinels", True), strict=False)
 
     def _describe_citus_node(self, name):
         node = citus_node.read(self.inventory, name)
@@ -149,10 +151,12 @@ class ActionModule(InventoryCheck):
     def _describe_deployment(self, name, deployment, instances):
         members = [instances[node["host"]] for node in deployment["nodes"]]
         hosts = [each["host"] for each in deployment["sentinels"]]
-        mode = modes.of_deployment(deployment)
+        mode = modes.get_deployment_mode(deployment)
         scraped = mode.has_sentinels and all(map(self._is_sentinel_scraped, hosts))
         schema = redis_schema.load()
-        settings = {redis_directives.canonical(key, schema): value for key, value in members[0].directives().items()}
+        settings = {
+            redis_directives.get_canonical_name(key, schema): value for key, value in members[0].directives().items()
+        }
         return {
             "name": name,
             # Matches the labels "instance;master_name" of a monitor that is not named after its deployment.
@@ -162,8 +166,8 @@ class ActionModule(InventoryCheck):
             "replicas": len(members) - 1 if mode.replicated else 0,
             "nodes": len(members) if mode.has_slots else 0,
             "shard_replicas": deployment.get("replicas", 0),
-            "min_replicas": integer(settings.get("min-replicas-to-write"), 0),
-            "max_lag": integer(settings.get("min-replicas-max-lag"), 10),
+            "min_replicas": to_integer(settings.get("min-replicas-to-write"), 0),
+            "max_lag": to_integer(settings.get("min-replicas-max-lag"), 10),
             "sentinels": len(deployment["sentinels"]) if scraped else 0,
             "backup": bool(members[0].values.get("redis_backup")),
         }
@@ -180,7 +184,7 @@ class ActionModule(InventoryCheck):
             for name in names
         ]
         policies, _errors = cache_policy.check(
-            [host for host in hosts if host.deployment], role_files.options("cache"), baseline
+            [host for host in hosts if host.deployment], role_files.load_options("cache"), baseline
         )
         return [
             {"deployment": deployment, "family": family, "ttl": each["ttl"]}
@@ -189,6 +193,6 @@ class ActionModule(InventoryCheck):
         ]
 
 
-def _named(instance, bind):
+def _select_certified_address(instance, bind):
     """Return an address of the server that its certificate is certain to contain."""
-    return monitoring_host.reachable(bind if all(map(is_loopback, bind)) else [str(instance.address())])
+    return monitoring_host.format_connect_host(bind if all(map(is_loopback, bind)) else [str(instance.address())])

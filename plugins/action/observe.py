@@ -1,18 +1,18 @@
 """Render the files of all components of a host, then inspect the host with one module call."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import facts
-from ansible_collections.cistern.core.plugins.module_utils.host.files import differs_by_marks
+from ansible_collections.cistern.core.plugins.module_utils.host.files import differs_from_fingerprint
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import due as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import module_args as citus
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import rendered
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_args as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages
 
 
 def _make_unit_renderer(role):
-    return lambda action, task_vars, args: {**args, "files": rendered(action, task_vars, args["files"], role)}
+    return lambda action, task_vars, args: {**args, "files": render_files(action, task_vars, args["files"], role)}
 
 
 def _pass_through(_action, _task_vars, args):
@@ -20,9 +20,9 @@ def _pass_through(_action, _task_vars, args):
 
 
 PARTS = {
-    "instance": redis.instance,
-    "sentinel": redis.sentinel,
-    "node": citus.node,
+    "instance": redis.build_instance_args,
+    "sentinel": redis.build_sentinel_args,
+    "node": citus.render_node_args,
     "cluster": _pass_through,
     "tables": _pass_through,
     "cache": _make_unit_renderer("cache"),
@@ -34,11 +34,11 @@ PARTS = {
 
 
 # {component: function(observation, requirements)}. Each function returns whether the component needs changes.
-DUE = {
-    "packages": packages.are_due,
-    "instance": packages.instance_is_due,
-    "sentinel": packages.sentinel_is_due,
-    "node": citus_due.is_due,
+CHANGE_PREDICATES = {
+    "packages": packages.needs_package_changes,
+    "instance": packages.needs_instance_changes,
+    "sentinel": packages.needs_sentinel_changes,
+    "node": citus_due.needs_changes,
     "cache": lambda observed, args: args["has_files"] or observed["cache"]["differs"],
     "backup": lambda observed, _args: observed["backup"]["differs"],
     # Backup jobs that are installed but no longer declared.
@@ -59,7 +59,7 @@ def _select_health_checks(args, task_vars):
     if (
         "node" in args
         and "cluster" not in args
-        and host == citus_due.first_node(task_vars["__citus_check"]["nodes"], batch)
+        and host == citus_due.choose_health_check_host(task_vars["__citus_check"]["nodes"], batch)
     ):
         options["citus_health"] = {"database": args["node"]["database"]["name"], "port": args["node"]["port"]}
     return options
@@ -87,7 +87,7 @@ class ActionModule(ReportingAction):
             result = self._install_redis_py_and_observe(args, task_vars)
         if "facts" in result:
             result["facts"]["differing_files"] = self._find_differing(files, result["facts"], task_vars)
-            result["due"] = {name: bool(DUE[name](result, each)) for name, each in due.items()}
+            result["due"] = {name: bool(CHANGE_PREDICATES[name](result, each)) for name, each in due.items()}
         return result
 
     def _install_redis_py_and_observe(self, args, task_vars):
@@ -119,6 +119,6 @@ class ActionModule(ReportingAction):
         files = [{**file, "vars": {**file.get("vars", {}), "release": host_facts["release"]}} for file in files]
         return [
             file["path"]
-            for file in rendered(self, task_vars, files, "redis")
-            if differs_by_marks(file, host_facts["files"].get(file["path"]))
+            for file in render_files(self, task_vars, files, "redis")
+            if differs_from_fingerprint(file, host_facts["files"].get(file["path"]))
         ]

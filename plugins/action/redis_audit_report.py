@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import audit
 
 
-def _before(path):
+def _read_previous_audit(path):
     """Return the previous audit's JSON document, or {} if there is none."""
     try:
         with open(path, encoding="utf-8") as file:
@@ -25,9 +25,9 @@ class ActionModule(ReportingAction):
     def execute(self, args, task_vars):
         inventory = hostvars.resolve(self._templar, task_vars).inventory
         audited = {host: inventory.get_result(host, args["audited"]) for host in task_vars["ansible_play_hosts_all"]}
-        found = audit.together(args["deployments"], audited)
+        found = audit.combine_audits(args["deployments"], audited)
         if args.get("json"):
             path = os.path.expanduser(args["json"])
-            audit.remember(found, _before(path), time.strftime("%Y-%m-%d"))
+            audit.update_last_seen(found, _read_previous_audit(path), time.strftime("%Y-%m-%d"))
             atomic.write(path, json.dumps(found, indent=2) + "\n", 0o600)
-        return {"changed": False, "report": audit.lines(found)}
+        return {"changed": False, "report": audit.format_report(found)}

@@ -18,7 +18,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import rollout,
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.due import due, select_verifiers
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection import (
+    select_hosts_to_change,
+    select_verifiers,
+)
 
 
 class ActionModule(InventoryCheck):
@@ -37,7 +40,7 @@ class ActionModule(InventoryCheck):
         instances = [self._read_instance(name) for name in groups["redis"]]
         known = {instance.name: instance for instance in instances}
         sentinel_hosts = [known.get(name) or self._read_instance(name) for name in groups.get("redis_sentinel", [])]
-        options = redis_schema.options()
+        options = redis_schema.load_options()
         variable = self._task.args.get("names")
         target = self.vars.get(variable, "") if variable else None
         is_removal = variable == "redis_remove"
@@ -48,42 +51,46 @@ class ActionModule(InventoryCheck):
         staying, left = redis_deployments.split_removed(
             instances, sentinel_hosts, targets if is_removal else [], options
         )
-        errors, warnings = redis_inventory.check(schema=redis_schema.load(), options=options, **staying)
+        errors, warnings = redis_inventory.validate_inventory(schema=redis_schema.load(), options=options, **staying)
         if variable:
-            all_deployments = redis_deployments.deployments(instances, sentinel_hosts, options)
-            allowed_modes = modes.DIVIDED if variable == "redis_rebalance" else None
+            all_deployments = redis_deployments.build_deployments(instances, sentinel_hosts, options)
+            allowed_modes = modes.SHARDED if variable == "redis_rebalance" else None
             for each in targets:
                 errors += redis_deployments.validate_target(
                     variable, each, all_deployments, hosts=is_removal, modes=allowed_modes
                 )
         if variable == "redis_rotate":
             applications = {name: uses.get("app_env_deployment") for name, uses in self._read_applications().items()}
-            errors += redis_deployments.rotated_in_part(target, all_deployments, applications, play_hosts)
-        errors += redis_users.missed(redis_deployments.by_deployment(instances), self._read_applications)
+            errors += redis_deployments.check_partial_rotation(target, all_deployments, applications, play_hosts)
+        errors += redis_users.find_removed_application_users(
+            redis_deployments.group_by_deployment(instances), self._read_applications
+        )
         if self.is_own_play:
             batch = self.vars["ansible_play_batch"]
             errors += redis_deployments.find_split_by_serial(
                 staying["deployments"], batch, self.vars["ansible_play_hosts"]
             )
         if is_removal:
-            errors += redis_clusters.left_alone(staying["deployments"], play_hosts)
+            errors += redis_clusters.check_partial_removal(staying["deployments"], play_hosts)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
-        servers = [*staying["instances"], *redis_inventory.sentinels_alone(*remaining)]
-        reached = (*remaining[:2], redis_deployments.linked(staying["deployments"]))
-        claims = {} if variable else host_claims.of_redis(*reached, options)
+        servers = [*staying["instances"], *redis_inventory.list_sentinel_only_hosts(*remaining)]
+        reached = (*remaining[:2], redis_deployments.select_linked(staying["deployments"]))
+        claims = {} if variable else host_claims.build_redis_claims(*reached, options)
         if self._task.args.get("machines"):
-            observed = host_checks.observed(claims, self.vars["hostvars"], self._get_register_name())
-            host_errors, risks = host_checks.of_redis(claims, observed, *reached)
+            observed = host_checks.collect_observations(claims, self.vars["hostvars"], self._get_register_name())
+            host_errors, risks = host_checks.check_redis_hosts(claims, observed, *reached)
             errors, warnings = [*errors, *host_errors], [*warnings, *risks]
-            self._clusters, cluster_errors, risks = redis_clusters.differing(
+            self._clusters, cluster_errors, risks = redis_clusters.compare_clusters(
                 staying["deployments"], self._collect_observations()
             )
             errors += opt_in.find_refusals(self.inventory, play_hosts, [self._get_register_name()])
             members = [node["host"] for each in reached[2].values() for node in each["nodes"]]
             errors += self.find_bystanders(members, self._get_register_name())
             errors += stopped_members.find_refusals(staying["deployments"], self._collect_observations())
-            steps = redis_tls.on_the_way(redis_deployments.by_deployment(staying["instances"]), staying["deployments"])
-            partial_ca_change = redis_certificates.moved_in_part(
+            steps = redis_tls.describe_pending_steps(
+                redis_deployments.group_by_deployment(staying["instances"]), staying["deployments"]
+            )
+            partial_ca_change = redis_certificates.check_partial_ca_change(
                 staying["deployments"], self._collect_observations(), self.left_out()
             )
             lost, new = self._check_authorities(servers, staying["deployments"])
@@ -97,16 +104,16 @@ class ActionModule(InventoryCheck):
             lambda: {
                 # Identifies the first check, so that a later play does not use this play's result of the second.
                 "id": self.vars["__redis_check"]["id"] if self._task.args.get("machines") else uuid.uuid4().hex,
-                "machines": redis_inventory.machines(
+                "machines": redis_inventory.describe_machines(
                     {each.name: each for each in [*instances, *sentinel_hosts]}.values(), play_hosts
                 ),
                 "deployments": staying["deployments"],
-                "sentinels": redis_deployments.sentinels(staying["deployments"]),
+                "sentinels": redis_deployments.list_sentinels(staying["deployments"]),
                 "members": redis_deployments.list_members(instances, staying["deployments"]),
                 "leaving": left,
                 "claims": claims,
                 "instances": [each.name for each in staying["instances"]],
-                "unjudged": [each.name for each in servers if redis_advisories.is_unjudged(each)],
+                "unjudged": [each.name for each in servers if redis_advisories.needs_post_install_check(each)],
                 "due": self._select_changes(*remaining) if self._task.args.get("machines") else {},
             },
         )
@@ -127,7 +134,9 @@ class ActionModule(InventoryCheck):
     def _select_changes(self, instances, sentinel_hosts, deployments):
         names = {each.name for each in [*instances, *sentinel_hosts]}
         observed = {name: found for name, found in self._collect_observations().items() if name in names}
-        found = due([each for each in instances if each.name in observed], deployments, observed, self._clusters)
+        found = select_hosts_to_change(
+            [each for each in instances if each.name in observed], deployments, observed, self._clusters
+        )
         applies = self.applies_changes(("redis", "redis_configure", "redis_sentinel"))
         hosts = sorted({*found["instances"], *found["sentinels"]})
         found["moved_primaries"] = rollout.find_moved_primaries(deployments, observed)

@@ -1,9 +1,9 @@
 """Run the module of the same name until the cluster matches the inventory, and print slot migration progress."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import Progress
+from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
 
 
-class ActionModule(Progress):
+class ActionModule(PollingAction):
     """Takes the module's options; `cluster` is a deployment as redis_check returns it."""
 
     KEYS = ("name", "nodes", "replicas", "rebalance", "leaving")

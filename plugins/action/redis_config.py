@@ -8,5 +8,5 @@ class ActionModule(ReportingAction):
     """Takes the module's options, with those that describe the instance in the dictionary `instance`."""
 
     def execute(self, args, task_vars):
-        args |= module_args.instance(self, task_vars, args.pop("instance"))
+        args |= module_args.build_instance_args(self, task_vars, args.pop("instance"))
         return super().execute(args, task_vars)

@@ -14,20 +14,20 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         deployments, name, to = args.pop("deployments"), args["deployment"], args["to"]
-        for text in problems(deployments, name, to):
+        for text in validate_request(deployments, name, to):
             return {"failed": True, "msg": f"{text}. No host was touched."}
         args["deployment"] = {key: deployments[name][key] for key in KEYS}
         return self._execute_module(module_args=args, task_vars=task_vars)
 
 
-def problems(deployments, name, to):
+def validate_request(deployments, name, to):
     """Yield the errors in a switchover request."""
     errors = list(redis_deployments.validate_target("redis_failover", name, deployments, modes=modes.LINKED))
     yield from errors
     if errors:
         return
     hosts = [node["host"] for node in deployments[name]["nodes"]]
-    if not to and modes.of_deployment(deployments[name]).has_slots:
+    if not to and modes.get_deployment_mode(deployments[name]).has_slots:
         yield (
             f"[VAR_MISSING] redis_failover_to: is required, because {name} has one primary per shard. Set it to the "
             "replica to promote"

@@ -10,6 +10,6 @@ class ActionModule(ReportingAction):
     """Takes the module's options, with those that describe the Sentinel in the dictionary `sentinel`."""
 
     def execute(self, args, task_vars):
-        args |= module_args.sentinel(self, task_vars, args.pop("sentinel"))
+        args |= module_args.build_sentinel_args(self, task_vars, args.pop("sentinel"))
         args["failed_hosts"] = RedisHost(hostvars.resolve(self._templar, task_vars)).failed_hosts
         return super().execute(args, task_vars)

@@ -73,7 +73,7 @@ class Missing(Exception):
     """A repository, key or package is unavailable."""
 
 
-def key_of(source):
+def fetch_key(source):
     """Return a repository's signing key, downloading it if necessary."""
     if source.get("key_content"):
         return source["key_content"]
@@ -85,43 +85,43 @@ def key_of(source):
         ) from error
 
 
-def read_lists(folder, sources, keys):
+def read_lists(directory, sources, keys):
     """Download the package lists into a directory, and return the apt options that use it."""
     for name in ("parts", "lists/partial", "cache/archives/partial"):
-        os.makedirs(f"{folder}/{name}")
+        os.makedirs(f"{directory}/{name}")
     text = []
     for source in sources:
-        key = f"{folder}/{source['name']}.asc"
+        key = f"{directory}/{source['name']}.asc"
         with open(key, "w", encoding="utf-8", errors="surrogateescape") as file:
             file.write(keys[source["name"]])
         text.append(
             f"Types: deb\nURIs: {source['uri']}\nSuites: {source['suite']}\n"
             f"Components: {' '.join(source['components'])}\nSigned-By: {key}\n"
         )
-    with open(f"{folder}/parts/wanted.sources", "w", encoding="utf-8") as file:
+    with open(f"{directory}/parts/wanted.sources", "w", encoding="utf-8") as file:
         file.write("\n".join(text))
     # apt downloads as the user _apt.
-    for path, _folders, names in os.walk(folder):
+    for path, _directories, names in os.walk(directory):
         os.chmod(path, 0o755)
         for name in names:
             os.chmod(f"{path}/{name}", 0o644)
-    shutil.chown(f"{folder}/lists/partial", "_apt")
+    shutil.chown(f"{directory}/lists/partial", "_apt")
     options = [
-        *["-o", "Dir::Etc::sourcelist=/dev/null", "-o", f"Dir::Etc::sourceparts={folder}/parts"],
-        *["-o", f"Dir::State::lists={folder}/lists", "-o", f"Dir::Cache={folder}/cache"],
+        *["-o", "Dir::Etc::sourcelist=/dev/null", "-o", f"Dir::Etc::sourceparts={directory}/parts"],
+        *["-o", f"Dir::State::lists={directory}/lists", "-o", f"Dir::Cache={directory}/cache"],
     ]
-    process = apt("apt-get", *options, "-o", "Acquire::Retries=1", "--error-on=any", "update")
+    process = run_command("apt-get", *options, "-o", "Acquire::Retries=1", "--error-on=any", "update")
     if process.returncode:
-        raise Missing(complaint(process.stderr, sources))
+        raise Missing(describe_update_error(process.stderr, sources))
     return options
 
 
-def apt(*words):
+def run_command(*words):
     environment = {**os.environ, "LC_ALL": "C"}
     return subprocess.run(words, capture_output=True, text=True, check=False, env=environment)
 
 
-def complaint(output, sources):
+def describe_update_error(output, sources):
     """Convert the errors of apt-get update into a message that names the repository."""
     lines = [line[3:] for line in output.splitlines() if line.startswith(("E: ", "W: "))]
     for source in sources:
@@ -140,16 +140,16 @@ def complaint(output, sources):
     return "; ".join(lines) or output.strip()
 
 
-def versions(options, name):
+def list_versions(options, name):
     """Return the available versions of a package, newest first."""
-    shown = apt("apt-cache", *options, "madison", name).stdout
+    shown = run_command("apt-cache", *options, "madison", name).stdout
     return list(dict.fromkeys(line.split("|")[1].strip() for line in shown.splitlines()))
 
 
-def chosen(options, package, sources):
+def choose_version(options, package, sources):
     """Return "name=version" for the newest matching version. Raises Missing with the alternatives."""
     name, prefix = package["name"], package["version"]
-    found = versions(options, name) or versions([], name)
+    found = list_versions(options, name) or list_versions([], name)
     matching = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found
     if matching:
         return f"{name}={matching[0]}"
@@ -159,7 +159,7 @@ def chosen(options, package, sources):
             f"[APT_VERSION_UNAVAILABLE] {repositories} does not provide {name} version {prefix}; "
             f"available: {', '.join(found)}"
         )
-    known = apt("apt-cache", *options, "pkgnames", package["like"]).stdout.split()
+    known = run_command("apt-cache", *options, "pkgnames", package["like"]).stdout.split()
     names = sorted(each for each in known if re.fullmatch(rf"{re.escape(package['like'])}[\d.-]*", each))
     raise Missing(
         f"[APT_PACKAGE_UNAVAILABLE] {repositories} does not provide {name}; "
@@ -171,17 +171,17 @@ def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     sources = module.params["sources"]
-    folder = tempfile.mkdtemp(prefix="cistern-apt-")
+    directory = tempfile.mkdtemp(prefix="cistern-apt-")
     try:
-        keys = {source["name"]: key_of(source) for source in sources}
-        options = read_lists(folder, sources, keys)
-        install = [chosen(options, package, sources) for package in module.params["packages"]]
+        keys = {source["name"]: fetch_key(source) for source in sources}
+        options = read_lists(directory, sources, keys)
+        install = [choose_version(options, package, sources) for package in module.params["packages"]]
     except Missing as error:
         module.fail_json(msg=with_context("Nothing was changed", with_default("[APT_UPDATE_FAILED]", f"{error}.")))
     finally:
-        shutil.rmtree(folder)
+        shutil.rmtree(directory)
     files = [{"path": source["key_path"], "content": keys[source["name"]], **KEY} for source in sources]
-    installed = apt("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
+    installed = run_command("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
     steps = [f"[APT_INSTALL] install {each.replace('=', ' ')}" for each in install if each not in installed]
     module.exit_json(changed=False, install=install, key_files=files, steps=steps)
 

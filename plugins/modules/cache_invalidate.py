@@ -6,7 +6,7 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
 from ansible_collections.cistern.core.plugins.module_utils.cache import node as cache_node
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import databases
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import list_databases
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
@@ -59,7 +59,7 @@ moved: {description: Whether slot ownership changed during the operation., type:
 """
 
 # Timeout in seconds for one command, such as FLUSHDB.
-PATIENCE = 120
+TIMEOUT = 120
 
 SPEC = {
     "targets": {
@@ -85,10 +85,10 @@ def run(module):
     def connect(number):
         # Replies are not decoded, because keys are arbitrary bytes.
         connection_args = options["addresses"], options["port"], options["password"]
-        return connection.connect(*connection_args, db=number, seconds=PATIENCE)
+        return connection.connect(*connection_args, db=number, seconds=TIMEOUT)
 
     client = connect(0)
-    ownership = cache_node.held(client)
+    ownership = cache_node.query_slot_ownership(client)
     if client.execute_command("ROLE")[0] != b"master":
         module.exit_json(changed=False, steps=[], role="replica", dropped={})
     steps, dropped = [], {}
@@ -99,13 +99,13 @@ def run(module):
         if keys and not module.check_mode:
             client.flushdb(asynchronous=True)
     targets = options["targets"]
-    for database in databases(client) if targets else ():
+    for database in list_databases(client) if targets else ():
         client = cache_node.Node(client, ownership) if ownership else connect(database)
         for index, target in enumerate(targets):
             if module.check_mode:
-                number, examples = invalidate.count(client, target, targets[:index])
+                number, examples = invalidate.count_keys(client, target, targets[:index])
             else:
-                number, examples = invalidate.drop(client, target)
+                number, examples = invalidate.delete_keys(client, target)
             if number:
                 dropped[target["family"]] = dropped.get(target["family"], 0) + number
                 steps.append(
@@ -118,13 +118,13 @@ def run(module):
         steps=steps,
         role="primary",
         dropped=dropped,
-        slots=redis_slots.ranges(ownership.own if ownership else range(redis_slots.COUNT)),
-        moved=not module.check_mode and ownership != cache_node.held(connect(0)),
+        slots=redis_slots.to_ranges(ownership.own if ownership else range(redis_slots.COUNT)),
+        moved=not module.check_mode and ownership != cache_node.query_slot_ownership(connect(0)),
     )
 
 
 def describe_target(target, database):
-    text = Pattern(target["pattern"]).filled(target["values"])
+    text = Pattern(target["pattern"]).substitute(target["values"])
     return f"{text} in database {database}" if database else text
 
 
@@ -136,7 +136,7 @@ def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     if connection.redis is None:
-        module.fail_json(msg=connection.MISSING, steps=[])
+        module.fail_json(msg=connection.LIBRARY_MISSING_MESSAGE, steps=[])
     try:
         run(module)
     except (connection.redis.RedisError, OSError) as error:

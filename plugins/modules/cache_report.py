@@ -6,13 +6,13 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import survey
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import scan_databases
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.election import (
     elect,
+    make_sync_probe,
     observe_shard,
-    sync_probe,
-    with_its_keys,
+    select_shard_nodes,
 )
 
 DOCUMENTATION = r"""
@@ -71,7 +71,7 @@ SPEC = {
     "seconds": {"type": "int", "default": 5},
 }
 # Divisor for the scan rate on a primary, which also serves the application.
-PRIMARY = 4
+PRIMARY_RATE_DIVISOR = 4
 
 
 def run(module):
@@ -82,22 +82,22 @@ def run(module):
 
     client = connect(0)
     started = time.monotonic()
-    before = facts.read(client)
+    before = facts.sample_info(client)
     # Read it first, to exclude the scan's own commands.
-    slow_log = facts.slow_log(client)
+    slow_log = facts.read_slow_log(client)
     shard = observe_shard(client)
-    nodes = with_its_keys(options["nodes"], shard)
-    election = elect(before["info"], options["host"], nodes, sync_probe(options["password"]))
+    nodes = select_shard_nodes(options["nodes"], shard)
+    election = elect(before["info"], options["host"], nodes, make_sync_probe(options["password"]))
     found = {"shard": shard._asdict()} if shard else {}
     if election.mine:
         os.nice(10)
-        divisor = PRIMARY if election.role == "primary" else 1
-        found["found"] = survey(connect, options["policy"], options["rate"] / divisor)
+        divisor = PRIMARY_RATE_DIVISOR if election.role == "primary" else 1
+        found["found"] = scan_databases(connect, options["policy"], options["rate"] / divisor)
     time.sleep(max(0, started + options["seconds"] - time.monotonic()))
-    statistics = facts.facts(before, facts.read(client))
+    statistics = facts.summarize_samples(before, facts.sample_info(client))
     statistics["slow_log"] = slow_log
-    statistics["latency"] = facts.latency(client)
-    statistics["snapshots"] = facts.setting(client, "save")
+    statistics["latency"] = facts.measure_latency(client)
+    statistics["snapshots"] = facts.read_setting(client, "save")
     module.exit_json(
         changed=False, role=election.role, walked=election.mine, why=election.why, facts=statistics, **found
     )
@@ -107,7 +107,7 @@ def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     if connection.redis is None:
-        module.exit_json(changed=False, role="", walked=False, why=connection.MISSING, facts={})
+        module.exit_json(changed=False, role="", walked=False, why=connection.LIBRARY_MISSING_MESSAGE, facts={})
     try:
         run(module)
     except (connection.redis.RedisError, OSError) as error:

@@ -8,9 +8,14 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import checkpoint
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job as warm_job
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker as warm_worker
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe import line, planned, replaced, sentence
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe import (
+    describe_plan,
+    describe_progress,
+    describe_result,
+    would_replace_keys,
+)
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
-from ansible_collections.cistern.core.plugins.module_utils.host import folders
+from ansible_collections.cistern.core.plugins.module_utils.host import directories
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection as resp
 
@@ -120,7 +125,7 @@ SPEC = {
 KEYS = ("deployment", "name", "host", "port", "password", "rate", "memory", "seconds")
 
 
-def job_of(params):
+def build_job(params):
     families = {
         name: {**family, "warm": {**family["warm"], "path": os.path.join(params["data_dir"], f"{name}.jsonl")}}
         for name, family in params["families"].items()
@@ -128,11 +133,11 @@ def job_of(params):
     return {**{key: params[key] for key in KEYS}, "families": families, "database": dict(params["database"] or {})}
 
 
-def write_ca_file(job, folder):
+def write_ca_file(job, directory):
     """Write the database's CA certificate to a file for libpq, and return the updated job."""
     text = job["database"].pop("ca", "")
     if text:
-        job["database"]["sslrootcert"] = os.path.join(folder, "database-ca.crt")
+        job["database"]["sslrootcert"] = os.path.join(directory, "database-ca.crt")
         checkpoint.write_text(job["database"]["sslrootcert"], text)
     return job
 
@@ -140,10 +145,10 @@ def write_ca_file(job, folder):
 def check(module, job):
     """Exit with the check mode result. Writes only to the module's temporary directory."""
     # Access tmpdir only if needed, because Ansible warns when it creates the directory.
-    folder = module.tmpdir if job["database"].get("ca") else ""
-    found = warm_job.look(write_ca_file(job, folder), module.params["samples"])
+    directory = module.tmpdir if job["database"].get("ca") else ""
+    found = warm_job.preview(write_ca_file(job, directory), module.params["samples"])
     broken = [with_context(each["family"], each["why"]) for each in found or [] if each["why"]]
-    steps = planned(job, found or [], module.params["files"])
+    steps = describe_plan(job, found or [], module.params["files"])
     result = {
         "steps": steps,
         "reports": found or [],
@@ -151,7 +156,7 @@ def check(module, job):
     }
     if broken:
         module.fail_json(msg=f"[CACHE_WARM_SOURCE_FAILED] Nothing was warmed. {'; '.join(broken)}.", **result)
-    changed = any(each["missing"] or replaced(job, each) for each in found or [])
+    changed = any(each["missing"] or would_replace_keys(job, each) for each in found or [])
     with warm_job.connect(job) as connection:
         slots = Slots(connection).texts() if found is not None else []
     module.exit_json(changed=changed, primary=found is not None, slots=slots, **result)
@@ -161,7 +166,7 @@ def describe_skipped_replica(job):
     return f"[CACHE_WARM_REPLICA_SKIPPED] skipped this replica of {job['deployment']}; only primaries are warmed"
 
 
-def run(module, job, folder):
+def run(module, job, directory):
     """Start a job or poll the running one, and return the module's result."""
     until = time.monotonic() + min(module.params["poll"], module.params["seconds"])
     name = module.params["follow"]
@@ -172,23 +177,25 @@ def run(module, job, folder):
                 module.exit_json(
                     changed=False, steps=[], reports=[], notes=[describe_skipped_replica(job)], primary=False, slots=[]
                 )
-        own_folder(folder)
-        name = _try_start(write_ca_file(job, folder), folder, until)
+        create_state_directory(directory)
+        name = _try_start(write_ca_file(job, directory), directory, until)
         if not name and not module.params["seconds"]:
-            reason = "cache_warm_seconds expired while another run was warming this cache"
+            reason = "cache_warm_timeout expired while another run was warming this cache"
             module.fail_json(msg=f"[CACHE_WARM_LOCK_TIMEOUT] Nothing was warmed: {reason}.", steps=[])
         if not name:
             return {
                 "steps": [],
                 "moving": {"message": "[CACHE_WARM_LOCKED] waiting for another warming run to finish", "follow": {}},
             }
-    found = _finish_timed_out_job(module, folder, name) if has_timed_out else warm_worker.follow(folder, name, until)
+    found = (
+        _finish_timed_out_job(module, directory, name) if has_timed_out else warm_worker.poll(directory, name, until)
+    )
     if not found["ended"]:
-        return {"steps": [], "moving": {"message": line(found["reports"]), "follow": {"follow": name}}}
+        return {"steps": [], "moving": {"message": describe_progress(found["reports"]), "follow": {"follow": name}}}
     if found["why"]:
         module.fail_json(msg=with_context("Warming stopped", f"{found['why']}."), steps=[])
     reports = found["reports"]
-    steps = [sentence(report) for report in reports]
+    steps = [describe_result(report) for report in reports]
     notes = (
         [f"[CACHE_WARM_KEYS_EVICTED] the server evicted {found['evicted']} keys during warming"]
         if found["evicted"]
@@ -204,37 +211,37 @@ def run(module, job, folder):
     return result
 
 
-def _finish_timed_out_job(module, folder, name):
+def _finish_timed_out_job(module, directory, name):
     """Return the final state of a job that has timed out, stopping it if needed. Fails if it does not stop."""
-    found = warm_worker.follow(folder, name, time.monotonic() + 2)
+    found = warm_worker.poll(directory, name, time.monotonic() + 2)
     if not found["ended"]:
-        warm_worker.stop(folder, name)
-        found = warm_worker.follow(folder, name, time.monotonic() + 10)
+        warm_worker.stop(directory, name)
+        found = warm_worker.poll(directory, name, time.monotonic() + 10)
     if not found["ended"]:
         reason = (
-            "cache_warm_seconds expired; the job was signalled to stop but is still waiting for its source or for Redis"
+            "cache_warm_timeout expired; the job was signalled to stop but is still waiting for its source or for Redis"
         )
         module.fail_json(msg=f"[CACHE_WARM_STOP_TIMEOUT] Warming did not finish: {reason}.", steps=[])
     return found
 
 
-def own_folder(folder):
+def create_state_directory(directory):
     """Create the instance's state directory with the owner of its parent, normally the service user.
 
     Both directories are private, because checkpoints contain key names.
     """
-    if not os.path.isdir(folder):
-        folders.make(os.path.dirname(folder), 0o700)
-        folders.make(folder, 0o700)
-        parent = os.stat(os.path.dirname(folder))
-        os.chown(folder, parent.st_uid, parent.st_gid)
+    if not os.path.isdir(directory):
+        directories.make(os.path.dirname(directory), 0o700)
+        directories.make(directory, 0o700)
+        parent = os.stat(os.path.dirname(directory))
+        os.chown(directory, parent.st_uid, parent.st_gid)
 
 
-def _try_start(job, folder, until):
+def _try_start(job, directory, until):
     """Start a job and return its ID, or None if another job still holds the lock at `until`."""
     while True:
         try:
-            return warm_worker.start(job, folder)
+            return warm_worker.start(job, directory)
         except warm_job.Busy:
             if time.monotonic() >= until:
                 return None
@@ -244,20 +251,20 @@ def _try_start(job, folder, until):
 def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    folder = os.path.join(module.params["state_dir"], module.params["name"])
-    job = job_of(module.params)
+    directory = os.path.join(module.params["state_dir"], module.params["name"])
+    job = build_job(module.params)
     try:
         # Stopping must work even if the server does not respond.
         if module.params["stop"] and not module.params["follow"]:
-            names = warm_worker.running(folder)
+            names = warm_worker.list_running(directory)
             if not module.check_mode:
-                warm_worker.end(folder, names)
+                warm_worker.stop_and_wait(directory, names)
             steps = ["[CACHE_WARM_STOP] stop the running cache warming job"] if names else []
             module.exit_json(primary=True, steps=steps, changed=bool(names), reports=[])
         if module.check_mode:
             check(module, job)
-        module.exit_json(**{"changed": False, "primary": True, **run(module, job, folder)})
-    except (resp.Refused, resp.LibraryMissing, warm_worker.Lost, OSError) as error:
+        module.exit_json(**{"changed": False, "primary": True, **run(module, job, directory)})
+    except (resp.ErrorReply, resp.LibraryMissing, warm_worker.JobLost, OSError) as error:
         module.fail_json(msg=with_default("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
 
 

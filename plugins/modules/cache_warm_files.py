@@ -7,7 +7,7 @@ import os
 import shutil
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic, folders
+from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories
 
 DOCUMENTATION = r"""
 module: cache_warm_files
@@ -19,7 +19,7 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  folder: {description: Destination directory on the host., type: path, required: true}
+  directory: {description: Destination directory on the host., type: path, required: true}
   files:
     description: The source files, one per family.
     type: list
@@ -34,7 +34,7 @@ options:
 EXAMPLES = r"""
 - name: Copy the source file for user profiles
   cistern.core.cache_warm_files:
-    folder: /var/lib/cistern/cache-warm-data/redis
+    directory: /var/lib/cistern/cache-warm-data/redis
     files:
       - {family: user_profile, file: /srv/inventory/warm/users.jsonl}
 """
@@ -44,7 +44,7 @@ wanted: {description: Families whose file must be transferred., type: list, retu
 """
 
 SPEC = {
-    "folder": {"type": "path", "required": True},
+    "directory": {"type": "path", "required": True},
     "files": {
         "type": "list",
         "elements": "dict",
@@ -61,11 +61,11 @@ ENDING = ".jsonl"
 MODE = 0o640
 
 
-def observe(folder):
+def observe(directory):
     """Return {family: {sha256, gid, mode}} for the existing files."""
     found = {}
-    for name in sorted(os.listdir(folder)) if os.path.isdir(folder) else []:
-        path = os.path.join(folder, name)
+    for name in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
+        path = os.path.join(directory, name)
         stat = os.stat(path)
         if name.endswith(ENDING):
             found[name[: -len(ENDING)]] = {"sha256": _digest(path), "gid": stat.st_gid, "mode": stat.st_mode & 0o777}
@@ -93,14 +93,14 @@ def plan(files, gid, have):
     return steps + [("remove", family) for family in sorted(obsolete)]
 
 
-def apply(step, folder, sent, gid):
+def apply(step, directory, sent, gid):
     action, family = step
-    path = os.path.join(folder, family + ENDING)
+    path = os.path.join(directory, family + ENDING)
     if action == "remove":
         os.unlink(path)
         return
     if action == "write":
-        folders.make(folder)
+        directories.make(directory)
         with open(sent[family], "rb") as source, atomic.replacing(path, MODE, (0, gid)) as target:
             shutil.copyfileobj(source, target)
         return
@@ -111,14 +111,14 @@ def apply(step, folder, sent, gid):
 def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    folder, files = module.params["folder"], module.params["files"]
+    directory, files = module.params["directory"], module.params["files"]
     try:
         gid = grp.getgrnam(module.params["group"]).gr_gid
     except KeyError:
         # The cache services are not installed yet. playbooks/cache.yml sets the group later.
         gid = 0
     sent = {file["family"]: file["sent"] for file in files if file["sent"]}
-    steps = plan(files, gid, observe(folder))
+    steps = plan(files, gid, observe(directory))
     messages = {
         "write": "[FILE_WRITE] write the warming file for",
         "own": "[FILE_SET_PERMISSIONS] set the group and mode of the warming file for",
@@ -130,7 +130,7 @@ def main():
     }
     if not module.check_mode and not result["wanted"]:
         for step in steps:
-            apply(step, folder, sent, gid)
+            apply(step, directory, sent, gid)
     module.exit_json(changed=bool(steps), **result)
 
 

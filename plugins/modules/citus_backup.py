@@ -6,7 +6,7 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
 
 DOCUMENTATION = r"""
@@ -21,7 +21,7 @@ version_added: 0.1.0
 options:
   unit: {description: Name prefix of the node's backup units., type: str, required: true}
   state: {description: State directory of the backup units., type: path, required: true}
-  verb: {description: The operation to run., type: str, choices: [full, differential, point], required: true}
+  operation: {description: The operation to run., type: str, choices: [full, differential, point], required: true}
   name: {description: Name of the restore point., type: str, default: ''}
 """
 EXAMPLES = r"""
@@ -29,7 +29,7 @@ EXAMPLES = r"""
   cistern.core.citus_backup:
     unit: cistern-citus-backup-citus
     state: /var/lib/cistern/citus-backup/citus
-    verb: point
+    operation: point
     name: before-migration
 """
 RETURN = r"""
@@ -39,11 +39,11 @@ steps: {description: "Actions that were taken, or would be taken in check mode."
 SPEC = {
     "unit": {"type": "str", "required": True},
     "state": {"type": "path", "required": True},
-    "verb": {"type": "str", "choices": ["full", "differential", "point"], "required": True},
+    "operation": {"type": "str", "choices": ["full", "differential", "point"], "required": True},
     "name": {"type": "str", "default": ""},
     **CONFIRM_OPTION,
 }
-SENTENCES = {
+CHECK_MODE_STEPS = {
     "full": "[BACKUP_CREATE] take a full backup of this node",
     "differential": "[BACKUP_CREATE] take a differential backup of this node",
     "point": "[BACKUP_CREATE_RESTORE_POINT] create a restore point on all nodes",
@@ -55,11 +55,11 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     if module.check_mode:
-        module.exit_json(changed=True, steps=[SENTENCES[params["verb"]]])
-    programs = Programs(params["unit"], params["state"], "citus.yml")
+        module.exit_json(changed=True, steps=[CHECK_MODE_STEPS[params["operation"]]])
+    programs = BackupJobRunner(params["unit"], params["state"], "citus.yml")
     request = {"name": params["name"], "confirm": [target.strip() for target in params["confirm"]]}
     try:
-        found = programs.run(params["verb"], {key: value for key, value in request.items() if value})
+        found = programs.run(params["operation"], {key: value for key, value in request.items() if value})
     except Refused as error:
         problem = with_context("Backup failed", with_default("[BACKUP_FAILED]", error))
         module.fail_json(msg=f"{problem}. See journalctl -u '{params['unit']}@*'", steps=[])

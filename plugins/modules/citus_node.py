@@ -10,22 +10,22 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of, refusal
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint, format_refusal
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import observe
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import guarded_plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_with_guard
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
-    afterwards,
+    collect_notes,
     describe,
-    fresh,
-    names,
-    notes,
+    format_nodes,
+    make_empty_state,
+    map_host_names,
     plan,
-    shown,
+    predict_nodes,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 DOCUMENTATION = r"""
@@ -98,7 +98,7 @@ ROUNDS = 4
 
 def apply(connection, step: Step, want: Want, until):
     """Run one step. Return the progress if shard moves are still running, otherwise None."""
-    do, address = step["do"], citus_cluster.parts(step["endpoint"]) if "endpoint" in step else None
+    do, address = step["do"], citus_cluster.split_endpoint(step["endpoint"]) if "endpoint" in step else None
     if do == "coordinator":
         citus_sql.run(connection, "SELECT pg_catalog.citus_set_coordinator_host(%s, %s)", address)
         wait_for_sync(connection)
@@ -109,13 +109,13 @@ def apply(connection, step: Step, want: Want, until):
     elif do == "activate":
         citus_sql.run(connection, "SELECT pg_catalog.citus_activate_node(%s, %s)", address)
     elif do in ("take_shards", "drain"):
-        citus_moves.set_shards(connection, step["endpoint"], do == "take_shards")
+        citus_moves.set_should_have_shards(connection, step["endpoint"], do == "take_shards")
     elif do == "move":
         citus_moves.start(connection, want["shard_transfer_mode"], drain_only=not step["rebalance"])
     elif do == "wait":
-        job = citus_cluster.job(connection)
+        job = citus_cluster.find_rebalance_job(connection)
         pause = time.monotonic() + want["poll"]
-        return citus_moves.wait(connection, job["id"], until, pause, names(want)) if job else None
+        return citus_moves.wait(connection, job["id"], until, pause, map_host_names(want)) if job else None
     elif do == "forget":
         citus_sql.run(connection, "SELECT pg_catalog.citus_disable_node(%s, %s, synchronous := true)", address)
         citus_sql.run(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
@@ -133,31 +133,31 @@ def _is_unsynced(node):
 def wait_for_sync(connection, seconds=60):
     """Wait for metadata to sync to all active nodes. Citus rejects node changes until then."""
     until = time.monotonic() + seconds
-    while late := [name for name, node in citus_cluster.nodes(connection).items() if _is_unsynced(node)]:
+    while late := [name for name, node in citus_cluster.read_nodes(connection).items() if _is_unsynced(node)]:
         if time.monotonic() > until:
             raise Failed(f"[CITUS_METADATA_SYNC_TIMEOUT] metadata did not sync to {', '.join(late)} within {seconds} s")
         time.sleep(0.2)
 
 
-def put_back(connection, want: Want):
+def cancel_drain(connection, want: Want):
     """Cancel the moves and allow shards on the draining nodes again, so that new tables use them."""
     citus_moves.stop(connection)
-    found = citus_cluster.nodes(connection)
+    found = citus_cluster.read_nodes(connection)
     for node in want["nodes"]:
-        endpoint = endpoint_of(node)
+        endpoint = format_endpoint(node)
         if node["state"] == "absent" and endpoint in found and not found[endpoint]["takes"]:
-            citus_moves.set_shards(connection, endpoint, True)
+            citus_moves.set_should_have_shards(connection, endpoint, True)
 
 
-def take(module, connection, want: Want):
+def converge_nodes(module, connection, want: Want):
     """Observe, plan and apply until no steps remain. Return {steps, notes, health, diff, moving}."""
-    hosts, until = names(want), time.monotonic() + want["seconds"]
+    hosts, until = map_host_names(want), time.monotonic() + want["seconds"]
     result: dict = {"steps": []}
     for _round in range(ROUNDS):
         have = observe(connection, want)
-        steps = guarded_plan(want, have)
-        result["diff"] = result.get("diff") or diff(want, have)
-        result.update(notes=notes(want, have), health=citus_health.health(have, hosts))
+        steps = plan_with_guard(want, have)
+        result["diff"] = result.get("diff") or build_diff(want, have)
+        result.update(notes=collect_notes(want, have), health=citus_health.evaluate_health(have, hosts))
         if module.check_mode:
             return {**result, "steps": [describe(step, hosts) for step in steps]}
         if not steps:
@@ -170,21 +170,21 @@ def take(module, connection, want: Want):
             except (citus_sql.Error, Failed) as error:
                 undone = ""
                 if step["do"] in ("drain", "move", "wait"):
-                    put_back(connection, want)
+                    cancel_drain(connection, want)
                     undone = " The moves were cancelled. Completed moves remain; rerun to continue."
-                problem = with_context(f"Failed to {text_of(text)}", citus_sql.coded_message(error))
+                problem = with_context(f"Failed to {text_of(text)}", citus_sql.format_coded_error(error))
                 module.fail_json(msg=f"{problem}.{undone}", changed=True, **result)
             if moving:
                 return {**result, "moving": moving}
-    settled(module, plan(want, observe(connection, want)), lambda step: describe(step, hosts), result)
+    fail_unless_converged(module, plan(want, observe(connection, want)), lambda step: describe(step, hosts), result)
     return result
 
 
-def prove(module, connection, want: Want, result):
+def verify_connections(module, connection, want: Want, result):
     """After a change, fail if nodes cannot open new connections to each other. Open ones would hide the problem."""
     if module.check_mode or "moving" in result or not (want["prove"] or result["steps"]):
         return
-    failed = citus_health.refused(connection, names(want))
+    failed = citus_health.find_failed_connections(connection, map_host_names(want))
     if failed:
         text = (
             "[CITUS_NODE_CONNECTION_REFUSED] The change was applied, but connections between nodes fail: "
@@ -195,8 +195,8 @@ def prove(module, connection, want: Want, result):
         )
 
 
-def diff(want: Want, have: Have):
-    before, after = (shown(nodes, names(want)) for nodes in (have["nodes"], afterwards(want, have)))
+def build_diff(want: Want, have: Have):
+    before, after = (format_nodes(nodes, map_host_names(want)) for nodes in (have["nodes"], predict_nodes(want, have)))
     return [{"before_header": "nodes", "after_header": "nodes", "before": before, "after": after}]
 
 
@@ -205,19 +205,22 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want = typing.cast("Want", {**module.params, "check": module.check_mode})
     try:
-        with citus_sql.connected(module) as connection:
-            result = take(module, connection, want)
-            prove(module, connection, want, result)
+        with citus_sql.connect_with_lock(module) as connection:
+            result = converge_nodes(module, connection, want)
+            verify_connections(module, connection, want, result)
     except citus_sql.Absent as error:
         if not module.check_mode:
             module.fail_json(msg=with_context("The cluster is not available", f"{error}."), steps=[])
-        have = fresh(want)
-        result = {"steps": [describe(step, names(want)) for step in plan(want, have)], "diff": diff(want, have)}
+        have = make_empty_state(want)
+        result = {
+            "steps": [describe(step, map_host_names(want)) for step in plan(want, have)],
+            "diff": build_diff(want, have),
+        }
         result["notes"] = [f"[CITUS_NOT_PROVISIONED] the cluster does not exist yet: {text_of(error)}"]
     except Refused as error:
-        module.fail_json(msg=refusal(error), steps=[])
+        module.fail_json(msg=format_refusal(error), steps=[])
     except (citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.coded_message(error)}.", steps=[])
+        module.fail_json(msg=f"{citus_sql.format_coded_error(error)}.", steps=[])
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

@@ -71,11 +71,11 @@ def observe(module):
     """Report which role is in use."""
     params = module.params
     have = citus_roles.observe(citus_sql.connect(params), params["roles"], params["password"])
-    state = citus_roles.state(params["roles"], have)
+    state = citus_roles.determine_state(params["roles"], have)
     module.exit_json(changed=False, steps=[], role=state["name"] if state else "")
 
 
-def give(module):
+def converge_roles(module):
     """Create the roles and set their passwords."""
     params = module.params
     roles, password = params["roles"], params["password"]
@@ -86,7 +86,7 @@ def give(module):
         return steps
 
     try:
-        with citus_sql.connected(module) as connection:
+        with citus_sql.connect_with_lock(module) as connection:
 
             def replan():
                 return plan(citus_roles.observe(connection, roles, password))
@@ -105,14 +105,14 @@ def give(module):
     module.exit_json(changed=bool(result["steps"]), **result)
 
 
-def wait(module):
+def wait_for_clients(module):
     """Wait for the grace period or, if all applications were restarted, until the other role is idle."""
     params, left = module.params, []
     others = [name for name in params["roles"] if name != params["role"]]
     began = seen = time.monotonic()
     connection = None if module.check_mode else citus_sql.connect(params)
     while connection:
-        left, now = citus_roles.left(connection, others, params["nodes"]), time.monotonic()
+        left, now = citus_roles.list_client_sessions(connection, others, params["nodes"]), time.monotonic()
         seen = now if left else seen
         if (params["restarted"] and now - seen > QUIET_SECONDS) or now - began > params["seconds"]:
             break
@@ -124,9 +124,11 @@ def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        {"observe": observe, "alone": give, "beside": give, "wait": wait}[module.params["phase"]](module)
+        {"observe": observe, "alone": converge_roles, "beside": converge_roles, "wait": wait_for_clients}[
+            module.params["phase"]
+        ](module)
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.coded_message(error)}.")
+        module.fail_json(msg=f"{citus_sql.format_coded_error(error)}.")
 
 
 if __name__ == "__main__":

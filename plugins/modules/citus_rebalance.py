@@ -8,14 +8,14 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import refusal
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_refusal
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION, TRANSFER_MODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import (
     STEP_HAZARDS,
     describe,
-    evenness,
-    names,
+    describe_distribution,
+    map_host_names,
     plan,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
@@ -84,7 +84,10 @@ ROUNDS = 4
 def observe(connection, want: Want) -> Have:
     have = citus_cluster.observe(connection, [])
     can_plan = have["group"] == 0 and citus_cluster.is_intact(have) and not have["job"] and not want["stop"]
-    return {**have, "moves": citus_cluster.planned(connection, want["strategy"] or None) if can_plan else []}
+    return {
+        **have,
+        "moves": citus_cluster.read_rebalance_plan(connection, want["strategy"] or None) if can_plan else [],
+    }
 
 
 def apply(connection, step: Step, want: Want, until):
@@ -94,15 +97,15 @@ def apply(connection, step: Step, want: Want, until):
     elif step["do"] == "stop":
         citus_moves.stop(connection)
     elif step["do"] == "wait":
-        job = citus_cluster.job(connection)
+        job = citus_cluster.find_rebalance_job(connection)
         pause = time.monotonic() + want["poll"]
-        return citus_moves.wait(connection, job["id"], until, pause, names(want)) if job else None
+        return citus_moves.wait(connection, job["id"], until, pause, map_host_names(want)) if job else None
     return None
 
 
-def take(module, connection, want: Want):
+def run_rebalance(module, connection, want: Want):
     """Observe, plan and apply until no steps remain. Return {steps, notes, moves, moving}."""
-    hosts, until = names(want), time.monotonic() + want["seconds"]
+    hosts, until = map_host_names(want), time.monotonic() + want["seconds"]
     result: dict = {"steps": [], "moves": []}
     for _round in range(ROUNDS):
         have = observe(connection, want)
@@ -110,7 +113,7 @@ def take(module, connection, want: Want):
         guard(steps, STEP_HAZARDS, want, have)
         result["steps"] += [describe(step, hosts) for step in steps]
         result["moves"] += have["moves"]
-        result["notes"] = evenness(have, hosts)
+        result["notes"] = describe_distribution(have, hosts)
         if not steps or module.check_mode:
             break
         for step in steps:
@@ -118,7 +121,9 @@ def take(module, connection, want: Want):
                 moving = apply(connection, step, want, until)
             except (citus_sql.Error, Failed) as error:
                 citus_moves.stop(connection)
-                problem = with_context(f"Failed to {text_of(describe(step, hosts))}", citus_sql.coded_message(error))
+                problem = with_context(
+                    f"Failed to {text_of(describe(step, hosts))}", citus_sql.format_coded_error(error)
+                )
                 module.fail_json(msg=f"{problem}. The moves were cancelled.", changed=True, **result)
             if moving:
                 return {**result, "moving": moving}
@@ -129,12 +134,12 @@ def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        with citus_sql.connected(module) as connection:
-            result = take(module, connection, module.params)
+        with citus_sql.connect_with_lock(module) as connection:
+            result = run_rebalance(module, connection, module.params)
     except Refused as error:
-        module.fail_json(msg=refusal(error), steps=[])
+        module.fail_json(msg=format_refusal(error), steps=[])
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.coded_message(error)}.", steps=[])
+        module.fail_json(msg=f"{citus_sql.format_coded_error(error)}.", steps=[])
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describ
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.disk import observe_disk
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 
 DOCUMENTATION = r"""
 module: citus_restore
@@ -94,7 +94,7 @@ def observe(params, programs):
     return {**found, "points": listed["points"], "backups": listed["backups"]}
 
 
-def take(params, programs):
+def run_phase(params, programs):
     """Run a phase and return (steps, notes, problem)."""
     restore, phase = Restore(params["node"], programs, params["plan"], params["hba"]), params["phase"]
     if phase == "finish" and params["problems"]:
@@ -117,7 +117,7 @@ def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
-    programs = Programs(params["unit"], params["state"], "citus.yml")
+    programs = BackupJobRunner(params["unit"], params["state"], "citus.yml")
     result: dict = {"steps": [], "problem": ""}
     try:
         if params["phase"] == "observe":
@@ -125,9 +125,9 @@ def main():
         if module.check_mode:
             steps = [] if params["problems"] else [describe(params["phase"], params["node"], params["plan"])]
             module.exit_json(changed=bool(steps), steps=steps, problem="", journal={})
-        result["steps"], result["notes"], result["problem"] = take(params, programs)
+        result["steps"], result["notes"], result["problem"] = run_phase(params, programs)
     except ERRORS as error:
-        reason = citus_sql.sentence(error) if isinstance(error, citus_sql.Error) else error
+        reason = citus_sql.format_error(error) if isinstance(error, citus_sql.Error) else error
         result["problem"] = with_default("[RESTORE_FAILED]", reason)
         if params["phase"] == "observe":
             module.fail_json(msg=with_context("Nothing was changed", result["problem"]), steps=[])

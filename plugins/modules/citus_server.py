@@ -7,13 +7,17 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import apply, kept_data_prefix
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Step
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import FAILURES, look, sentence
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
+    FAILURES,
+    format_node_error,
+    inspect_node,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import folder
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import config_dir
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import describe, notes, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, describe, plan
 from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import each, settled
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
 DOCUMENTATION = r"""
@@ -95,7 +99,7 @@ SPEC = {
 }
 
 
-def restarting(steps: list[Step], reports_only) -> list[Step]:
+def select_restart_steps(steps: list[Step], reports_only) -> list[Step]:
     """Return the steps for the restart phase, or [] if no restart is needed.
 
     An upgrade can also change files. In check mode (`reports_only`), the change phase has already reported them.
@@ -105,16 +109,16 @@ def restarting(steps: list[Step], reports_only) -> list[Step]:
     return [step for step in steps if step["do"] == "restart" or not (reports_only or step["do"] == "reload")]
 
 
-def trusted(want, have):
+def list_trust_files(want, have):
     """Return the files that authenticate other nodes: the CA file, and pg_ident.conf if the cluster exists."""
-    return [want["tls"]["ca"], *([f"{folder(want)}/pg_ident.conf"] if have["exists"] else [])]
+    return [want["tls"]["ca"], *([f"{config_dir(want)}/pg_ident.conf"] if have["exists"] else [])]
 
 
-def trust(module):
+def update_trust(module):
     """Write the trusted CAs and node names, and reload a running server."""
-    want, have = look(module.params)
-    want["files"] = [file for file in want["files"] if file["path"] in trusted(want, have)]
-    outdated = [file["path"] for file in want["files"] if files.differs(file, have["files"].get(file["path"]))]
+    want, have = inspect_node(module.params)
+    want["files"] = [file for file in want["files"] if file["path"] in list_trust_files(want, have)]
+    outdated = [file["path"] for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
     steps: list[Step] = [{"do": "write", "path": path} for path in outdated]
     if outdated and have["running"]:
         steps.append({"do": "reload"})
@@ -126,21 +130,21 @@ def trust(module):
 
 def revert(module):
     """Withdraw settings that another node failed to start with."""
-    want, have = look(module.params)
+    want, have = inspect_node(module.params)
     changed = bool(have["running"]) and not module.check_mode and rollback.restore({**want, "files": []}, have)
     if changed:
         apply({"do": "reload"}, want, have)
     module.exit_json(changed=changed, steps=["[CITUS_CONFIG_REVERT] restore the previous settings"] if changed else [])
 
 
-def take(module):
-    want, have = look(module.params)
+def converge_server(module):
+    want, have = inspect_node(module.params)
     if module.check_mode and want["tls"]["authority"] and not have["tls"]["trusts"]:
         # The trust phase has already reported these files.
-        want["files"] = [file for file in want["files"] if file["path"] not in trusted(want, have)]
+        want["files"] = [file for file in want["files"] if file["path"] not in list_trust_files(want, have)]
     steps = plan(want, have)
     if want["restart"]:
-        steps = restarting(steps, module.check_mode)
+        steps = select_restart_steps(steps, module.check_mode)
     confirmed = [risk.loss for risk in guard(steps, STEP_HAZARDS, want, have)]
     if not have["exists"] and have["data"]["has_files"]:
         confirmed.append(
@@ -148,7 +152,7 @@ def take(module):
             f"To use them again, stop the server and move that directory back to {want['data_dir']}."
         )
     actions = [step for step in steps if step["do"] != "report"]
-    _files, secret = files.revealed(module.params["files"])
+    _files, secret = files.merge_secret_content(module.params["files"])
     result = {
         "steps": [describe(step, want) for step in actions],
         "diff": [
@@ -156,15 +160,15 @@ def take(module):
             for file in [want["conf"], *want["files"]]
             if file["path"] not in secret and any(step.get("path") == file["path"] for step in actions)
         ],
-        "notes": [*confirmed, *notes(want, have)],
+        "notes": [*confirmed, *collect_notes(want, have)],
     }
     if actions and not module.check_mode:
-        each(lambda step: apply(step, want, have), lambda step: describe(step, want), FAILURES)(actions)
+        make_step_runner(lambda step: apply(step, want, have), lambda step: describe(step, want), FAILURES)(actions)
         module.params["tls"]["rotate"] = False
-        want, have = look(module.params)
+        want, have = inspect_node(module.params)
         steps = plan(want, have)
         remaining = [step for step in steps if step["do"] != "report"]
-        settled(module, remaining, lambda step: describe(step, want), result)
+        fail_unless_converged(module, remaining, lambda step: describe(step, want), result)
         if not steps:
             rollback.discard(want)
     result["pending"] = [describe(step, want) for step in steps if step["do"] == "report"]
@@ -175,9 +179,9 @@ def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        {"trust": trust, "revert": revert}.get(module.params["phase"], take)(module)
+        {"trust": update_trust, "revert": revert}.get(module.params["phase"], converge_server)(module)
     except FAILURES as error:
-        module.fail_json(msg=sentence(error, module.params))
+        module.fail_json(msg=format_node_error(error, module.params))
 
 
 if __name__ == "__main__":

@@ -5,13 +5,18 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import refusal
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_refusal
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Step
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import observe
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import STEP_HAZARDS, describe, notes, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import (
+    STEP_HAZARDS,
+    collect_notes,
+    describe,
+    plan,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
@@ -79,7 +84,7 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want, done = module.params["tables"], []
     try:
-        with citus_sql.connected(module) as connection:
+        with citus_sql.connect_with_lock(module) as connection:
             have = observe(connection)
             steps = plan(want, have)
             guard(steps, STEP_HAZARDS, module.params, have)
@@ -88,7 +93,7 @@ def main():
                 apply(connection, step)
             if steps and not module.check_mode:
                 have = observe(connection)
-                settled(module, plan(want, have), describe, {"steps": done})
+                fail_unless_converged(module, plan(want, have), describe, {"steps": done})
     except citus_sql.Absent as error:
         if not module.check_mode:
             module.fail_json(msg=with_context("The cluster is not available", f"{error}."), steps=[])
@@ -96,13 +101,13 @@ def main():
             changed=False, steps=[], notes=[f"[CITUS_NOT_PROVISIONED] no tables exist yet: {text_of(error)}"]
         )
     except Refused as error:
-        module.fail_json(msg=refusal(error), steps=done)
+        module.fail_json(msg=format_refusal(error), steps=done)
     except (citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
-        problem = f"{citus_sql.coded_message(error)}."
+        problem = f"{citus_sql.format_coded_error(error)}."
         if done:
             problem = with_context(f"Failed to {text_of(done[-1])}", problem)
         module.fail_json(msg=problem, steps=done, changed=bool(done))
-    module.exit_json(changed=bool(steps), steps=[describe(step) for step in steps], notes=notes(want, have))
+    module.exit_json(changed=bool(steps), steps=[describe(step) for step in steps], notes=collect_notes(want, have))
 
 
 if __name__ == "__main__":

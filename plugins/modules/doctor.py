@@ -6,7 +6,7 @@ module: doctor
 short_description: Evaluate the state of all hosts and report findings
 description:
   - Runs on the controller. Reads the result of M(cistern.core.doctor_probe) from the registered variable
-    C(__doctor_probed) of each host, and the topology from C(__redis_check) and C(__citus_check).
+    C(__doctor_probe_result) of each host, and the topology from C(__redis_check) and C(__citus_check).
   - Changes no host. Findings do not make this task fail.
 author: Cistern (@cistern)
 version_added: 0.1.0

@@ -27,7 +27,7 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  folders: {description: Directories whose disk usage is reported., type: list, elements: path, default: []}
+  directories: {description: Directories whose disk usage is reported., type: list, elements: path, default: []}
   redis:
     description: The host's Redis instance.
     type: dict
@@ -35,7 +35,7 @@ options:
       unit: {description: The systemd unit., type: str, required: true}
       conf: {description: Path of redis.conf., type: path, required: true}
       log: {description: Path of the log file., type: str, default: ''}
-      folder: {description: The data directory., type: path, required: true}
+      directory: {description: The data directory., type: path, required: true}
       certificates: {description: Paths of the TLS certificates., type: list, elements: path, default: []}
       addresses: {description: The addresses that clients connect to., type: list, elements: str, required: true}
       port: {description: The TCP port., type: int, required: true}
@@ -73,7 +73,7 @@ options:
 EXAMPLES = r"""
 - name: Inspect the host
   cistern.core.doctor_probe:
-  register: __doctor_probed
+  register: __doctor_probe_result
 """
 RETURN = r"""
 evidence:
@@ -91,12 +91,12 @@ SERVER = {
     "password": {"type": "str", "required": True, "no_log": True},
 }
 SPEC = {
-    "folders": {"type": "list", "elements": "path", "default": []},
+    "directories": {"type": "list", "elements": "path", "default": []},
     "redis": {
         "type": "dict",
         "options": {
             **SERVER,
-            "folder": {"type": "path", "required": True},
+            "directory": {"type": "path", "required": True},
             "certificates": {"type": "list", "elements": "path", "default": []},
         },
     },
@@ -128,8 +128,8 @@ SPEC = {
 def observe(params):
     """Inspect the components concurrently, so that their timeouts do not add up."""
     begun = time.time()
-    sockets = doctor_unit.listening()
-    parts = {"machine": lambda: doctor_machine.observe(params["folders"])}
+    sockets = doctor_unit.list_listening_sockets()
+    parts = {"machine": lambda: doctor_machine.observe(params["directories"])}
     if params["redis"]:
         parts["redis"] = lambda: doctor_redis.observe(params["redis"], sockets)
     if params["sentinel"]:

@@ -4,7 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host import files, folders, libraries
+from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, libraries
 
 DOCUMENTATION = r"""
 module: managed_files
@@ -57,8 +57,10 @@ def main():
         for file in module.params["files"]
     ]
     have = files.observe([file["path"] for file in wanted])
-    changed = [file for file in wanted if files.differs(file, have[file["path"]])]
-    inaccessible = [text for file in changed if (text := folders.closed_to(file["path"], file["owner"]))]
+    changed = [file for file in wanted if files.list_differences(file, have[file["path"]])]
+    inaccessible = [
+        text for file in changed if (text := directories.explain_inaccessible_parent(file["path"], file["owner"]))
+    ]
     if inaccessible:
         module.fail_json(
             msg=(

@@ -12,9 +12,9 @@ from ansible_collections.cistern.core.plugins.module_utils.host import changelog
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import wanted as wanted_instance
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import build_want as wanted_instance
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import wanted as wanted_sentinel
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import build_want as wanted_sentinel
 from ansible_collections.cistern.core.plugins.module_utils.units.options import UNITS
 
 DOCUMENTATION = r"""
@@ -93,36 +93,40 @@ SPEC = {
 
 
 def observe_instance(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import drift
+    from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import detect_instance_drift
 
-    return drift(wanted_instance(params, "observe"))
+    return detect_instance_drift(wanted_instance(params, "observe"))
 
 
 def observe_sentinel(params, check):
-    from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import drift
+    from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import detect_sentinel_drift
 
-    return drift(wanted_sentinel(params, "observe", check))
+    return detect_sentinel_drift(wanted_sentinel(params, "observe", check))
 
 
 def observe_node(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import FAILURES, drift, sentence
+    from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
+        FAILURES,
+        detect_server_drift,
+        format_node_error,
+    )
 
     try:
-        return drift(params)
+        return detect_server_drift(params)
     except FAILURES as error:
-        raise RuntimeError(sentence(error, params)) from error
+        raise RuntimeError(format_node_error(error, params)) from error
 
 
 def observe_cluster(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import drift
+    from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import detect_membership_drift
 
-    return drift(params)
+    return detect_membership_drift(params)
 
 
 def observe_tables(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import drift
+    from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import detect_table_drift
 
-    return drift(params)
+    return detect_table_drift(params)
 
 
 def observe_citus_health(params, _check):
@@ -175,7 +179,7 @@ def main():
     server = "redis-server" if params["instance"] else "redis-sentinel"
     if server not in host_facts["packages"] and (params["instance"] or params["sentinel"] or {}).get("certificate"):
         # The controller checks the version that apt would install for TLS vulnerabilities.
-        host_facts["closed"] = changelog.closed_by_offered(server) if host_facts["offered"] else None
+        host_facts["closed"] = changelog.read_candidate_fixed_cves(server) if host_facts["offered"] else None
     host_facts["paths"] = reports.get("instance", {}).pop("paths", {})
     host_facts["wrong"] = reports.get("instance", {}).pop("wrong", [])
     notes = [note for report in reports.values() for note in report["notes"]]

@@ -6,9 +6,9 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import client_list
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
-from ansible_collections.cistern.core.plugins.module_utils.redis import connected
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, parse_pairs
 
 DOCUMENTATION = r"""
 module: redis_audit
@@ -56,9 +56,9 @@ SPEC = {
 }
 
 
-def users(client):
+def list_users(client):
     """Return [{name, on, open, rules, connected}] for all ACL users, without password hashes."""
-    connections = connected.by_user(client)
+    connections = client_list.list_addresses_by_user(client)
     found = []
     for entry in client.execute_command("ACL", "LIST"):
         _user, name, *words = entry.split()
@@ -70,10 +70,10 @@ def users(client):
     return found
 
 
-def refused(client):
+def list_denied_requests(client):
     """Return [{user, reason, what, count, from}] for the last 128 entries of ACL LOG."""
     found = []
-    for entry in map(pairs, client.execute_command("ACL", "LOG", "128")):
+    for entry in map(parse_pairs, client.execute_command("ACL", "LOG", "128")):
         info = dict(word.partition("=")[::2] for word in entry["client-info"].split())
         address = info.get("addr", "").rpartition(":")[0]
         about = {"user": entry["username"], "reason": entry["reason"], "what": entry["object"]}
@@ -81,7 +81,7 @@ def refused(client):
     return found
 
 
-def calls(client):
+def count_calls(client):
     """Return {command: call count}, excluding administrative commands. Redis does not count calls per user."""
     found = {name[len("cmdstat_") :].lower(): each["calls"] for name, each in client.info("commandstats").items()}
     # A command that was always denied has a count of 0.
@@ -96,12 +96,12 @@ def _strip_subcommand(name):
     return name.partition("|")[0]
 
 
-def beyond(counts, allowed_commands):
+def exclude_commands(counts, allowed_commands):
     """Return the entries of {command: call count} that are not in the set of allowed commands."""
     return {name: count for name, count in counts.items() if not {name, _strip_subcommand(name)} & allowed_commands}
 
 
-def allowed(client, rules):
+def list_allowed_commands(client, rules):
     """Return the set of commands that ACL rules allow. Later rules override earlier ones (src/acl.c)."""
     found: set = set()
     for word in rules.split():
@@ -119,14 +119,14 @@ def main():
     params = module.params
     try:
         client = redis_server.connect(params["addresses"][:1], [params["port"]], [params["password"]])
-        counts, allowed_commands = calls(client), allowed(client, params["rules"])
+        counts, allowed_commands = count_calls(client), list_allowed_commands(client, params["rules"])
         latency = {event[0]: event[3] for event in client.execute_command("LATENCY", "LATEST")}
         module.exit_json(
             changed=False,
-            users=users(client),
-            refused=refused(client),
-            calls=beyond(counts, allowed(client, redis_commands.CLIENTS)),
-            loses=beyond(counts, allowed_commands) if allowed_commands else {},
+            users=list_users(client),
+            refused=list_denied_requests(client),
+            calls=exclude_commands(counts, list_allowed_commands(client, redis_commands.CLIENTS)),
+            loses=exclude_commands(counts, allowed_commands) if allowed_commands else {},
             latency=latency,
         )
     except LibraryMissing as error:

@@ -7,7 +7,7 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
 
 DOCUMENTATION = r"""
@@ -59,17 +59,17 @@ def main():
             changed=True,
             steps=[f"[BACKUP_CREATE] start {unit}, which takes a backup if this instance is selected for backups"],
         )
-    before = _read(path)
+    before = _read_result(path)
     request = {"set": module.params["moment"], "confirm": [target.strip() for target in module.params["confirm"]]}
-    Programs(unit, os.path.dirname(path)).lay("request.json", json.dumps(request).encode())
+    BackupJobRunner(unit, os.path.dirname(path)).write_file("request.json", json.dumps(request).encode())
     try:
-        systemd.do("start", unit, seconds=None)
+        systemd.run_systemctl("start", unit, seconds=None)
     except RuntimeError as error:
-        found = _read(path)
+        found = _read_result(path)
         text = found["text"] if found != before and "text" in found else str(error)
         problem = with_context("Backup failed", with_default("[BACKUP_FAILED]", text))
         module.fail_json(msg=f"{problem}. See journalctl -u {unit}", steps=[])
-    found = _read(path)
+    found = _read_result(path)
     if found == before:
         module.fail_json(
             msg=f"[BACKUP_JOB_NO_RESULT] Backup failed: {unit} exited without writing a result. See journalctl -u "
@@ -81,7 +81,7 @@ def main():
     module.exit_json(changed=found["took"], steps=[found["text"]], took=found["took"], snapshot=found["snapshot"])
 
 
-def _read(path):
+def _read_result(path):
     if not os.path.exists(path):
         return {}
     with open(path, encoding="utf-8") as file:

@@ -7,7 +7,7 @@ import shutil
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import SPARE, Programs
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import MIN_FREE_BYTES, BackupJobRunner
 
 DOCUMENTATION = r"""
 module: redis_backup_export
@@ -47,10 +47,10 @@ SPEC = {
 
 def export(params):
     request, dest = {"from": params["backup"], "moment": params["moment"]}, params["dest"]
-    found = Programs(params["unit"], params["state"]).run("fetch", request)
+    found = BackupJobRunner(params["unit"], params["state"]).run("fetch", request)
     try:
-        path = os.path.join(found["folder"], "dump.rdb")
-        free, needed = shutil.disk_usage(dest).free, os.path.getsize(path) + SPARE
+        path = os.path.join(found["directory"], "dump.rdb")
+        free, needed = shutil.disk_usage(dest).free, os.path.getsize(path) + MIN_FREE_BYTES
         if free < needed:
             raise Refused(
                 f"[BACKUP_NO_SPACE] {os.path.dirname(dest)} has {free >> 20} MiB free, but the export needs "
@@ -60,7 +60,7 @@ def export(params):
         with open(path, "rb") as source, open(os.open(dest, os.O_WRONLY | os.O_TRUNC | os.O_NOFOLLOW), "wb") as file:
             shutil.copyfileobj(source, file)
     finally:
-        shutil.rmtree(found["folder"], ignore_errors=True)
+        shutil.rmtree(found["directory"], ignore_errors=True)
     return found["text"]
 
 

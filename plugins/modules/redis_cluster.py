@@ -15,16 +15,16 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import rebalance as redis_rebalance
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.apply import Run
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import (
     ERRORS,
     Nodes,
-    as_configured,
-    with_blank,
+    predict_configured_nodes,
+    predict_started_nodes,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import plan
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED, LibraryMissing
 
 DOCUMENTATION = r"""
@@ -107,7 +107,7 @@ SPEC = {
         },
     },
     "password": {"type": "str", "required": True, "no_log": True},
-    "balance": {"type": "str", "choices": ["", *redis_rebalance.BY], "default": ""},
+    "balance": {"type": "str", "choices": ["", *redis_rebalance.METRICS], "default": ""},
     "stop": {"type": "bool", "default": False},
     "poll": {"type": "int", "default": 10},
     "seconds": {"type": "int", "default": 86400},
@@ -115,12 +115,12 @@ SPEC = {
     **safety.CONFIRM_OPTION,
 }
 # A concurrent change, such as a failover, can make a step fail. The plan is then computed again.
-ROUNDS = 8
+MAX_ATTEMPTS = 8
 # A slot migration keeps a marker file in this directory, and stops if the file is removed.
-RUNNING = Path("/run/cistern")
+MARKER_DIRECTORY = Path("/run/cistern")
 
 
-class Course:
+class Convergence:
     """One module call, which converges the cluster or stops to report progress. Records its steps in `result`."""
 
     def __init__(self, module, result):
@@ -128,19 +128,23 @@ class Course:
         self.want: Want = module.params["cluster"]
         self.members = [*self.want["nodes"], *self.want["leaving"]]
         self.nodes = Nodes(self.members, [module.params["password"]])
-        self.running = RUNNING / f"redis-cluster-{self.want['name']}"
+        self.running = MARKER_DIRECTORY / f"redis-cluster-{self.want['name']}"
 
     def steps(self, have: Have) -> list[Step]:
         """Return the next steps. Raises Refused, also for an unconfirmed risk."""
         expected = have
         if self.check_mode and not self.options["balance"]:
             # A removal changes no settings, so the running limits apply.
-            expected = with_blank(have) if self.want["leaving"] else as_configured(self.want, have)
+            expected = (
+                predict_started_nodes(have) if self.want["leaving"] else predict_configured_nodes(self.want, have)
+            )
         steps = plan(self.want, expected)
         if not steps and self.options["balance"]:
-            weight = redis_rebalance.weights(self.nodes, have, self.options["balance"])
-            steps = functions.add_copy_steps(redis_rebalance.steps(redis_rebalance.served(have), weight), have)
-        if moving(steps):
+            weight = redis_rebalance.measure_slot_weights(self.nodes, have, self.options["balance"])
+            steps = functions.add_copy_steps(
+                redis_rebalance.plan_rebalance(redis_rebalance.map_served_slots(have), weight), have
+            )
+        if count_moved_slots(steps):
             self.nodes.add_migration_details(have)
         confirmed = hazards.guard(steps, self.want, expected, self.options["confirm"])
         if not self.options["total"] and not self.result["steps"]:
@@ -159,7 +163,7 @@ class Course:
         if not self.check_mode:
             self.running.touch()
         has_reported_moves = bool(total)
-        for attempt in range(ROUNDS):
+        for attempt in range(MAX_ATTEMPTS):
             have = self.nodes.observe()
             steps = self.steps(have)
             descriptions = [
@@ -167,22 +171,24 @@ class Course:
             ]
             # Do not report a step twice when it is planned again after an error.
             self.result["steps"] += [text for text in descriptions if text not in self.result["steps"]]
-            if moving(steps) and not has_reported_moves:
-                self.result["notes"] += big_keys.sentences(self.nodes, steps)
+            if count_moved_slots(steps) and not has_reported_moves:
+                self.result["notes"] += big_keys.find_large_keys(self.nodes, steps)
                 has_reported_moves = True
             if not steps or self.check_mode:
                 break
             try:
                 is_complete = self.run(have, deadline).take(steps)
             except (Failed, TimeoutError, *ERRORS) as error:
-                if attempt == ROUNDS - 1 or isinstance(error, (Failed, TimeoutError)):
+                if attempt == MAX_ATTEMPTS - 1 or isinstance(error, (Failed, TimeoutError)):
                     raise
                 time.sleep(1)
                 continue
             if not is_complete:
-                self.report_progress(max(total, moving(steps)))
+                self.report_progress(max(total, count_moved_slots(steps)))
                 return
-            gate.wait(self.nodes, self.want["replicas"], [each["endpoint"] for each in self.want["leaving"]])
+            gate.wait_until_healthy(
+                self.nodes, self.want["replicas"], [each["endpoint"] for each in self.want["leaving"]]
+            )
         else:
             raise Failed(
                 "[CLUSTER_NOT_CONVERGING] changes are still pending after repeated attempts; check whether another "
@@ -191,23 +197,23 @@ class Course:
         if not self.check_mode:
             self.running.unlink(missing_ok=True)
         if self.options["balance"]:
-            self.result["notes"] += redis_rebalance.holdings(have, self.nodes.hosts)
+            self.result["notes"] += redis_rebalance.describe_usage(have, self.nodes.hosts)
 
     def run(self, have: Have, until) -> Run:
-        ids = {endpoint: view["id"] for endpoint, view in answering(have).items()}
+        ids = {endpoint: view["id"] for endpoint, view in select_reachable(have).items()}
         # An interrupted rebalance does not have to be resumed.
         return Run(self.nodes, self.members, ids, until, self.result["notes"], marks=not self.options["balance"])
 
     def report_progress(self, total):
         """Report progress, which makes the action plugin call the module again."""
-        left = moving(self.steps(self.nodes.observe()))
+        left = count_moved_slots(self.steps(self.nodes.observe()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
         self.result["moving"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
     def close_open_slots(self):
         """Stop after the marker file was removed. Close all open slots except the partially migrated ones."""
         have = self.nodes.observe()
-        views = answering(have)
+        views = select_reachable(have)
         partial = {
             mark["slot"]
             for view in views.values()
@@ -215,7 +221,7 @@ class Course:
             if mark["state"] == "importing" and view["held"].get(mark["slot"])
         }
         for endpoint, view in views.items():
-            slots = redis_slots.ranges({mark["slot"] for mark in view["open"]} - partial)
+            slots = redis_slots.to_ranges({mark["slot"] for mark in view["open"]} - partial)
             self.run(have, 0).close({"do": "close", "at": endpoint, "slots": slots})
         self.result["notes"].append(
             "[CLUSTER_MIGRATION_STOPPED] stopped by redis_rebalance_stop; slots that were already migrated stay on "
@@ -230,9 +236,9 @@ class Course:
                 self.running.unlink()
 
 
-def moving(steps) -> int:
+def count_moved_slots(steps) -> int:
     """Return how many slots the steps move."""
-    return sum(len(redis_slots.expanded(step["slots"])) for step in steps if step["do"] == "move")
+    return sum(len(redis_slots.expand_ranges(step["slots"])) for step in steps if step["do"] == "move")
 
 
 def main():
@@ -240,12 +246,12 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     result: dict = {"steps": [], "notes": []}
     try:
-        convergence = Course(module, result)
+        convergence = Convergence(module, result)
         if module.params["stop"]:
             convergence.stop()
         else:
             # The module of a killed run may still be moving slots.
-            with contextlib.nullcontext() if module.check_mode else lock.alone(convergence.running.name):
+            with contextlib.nullcontext() if module.check_mode else lock.hold_machine_lock(convergence.running.name):
                 convergence.take()
     except LibraryMissing as error:
         # In check mode, a new host does not have its packages yet.

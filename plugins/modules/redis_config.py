@@ -7,24 +7,32 @@ import typing
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused, Unusable
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.apply import (
     STEP_FAILURES,
-    take_steps,
-    wait_linked,
+    apply_steps,
+    wait_for_replica_link,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe, diffs, notes
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import UNUSABLE, planned, role
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import (
+    build_diffs,
+    describe,
+    list_notices,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import (
+    UNUSABLE,
+    observe_and_plan,
+    summarize_role,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, wanted
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import restarts
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, build_want
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import select_restart_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
 DOCUMENTATION = r"""
@@ -130,7 +138,7 @@ SPEC = {
     "force_restart": {"type": "bool", "default": False},
     "playing": {"type": "list", "elements": "str", "default": []},
 }
-FAILURES = (*UNUSABLE, Refused, Unusable, redis_server.WrongPassword, *STEP_FAILURES)
+FAILURES = (*UNUSABLE, Refused, ConfigRejected, redis_server.WrongPassword, *STEP_FAILURES)
 
 
 def keep_data(module, have, link):
@@ -143,56 +151,58 @@ def keep_data(module, have, link):
     return [message] if message else []
 
 
-def take(module, want: Want):
+def run_phase(module, want: Want):
     """Apply the steps of the phase, then plan again and fail if any remain."""
     link = redis_server.Link()
-    have, steps = planned(want, link)
+    have, steps = observe_and_plan(want, link)
     if want["restart"]:
         # In check mode, the change phase has already reported the file without writing it.
-        steps = restarts(steps, want, with_file=not module.check_mode)
+        steps = select_restart_steps(steps, want, with_file=not module.check_mode)
     actions = [step for step in steps if step["do"] != "report"]
     result: dict = {
-        "diff": diffs(actions, want, have),
-        "notes": notes(want, have),
+        "diff": build_diffs(actions, want, have),
+        "notes": list_notices(want, have),
         "steps": [describe(step) for step in actions],
     }
     if actions and persistence.needs_copy(have):
         result["steps"] = [*keep_data(module, have, link), *result["steps"]]
     if actions and not module.check_mode:
-        take_steps(actions, want, have, planned, link)
+        apply_steps(actions, want, have, observe_and_plan, link)
         if any(step["do"] == "start" for step in actions):
             result["notes"] = [*result["notes"], *(start_guard.read(want["unit"], "report") or "").splitlines()]
         done = {
             "force_restart": False,
-            "certificate": certificate.of_phase(want["certificate"], False),
+            "certificate": certificate.restrict_to_phase(want["certificate"], False),
             "default_returns": want["default_user"] and not have["default_on"],
         }
-        have, steps = planned(typing.cast("Want", {**want, **done}), link)
+        have, steps = observe_and_plan(typing.cast("Want", {**want, **done}), link)
         # A forced restart uses redis.conf as it is, so differences may remain.
-        settled(
+        fail_unless_converged(
             module, [step for step in steps if step["do"] != "report" and not want["force_restart"]], describe, result
         )
     result["pending"] = [describe(step) for step in steps if step["do"] == "report"]
     if link.client and not want["deployment"] and not module.check_mode:
         # A standalone instance has no peers to wait for. Verify it now to save a module call.
         try:
-            redis_prove.prove(redis_prove.of_instance(want, have, []))
+            redis_prove.verify_connections(redis_prove.list_instance_connections(want, have, []))
         except Refused as error:
             module.fail_json(msg=str(error), **result)
-        result["health"] = redis_health.of_instance(want, have)
-    module.exit_json(changed=bool(actions), version=have["running_version"] or have["version"], **role(have), **result)
+        result["health"] = redis_health.check_instance(want, have)
+    module.exit_json(
+        changed=bool(actions), version=have["running_version"] or have["version"], **summarize_role(have), **result
+    )
 
 
-def join(module, want: Want):
+def wait_for_replication(module, want: Want):
     """Wait until a replica has synchronized. In phase `prove`, also test new connections to the other members."""
     link = redis_server.Link()
     have = observe(want, link)
     if link.client and not module.check_mode:
-        wait_linked(link.client)
+        wait_for_replica_link(link.client)
         if want["phase"] == "prove":
-            redis_prove.prove(redis_prove.of_instance(want, have, want["playing"]))
+            redis_prove.verify_connections(redis_prove.list_instance_connections(want, have, want["playing"]))
             have = observe(want, link)
-    module.exit_json(changed=False, health=redis_health.of_instance(want, have))
+    module.exit_json(changed=False, health=redis_health.check_instance(want, have))
 
 
 def main():
@@ -200,14 +210,14 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     if module.params["template_errors"]:
         module.fail_json(msg="\n".join(module.params["template_errors"]))
-    want = wanted(module.params, module.params["phase"])
+    want = build_want(module.params, module.params["phase"])
     try:
         if want["phase"] in ("join", "prove"):
-            join(module, want)
-        take(module, want)
+            wait_for_replication(module, want)
+        run_phase(module, want)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
-    except Unusable as error:
+    except ConfigRejected as error:
         module.fail_json(
             msg=f"[REDIS_CONFIG_REJECTED] The installed Redis rejects the new {want['conf']['path']}, so the file was "
             f"not replaced: {error}"

@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     with_context,
     with_default,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -22,7 +22,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describ
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import Failed, take
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import Failed, apply_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import ERRORS, Servers
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe, plan
 
@@ -104,14 +104,14 @@ SPEC = {
 }
 
 
-def stopped(number, _frame):
+def raise_interrupted(number, _frame):
     """Turn a signal into an exception, so that the changes are rolled back."""
     raise Failed(f"[SWITCHOVER_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
 
 
 def run(module):
     deployment: Deployment = {**module.params["deployment"], "me": None}
-    hosts = redis_topology.names(deployment)
+    hosts = redis_topology.map_endpoints_to_hosts(deployment)
     endpoints = {host: endpoint for endpoint, host in hosts.items()}
     to = module.params["to"]
     if to and to not in endpoints:
@@ -126,11 +126,11 @@ def run(module):
     if steps and not module.check_mode:
         messages = []
         try:
-            primary = take(servers, steps, have, messages.append)
+            primary = apply_steps(servers, steps, have, messages.append)
             remaining = plan({"deployment": deployment, "target": endpoints.get(to, primary)}, servers.observe())
         except (Failed, Refused) as error:
-            module.fail_json(msg=sentence(error), steps=messages)
-        settled(module, remaining, lambda step: describe(step, hosts), {"steps": messages})
+            module.fail_json(msg=format_error(error), steps=messages)
+        fail_unless_converged(module, remaining, lambda step: describe(step, hosts), {"steps": messages})
     module.exit_json(changed=bool(steps), steps=messages, primary=hosts[primary])
 
 
@@ -140,19 +140,21 @@ def run_shard(module):
     to = module.params["to"]
     endpoint = next(endpoint for endpoint, host in nodes.hosts.items() if host == to)
     have = nodes.observe()
-    primary = redis_shard.primary_of(have, endpoint, nodes.hosts)
+    primary = redis_shard.find_primary(have, endpoint, nodes.hosts)
     takeover = redis_shard.plan_takeover(have, endpoint, primary)
     want = {"name": module.params["deployment"]["name"], "hosts": nodes.hosts, "confirm": module.params["confirm"]}
     is_forced = bool(safety.guard(takeover, redis_shard.STEP_HAZARDS, want, have))
     steps = [describe_shard({"do": "fail over", "at": endpoint, "of": primary}, nodes.hosts)] if primary else []
     if steps and not module.check_mode:
         try:
-            redis_shard.take_over(nodes, endpoint, primary, takeover[0]["how"])
+            redis_shard.promote_replica(nodes, endpoint, primary, takeover[0]["how"])
         except Failed as error:
-            module.fail_json(msg=sentence(error), steps=steps)
+            module.fail_json(msg=format_error(error), steps=steps)
         if not is_forced:
-            redis_gate.wait(nodes)
-    notes = redis_shard.crowded(have, module.params["deployment"]["nodes"], endpoint, primary) if primary else []
+            redis_gate.wait_until_healthy(nodes)
+    notes = (
+        redis_shard.check_colocation(have, module.params["deployment"]["nodes"], endpoint, primary) if primary else []
+    )
     if is_forced:
         notes.append(
             "[CLUSTER_FAILOVER_FORCED] To recover the previous primary's last writes, copy its data directory before "
@@ -161,7 +163,7 @@ def run_shard(module):
     module.exit_json(changed=bool(steps), steps=steps, primary=to, notes=notes)
 
 
-def sentence(error):
+def format_error(error):
     message = with_default("[SWITCHOVER_FAILED]", error)
     text = text_of(message)
     return f"[{code_of(message)}] {text[:1].upper()}{text[1:]}."
@@ -171,17 +173,17 @@ def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
-        signal.signal(number, stopped)
+        signal.signal(number, raise_interrupted)
     try:
-        (run_shard if modes.of_deployment(module.params["deployment"]).has_slots else run)(module)
+        (run_shard if modes.get_deployment_mode(module.params["deployment"]).has_slots else run)(module)
     except LibraryMissing as error:
         module.fail_json(msg=str(error), steps=[])
     except LosesData as error:
         module.fail_json(msg=str(error), steps=[])
     except (Refused, Failed) as error:
-        module.fail_json(msg=sentence(with_context("Cannot switch over (nothing was changed)", error)), steps=[])
+        module.fail_json(msg=format_error(with_context("Cannot switch over (nothing was changed)", error)), steps=[])
     except (TimeoutError, *ERRORS) as error:
-        module.fail_json(msg=sentence(error), steps=[])
+        module.fail_json(msg=format_error(error), steps=[])
 
 
 if __name__ == "__main__":

@@ -10,10 +10,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import client_list
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import connected
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, parse_pairs
 
 DOCUMENTATION = r"""
 module: redis_password
@@ -86,44 +86,46 @@ FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, Runtim
 
 def connect(params, text):
     """Connect with the old or the new password. `text` is the content of redis.conf."""
-    ports = [int(redis_conf.value(text, name, 0)) for name in ("port", "tls-port")]
-    passwords = [redis_conf.value(text, "requirepass", ""), redis_conf.value(text, "masterauth", "")]
+    ports = [int(redis_conf.get_value(text, name, 0)) for name in ("port", "tls-port")]
+    passwords = [redis_conf.get_value(text, "requirepass", ""), redis_conf.get_value(text, "masterauth", "")]
     return redis_server.connect(
         params["addresses"][:1], [port for port in [*ports, params["port"]] if port], [params["password"], *passwords]
     )
 
 
-def wanted(params):
+def list_inventory_users(params):
     """Return the users whose passwords come from the inventory. Local services have generated passwords."""
-    default = {"name": redis_users.DEFAULT, "rules": "", "digests": [redis_acl_file.digest(params["password"])]}
-    users = redis_users.of_version(params["users"], redis_server.installed_version())
+    default = {"name": redis_users.DEFAULT, "rules": "", "digests": [redis_acl_file.hash_password(params["password"])]}
+    users = redis_users.adapt_to_version(params["users"], redis_server.installed_version())
     return [*([default] if params["default_user"] else []), *(user for user in users if not user["path"])]
 
 
-def accepted(client):
+def read_password_hashes(client):
     """Return {user name: set of password hashes} from the server."""
-    users = redis_users.of_server(client)
+    users = redis_users.read_users(client)
     return {name: {word[1:] for word in text.split() if word[:1] == "#"} for name, text in users.items()}
 
 
-def former(client, params):
+def list_users_with_old_passwords(client, params):
     """Return the names of users that accept a password which is not in the inventory."""
-    hashes = accepted(client)
-    return [user["name"] for user in wanted(params) if hashes.get(user["name"], set()) - {*user["digests"]}]
+    hashes = read_password_hashes(client)
+    return [
+        user["name"] for user in list_inventory_users(params) if hashes.get(user["name"], set()) - {*user["digests"]}
+    ]
 
 
 def plan(client, params):
     """Return the remaining steps of the phase, each with its Redis command."""
     if params["phase"] == "use":
         link_password = params["link_password"] or params["password"]
-        current = pairs(client.execute_command("CONFIG", "GET", "masterauth"))["masterauth"]
+        current = parse_pairs(client.execute_command("CONFIG", "GET", "masterauth"))["masterauth"]
         command = ["CONFIG", "SET", "masterauth", link_password]
         return [{"do": "set masterauth", "command": command}] if current != link_password else []
-    current, steps = accepted(client), []
-    for user in wanted(params):
+    current, steps = read_password_hashes(client), []
+    for user in list_inventory_users(params):
         name, new = user["name"], [f"#{each}" for each in user["digests"] if each not in current.get(user["name"], ())]
         if name not in current:
-            command = ["ACL", "SETUSER", name, *redis_users.rules(user)]
+            command = ["ACL", "SETUSER", name, *redis_users.build_rules(user)]
             steps.append({"do": "create user", "name": name, "command": command})
         elif new:
             steps.append({"do": "add password", "name": name, "command": ["ACL", "SETUSER", name, *new]})
@@ -134,25 +136,25 @@ def describe(step):
     return MESSAGES[step["do"]].format(**step)
 
 
-def take(client, steps):
+def apply_steps(client, steps):
     for step in steps:
         client.execute_command(*step["command"])
-    if pairs(client.execute_command("CONFIG", "GET", "aclfile"))["aclfile"]:
+    if parse_pairs(client.execute_command("CONFIG", "GET", "aclfile"))["aclfile"]:
         client.execute_command("ACL", "SAVE")
     client.execute_command("CONFIG", "REWRITE")
 
 
-def old(client, names, min_age_seconds):
+def list_old_clients(client, names, min_age_seconds):
     """Return the clients of these users that have been connected for longer than the given number of seconds."""
     return [
         f"{each['addr']} {each['name']}".strip()
-        for each in connected.clients(client)
+        for each in client_list.list_clients(client)
         if each["user"] in names and MONITOR not in each["flags"] and int(each["age"]) > min_age_seconds
     ]
 
 
-def change(module, client):
-    is_on = "on" in redis_users.of_server(client)[redis_users.DEFAULT].split()
+def run_phase(module, client):
+    is_on = "on" in redis_users.read_users(client)[redis_users.DEFAULT].split()
     if is_on != module.params["default_user"]:
         raise RuntimeError(
             f"[ACL_DEFAULT_USER_MISMATCH] The default user is {'on' if is_on else 'off'} on the server, which differs "
@@ -162,17 +164,23 @@ def change(module, client):
     steps = plan(client, module.params)
     safety.guard(steps, STEP_HAZARDS, module.params, None)
     result = {"steps": [describe(step) for step in steps]}
-    converge(module, steps, lambda each: take(client, each), lambda: plan(client, module.params), describe, result)
+    converge(
+        module, steps, lambda each: apply_steps(client, each), lambda: plan(client, module.params), describe, result
+    )
     later = ["use"] if module.params["phase"] == "accept" and plan(client, {**module.params, "phase": "use"}) else []
-    module.exit_json(changed=bool(steps), former=former(client, module.params), phases=later, **result)
+    module.exit_json(
+        changed=bool(steps), former=list_users_with_old_passwords(client, module.params), phases=later, **result
+    )
 
 
-def wait(module, client):
+def wait_for_clients(module, client):
     began, old_clients, known = time.monotonic(), [], module.params["known"]
-    names = [name for name in former(client, module.params) if not name.startswith(redis_users.PREFIX)]
+    names = [
+        name for name in list_users_with_old_passwords(client, module.params) if not name.startswith(redis_users.PREFIX)
+    ]
     while not module.check_mode:
         elapsed = time.monotonic() - began
-        old_clients = old(client, names, known + elapsed)
+        old_clients = list_old_clients(client, names, known + elapsed)
         if elapsed > module.params["seconds"] or (module.params["restarted"] and not old_clients):
             break
         time.sleep(1)
@@ -183,12 +191,12 @@ def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     found = files.observe([module.params["conf"]])[module.params["conf"]]
-    if not found or redis_conf.MARK not in found["text"]:
+    if not found or redis_conf.HEADER_MARKER not in found["text"]:
         # An instance that is not configured yet will only get the new passwords.
         module.exit_json(changed=False, steps=[], former=[], phases=[], left=[])
     try:
         client = connect(module.params, found["text"])
-        (wait if module.params["phase"] == "wait" else change)(module, client)
+        (wait_for_clients if module.params["phase"] == "wait" else run_phase)(module, client)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except FAILURES as error:

@@ -7,14 +7,14 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, each
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.apply import apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import let_stop, observe
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import observe, wait_until_stoppable
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe, plan
 
 DOCUMENTATION = r"""
@@ -92,12 +92,12 @@ def main():
         if module.params["validate_only"]:
             module.exit_json(changed=False, steps=[], notes=[])
         if steps and not module.check_mode:
-            let_stop(want)
+            wait_until_stoppable(want)
         local_only: Want = {**want, "deployment": {}}
         converge(
             module,
             steps,
-            each(functools.partial(apply, want), describe),
+            make_step_runner(functools.partial(apply, want), describe),
             lambda: plan(local_only, observe(local_only)),
             describe,
             {"steps": []},

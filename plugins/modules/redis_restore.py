@@ -8,11 +8,11 @@ import time
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
-from ansible_collections.cistern.core.plugins.module_utils.backup.moments import moment
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
+from ansible_collections.cistern.core.plugins.module_utils.backup.timestamps import parse_timestamp
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -21,7 +21,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.apply import ERRORS, Restore
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import acts, describe, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import describe, is_restore_target, plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import apply as shards_apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import observe as shards_observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import plan as shards_plan
@@ -106,24 +106,24 @@ SPEC = {
 }
 
 
-def stopped(number, _frame):
+def raise_interrupted(number, _frame):
     """Turn a signal into an exception, so that the changes are rolled back."""
     raise Failed(f"[RESTORE_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
 
 
 def run(module):
     params, started = module.params, time.monotonic()
-    programs = Programs(params["unit"], params["state"])
+    programs = BackupJobRunner(params["unit"], params["state"])
     source = {**params["source"], "series": params["series"]} if params["source"] else None
     if not params["backup"]:
         found = programs.run("list", {"source": source})
         module.exit_json(changed=False, steps=[], acted=True, snapshots=found["snapshots"], way_back="")
-    if modes.of_deployment(params["deployment"]).has_slots:
-        into_cluster(module, programs, source, started)
+    if modes.get_deployment_mode(params["deployment"]).has_slots:
+        restore_cluster(module, programs, source, started)
     servers = Servers(params["deployment"], [params["password"]], params["sentinel_password"])
     have = observe(servers, params["deployment"]["me"], params["state"])
-    if not acts(params["deployment"]["me"], have):
-        hosts = redis_topology.names(params["deployment"])
+    if not is_restore_target(params["deployment"]["me"], have):
+        hosts = redis_topology.map_endpoints_to_hosts(params["deployment"])
         why = (
             f"[RESTORE_ON_OTHER_HOST] {hosts.get(have['primary'], have['primary'])} is primary"
             if have["primary"]
@@ -160,19 +160,19 @@ def run(module):
             f"[RESTORE_NOT_TRANSFERRED] backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this "
             "host, which may just have become the primary; run playbooks/redis_restore.yml again"
         )
-    take(module, steps, messages, snapshot, started, make_restore, make_key_check(plan, want, have))
+    apply_and_exit(module, steps, messages, snapshot, started, make_restore, make_key_check(plan, want, have))
 
 
 def select_across_members(params, selector, hosts):
     """Return the backup from the listings of all members. If another member has it, add the `path` of its copy."""
     me = hosts[params["deployment"]["me"]]
     missing = [host for host in hosts.values() if host not in params["listings"]]
-    if missing and (selector == "latest" or moment(selector) is not None):
+    if missing and (selector == "latest" or parse_timestamp(selector) is not None):
         raise Refused(
             f"[RESTORE_MEMBER_NOT_LISTED] the repository on {', '.join(missing)} was not listed and may contain a "
             "newer backup; include all members in the run, or select a backup by its ID"
         )
-    snapshot = listing.chosen(listing.merge(params["listings"], me), selector)
+    snapshot = listing.select_backup(listing.merge(params["listings"], me), selector)
     if snapshot["stored_on"] == me:
         return snapshot
     return {**snapshot, "path": f"{params['state']}.{snapshot['id']}-{snapshot.get('moment', 0)}.rdb"}
@@ -189,12 +189,12 @@ def make_key_check(planner, want, have):
     return check if baseline else None
 
 
-def into_cluster(module, programs, source, started):
+def restore_cluster(module, programs, source, started):
     """Restore into a cluster, if this host is the one that coordinates the restore."""
     params, deployment = module.params, module.params["deployment"]
     nodes = Nodes(deployment["nodes"], [params["password"]])
     have = shards_observe.observe(nodes, deployment["me"], programs.state)
-    why = shards_plan.idle(deployment["me"], have, nodes.hosts)
+    why = shards_plan.get_skip_reason(deployment["me"], have, nodes.hosts)
     if why:
         module.exit_json(changed=False, steps=[], acted=False, why=why, way_back="")
     resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
@@ -214,10 +214,12 @@ def into_cluster(module, programs, source, started):
     def make_restore(report):
         return shards_apply.Restore(nodes, programs, want, have, report)
 
-    take(module, steps, messages, want["snapshot"], started, make_restore, make_key_check(shards_plan.plan, want, have))
+    apply_and_exit(
+        module, steps, messages, want["snapshot"], started, make_restore, make_key_check(shards_plan.plan, want, have)
+    )
 
 
-def take(module, steps, messages, snapshot, started, make_restore, check_keys):
+def apply_and_exit(module, steps, messages, snapshot, started, make_restore, check_keys):
     """Apply the steps, or only report them in check mode, and exit. `make_restore(report)` returns the executor."""
     restore, extra_results = None, {}
     if module.check_mode and "path" in snapshot:
@@ -245,7 +247,7 @@ def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
-        signal.signal(number, stopped)
+        signal.signal(number, raise_interrupted)
     try:
         run(module)
     except LibraryMissing as error:

@@ -7,27 +7,27 @@ import typing
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import each, settled
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.apply import apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
+    build_diffs,
     describe,
-    diffs,
-    forgets,
-    notes,
-    waiting,
+    describe_pending_restart,
+    list_notices,
+    revokes_password,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import (
     FAILURES,
-    drift,
+    detect_sentinel_drift,
     key_by_deployment,
-    planned,
+    observe_and_plan,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL, wanted
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL, build_want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import PHASES, has_failed_member
 
 DOCUMENTATION = r"""
@@ -133,32 +133,32 @@ SPEC = {
 STEP_FAILURES = (redis_server.RedisError, OSError, RuntimeError)
 
 
-def of_phase(steps: list[Step], phase) -> list[Step]:
+def select_phase_steps(steps: list[Step], phase) -> list[Step]:
     """Return the steps of a phase. Files are not removed while a restart is pending: Sentinel may still run them."""
     is_restart_pending = any(step["do"] == "restart" for step in steps)
     return [step for step in steps if step["phase"] == phase and not (is_restart_pending and step["do"] == "remove")]
 
 
-def take(module, want: Want):
+def run_phase(module, want: Want):
     """Apply the steps of the phase, then plan again and fail if any remain."""
     phase = want["phase"]
     link = redis_server.Link()
-    have, steps = planned(want, link)
-    actions = of_phase(steps, phase)
+    have, steps = observe_and_plan(want, link)
+    actions = select_phase_steps(steps, phase)
     result = {
-        "diff": diffs(actions, want, have),
-        "notes": notes(want, have) + have["uninspected"],
+        "diff": build_diffs(actions, want, have),
+        "notes": list_notices(want, have) + have["uninspected"],
         "steps": [describe(step) for step in actions],
     }
     if actions and not module.check_mode:
-        each(lambda step: apply(step, want, have, link), describe, STEP_FAILURES)(actions)
-        done = {"certificate": certificate.of_phase(want["certificate"], False)}
-        have, steps = planned(typing.cast("Want", {**want, **done}), link)
-        settled(module, of_phase(steps, phase), describe, result)
+        make_step_runner(lambda step: apply(step, want, have, link), describe, STEP_FAILURES)(actions)
+        done = {"certificate": certificate.restrict_to_phase(want["certificate"], False)}
+        have, steps = observe_and_plan(typing.cast("Want", {**want, **done}), link)
+        fail_unless_converged(module, select_phase_steps(steps, phase), describe, result)
     later = [step for step in steps if PHASES.index(step["phase"]) > PHASES.index(phase)]
     result["phases"] = [each for each in PHASES if any(step["phase"] == each for step in later)]
-    result["former"] = forgets(later)
-    result["pending"] = [waiting(step) for step in later if step["phase"] == "restart"]
+    result["former"] = revokes_password(later)
+    result["pending"] = [describe_pending_restart(step) for step in later if step["phase"] == "restart"]
     unmonitored = [text for name, text in have["unknown"].items() if name not in have["monitors"]]
     problems = [*have["blocked"].values(), *unmonitored]
     if problems:
@@ -166,11 +166,13 @@ def take(module, want: Want):
     module.exit_json(changed=bool(actions), version=have["running_version"] or have["version"], **result)
 
 
-def prove(module, want: Want):
+def verify_health(module, want: Want):
     if has_failed_member(want):
         # Deferred changes would fail the verification.
-        module.exit_json(changed=False, health=drift(want).get("health", {}))
-    health, problems = redis_prove.sentinel(want, lambda: redis_sentinel_state.observe(want, redis_server.Link()))
+        module.exit_json(changed=False, health=detect_sentinel_drift(want).get("health", {}))
+    health, problems = redis_prove.verify_sentinel(
+        want, lambda: redis_sentinel_state.observe(want, redis_server.Link())
+    )
     health = key_by_deployment(want, health)
     if problems:
         module.fail_json(
@@ -183,11 +185,11 @@ def prove(module, want: Want):
 def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    want = wanted(module.params, module.params["phase"], module.check_mode)
+    want = build_want(module.params, module.params["phase"], module.check_mode)
     try:
         if want["phase"] == "prove":
-            prove(module, want)
-        take(module, want)
+            verify_health(module, want)
+        run_phase(module, want)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except redis_server.WrongPassword as error:

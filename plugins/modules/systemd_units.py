@@ -6,18 +6,23 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
 from ansible_collections.cistern.core.plugins.module_utils.host import files, lock, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import judge
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_prefix
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, each
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.units import health as units_health
 from ansible_collections.cistern.core.plugins.module_utils.units import validate as units_checks
 from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.units.observe import observe
-from ansible_collections.cistern.core.plugins.module_utils.units.options import UNITS, wanted
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import STEP_HAZARDS, describe, plan, reported
+from ansible_collections.cistern.core.plugins.module_utils.units.options import UNITS, parse_desired_state
+from ansible_collections.cistern.core.plugins.module_utils.units.plan import (
+    STEP_HAZARDS,
+    describe,
+    plan,
+    summarize_steps,
+)
 
 DOCUMENTATION = r"""
 module: systemd_units
@@ -99,16 +104,16 @@ SPEC = UNITS
 def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    want, secret = wanted(module.params)
-    missing = machine.missing(want["packages"])
-    apt = {"missing": missing, "unseen": machine.unseen(missing)}
-    refused = judge.problems(want["claims"], claims.observe(want["claims"]))
+    want, secret = parse_desired_state(module.params)
+    missing = machine.find_missing_packages(want["packages"])
+    apt = {"missing": missing, "unseen": machine.explain_unknown_versions(missing)}
+    refused = conflicts.find_conflicts(want["claims"], claims.observe(want["claims"]))
     if refused or (want["where"] and not os.path.exists(want["where"])) or (want["waits"] and missing):
         module.exit_json(changed=False, steps=[], refused=refused, **apt)
     have = observe(want)
     if module.check_mode or not plan(want, have):
         apply_and_exit(module, want, have, secret, apt)
-    with lock.alone("units"):
+    with lock.hold_machine_lock("units"):
         apply_and_exit(module, want, observe(want), secret, apt)
 
 
@@ -117,8 +122,8 @@ def apply_and_exit(module, want: Want, have, secret, apt):
     steps = plan(want, have)
     safety.guard(steps, STEP_HAZARDS, want, have)
     result = {
-        "health": units_health.sentences(want),
-        "steps": reported(steps),
+        "health": units_health.describe_failed_units(want),
+        "steps": summarize_steps(steps),
         "diff": [
             files.diff(step["file"], have["files"][step["path"]]) for step in steps if has_visible_diff(step, secret)
         ],
@@ -126,14 +131,16 @@ def apply_and_exit(module, want: Want, have, secret, apt):
         "refused": [],
     }
     try:
-        units_checks.validate(units_checks.due(want, steps), want["files"], module.check_mode)
+        units_checks.validate(units_checks.select_checks(want, steps), want["files"], module.check_mode)
     except Refused as error:
         module.fail_json(msg=with_context("Nothing was replaced", error), **{**result, "steps": [], "diff": []})
     # Skip the `intact` commands during verification: newly loaded state may still await confirmation.
     loaded = want.copy()
     loaded["units"] = [{**unit, "intact": []} for unit in want["units"]]
     try:
-        converge(module, steps, each(apply, describe), lambda: plan(loaded, observe(loaded)), describe, result)
+        converge(
+            module, steps, make_step_runner(apply, describe), lambda: plan(loaded, observe(loaded)), describe, result
+        )
     except RuntimeError as error:
         module.fail_json(msg=with_prefix("Failed to", error), changed=True, steps=result["steps"], **apt)
     module.exit_json(changed=bool(steps), **result)

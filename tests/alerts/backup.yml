@@ -5,7 +5,7 @@ rule_files:
 group_eval_order: [thresholds, backup]
 evaluation_interval: 1m
 tests:
-  - name: 'RedisBackupOld: fires after 2.5 periods plus 15 minutes'
+  - name: 'RedisBackupStale: fires after 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '-9900x60'}
@@ -18,22 +18,22 @@ tests:
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="redis2", deployment="other"}', values: '3600x60'}
       - {series: 'cistern:redis_replicas{deployment="other"}', values: '1x60'}
     alert_rule_test:
-      - {eval_time: 5m, alertname: RedisBackupOld, exp_alerts: []}
+      - {eval_time: 5m, alertname: RedisBackupStale, exp_alerts: []}
       - eval_time: 6m
-        alertname: RedisBackupOld
+        alertname: RedisBackupStale
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache><2h 51m 0s>'}
-  - name: 'RedisBackupOld: does not fire at exactly 2.5 periods plus 15 minutes'
+  - name: 'RedisBackupStale: does not fire at exactly 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_backup_declared{deployment="cache"}', values: '1x60'}
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '-9600x60'}
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="redis2", deployment="cache"}', values: '3600x60'}
     alert_rule_test:
-      - {eval_time: 5m, alertname: RedisBackupOld, exp_alerts: []}
-      - {eval_time: 10m, alertname: RedisBackupOld, exp_alerts: []}
-  - name: 'RedisBackupOld: fires if one standalone instance has an old backup'
+      - {eval_time: 5m, alertname: RedisBackupStale, exp_alerts: []}
+      - {eval_time: 10m, alertname: RedisBackupStale, exp_alerts: []}
+  - name: 'RedisBackupStale: fires if one standalone instance has an old backup'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="sessions"}', values: '0x60'}
@@ -42,13 +42,13 @@ tests:
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="s1", deployment="sessions"}', values: '3600x60'}
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="s2", deployment="sessions"}', values: '3600x60'}
     alert_rule_test:
-      - {eval_time: 5m, alertname: RedisBackupOld, exp_alerts: []}
+      - {eval_time: 5m, alertname: RedisBackupStale, exp_alerts: []}
       - eval_time: 6m
-        alertname: RedisBackupOld
+        alertname: RedisBackupStale
         exp_alerts:
           - exp_labels: {deployment: sessions, severity: critical}
             exp_annotations: {values: '<sessions><2h 51m 0s>'}
-  - name: 'RedisBackupOld: uses the newest report in a cluster'
+  - name: 'RedisBackupStale: uses the newest report in a cluster'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="feed"}', values: '0x60'}
@@ -57,9 +57,9 @@ tests:
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="feed2", deployment="feed"}', values: '-9900x60'}
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="feed1", deployment="feed"}', values: '3600x60'}
     alert_rule_test:
-      - {eval_time: 5m, alertname: RedisBackupOld, exp_alerts: []}
-      - {eval_time: 30m, alertname: RedisBackupOld, exp_alerts: []}
-  - name: 'RedisBackupOld: fires if backups are configured but none is reported for a day'
+      - {eval_time: 5m, alertname: RedisBackupStale, exp_alerts: []}
+      - {eval_time: 30m, alertname: RedisBackupStale, exp_alerts: []}
+  - name: 'RedisBackupStale: fires if backups are configured but none is reported for a day'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_backup_declared{deployment="cache"}', values: '1x1600'}
@@ -74,19 +74,19 @@ tests:
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="silent"}', values: '0x100 stale'}
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="redis2", deployment="silent"}', values: '86400x100 stale'}
     alert_rule_test:
-      - {eval_time: 1444m, alertname: RedisBackupOld, exp_alerts: []}
+      - {eval_time: 1444m, alertname: RedisBackupStale, exp_alerts: []}
       - eval_time: 1445m
-        alertname: RedisBackupOld
+        alertname: RedisBackupStale
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
       - eval_time: 1540m
-        alertname: RedisBackupOld
+        alertname: RedisBackupStale
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
       - eval_time: 1550m
-        alertname: RedisBackupOld
+        alertname: RedisBackupStale
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}

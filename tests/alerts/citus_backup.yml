@@ -5,7 +5,7 @@ rule_files:
 group_eval_order: [thresholds, citus_backup]
 evaluation_interval: 1m
 tests:
-  - name: 'CitusBackupOld: fires after 2.5 periods plus 15 minutes'
+  - name: 'CitusBackupStale: fires after 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_timestamp_seconds{job="node", instance="worker1", deployment="citus"}', values: '-9900x60'}
@@ -14,22 +14,22 @@ tests:
       - {series: 'cistern_citus_backup_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '0x60'}
       - {series: 'cistern_citus_backup_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x60'}
     alert_rule_test:
-      - {eval_time: 5m, alertname: CitusBackupOld, exp_alerts: []}
+      - {eval_time: 5m, alertname: CitusBackupStale, exp_alerts: []}
       - eval_time: 6m
-        alertname: CitusBackupOld
+        alertname: CitusBackupStale
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
             exp_annotations: {values: '<citus><2h 51m 0s><worker1>'}
-  - name: 'CitusBackupOld: does not fire at exactly 2.5 periods plus 15 minutes'
+  - name: 'CitusBackupStale: does not fire at exactly 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_timestamp_seconds{job="node", instance="worker1", deployment="citus"}', values: '-9600x60'}
       - {series: 'cistern_citus_backup_period_seconds{job="node", instance="worker1", deployment="citus"}', values: '3600x60'}
       - {series: 'cistern_citus_backup_backups{job="node", instance="worker1", deployment="citus"}', values: '1x60'}
     alert_rule_test:
-      - {eval_time: 5m, alertname: CitusBackupOld, exp_alerts: []}
-      - {eval_time: 10m, alertname: CitusBackupOld, exp_alerts: []}
-  - name: 'CitusBackupOld: fires after a day without a backup'
+      - {eval_time: 5m, alertname: CitusBackupStale, exp_alerts: []}
+      - {eval_time: 10m, alertname: CitusBackupStale, exp_alerts: []}
+  - name: 'CitusBackupStale: fires after a day without a backup'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_backups{job="node", instance="worker1", deployment="citus"}', values: '0x1600'}
@@ -38,35 +38,35 @@ tests:
       - {series: 'cistern_citus_backup_backups{job="node", instance="since", deployment="citus"}', values: '0x1400 1x200'}
       - {series: 'cistern_citus_backup_backups{job="node", instance="lost", deployment="citus"}', values: '1x700 0x900'}
     alert_rule_test:
-      - {eval_time: 1444m, alertname: CitusBackupOld, exp_alerts: []}
+      - {eval_time: 1444m, alertname: CitusBackupStale, exp_alerts: []}
       - eval_time: 1445m
-        alertname: CitusBackupOld
+        alertname: CitusBackupStale
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
             exp_annotations: {values: '<citus><worker1>'}
       - eval_time: 1600m
-        alertname: CitusBackupOld
+        alertname: CitusBackupStale
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
             exp_annotations: {values: '<citus><worker1>'}
-  - name: 'CitusBackupOld: fires if backups are configured but no node reports for a day'
+  - name: 'CitusBackupStale: fires if backups are configured but no node reports for a day'
     interval: 1m
     input_series:
       - {series: 'cistern:citus_backup_declared{deployment="citus"}', values: '1x1600'}
     alert_rule_test:
-      - {eval_time: 1444m, alertname: CitusBackupOld, exp_alerts: []}
+      - {eval_time: 1444m, alertname: CitusBackupStale, exp_alerts: []}
       - eval_time: 1445m
-        alertname: CitusBackupOld
+        alertname: CitusBackupStale
         exp_alerts:
           - exp_labels: {deployment: citus, severity: critical}
             exp_annotations: {values: '<citus>'}
-  - name: 'CitusBackupOld: does not fire if a node reports backups'
+  - name: 'CitusBackupStale: does not fire if a node reports backups'
     interval: 1m
     input_series:
       - {series: 'cistern:citus_backup_declared{deployment="citus"}', values: '1x1600'}
       - {series: 'cistern_citus_backup_backups{job="node", instance="worker1", deployment="citus"}', values: '1x1600'}
     alert_rule_test:
-      - {eval_time: 1600m, alertname: CitusBackupOld, exp_alerts: []}
+      - {eval_time: 1600m, alertname: CitusBackupStale, exp_alerts: []}
   - name: 'CitusBackupFailed: fires with and without an earlier backup'
     interval: 1m
     input_series:
@@ -159,38 +159,38 @@ tests:
       - {eval_time: 30m, alertname: CitusArchiveFailing, exp_alerts: []}
       - {eval_time: 72m, alertname: CitusArchiveFailing, exp_alerts: []}
       - {eval_time: 90m, alertname: CitusArchiveFailing, exp_alerts: []}
-  - name: 'CitusRestorePointOld: fires after 2.5 periods plus 15 minutes'
+  - name: 'CitusRestorePointStale: fires after 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
-      - {series: 'cistern_citus_backup_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '60x200'}
-      - {series: 'cistern_citus_backup_point_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x200'}
+      - {series: 'cistern_citus_backup_restore_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '60x200'}
+      - {series: 'cistern_citus_backup_restore_point_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x200'}
     alert_rule_test:
-      - {eval_time: 171m, alertname: CitusRestorePointOld, exp_alerts: []}
+      - {eval_time: 171m, alertname: CitusRestorePointStale, exp_alerts: []}
       - eval_time: 172m
-        alertname: CitusRestorePointOld
+        alertname: CitusRestorePointStale
         exp_alerts:
           - exp_labels: {deployment: citus, instance: coordinator, job: node, severity: warning}
             exp_annotations: {values: '<citus><2h 51m 0s>'}
-  - name: 'CitusRestorePointOld: does not fire at exactly 2.5 periods plus 15 minutes'
+  - name: 'CitusRestorePointStale: does not fire at exactly 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
-      - {series: 'cistern_citus_backup_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '60x166 9960x40'}
-      - {series: 'cistern_citus_backup_point_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x200'}
+      - {series: 'cistern_citus_backup_restore_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '60x166 9960x40'}
+      - {series: 'cistern_citus_backup_restore_point_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x200'}
     alert_rule_test:
-      - {eval_time: 171m, alertname: CitusRestorePointOld, exp_alerts: []}
-      - {eval_time: 190m, alertname: CitusRestorePointOld, exp_alerts: []}
-  - name: 'CitusRestorePointOld: fires after a day without a restore point'
+      - {eval_time: 171m, alertname: CitusRestorePointStale, exp_alerts: []}
+      - {eval_time: 190m, alertname: CitusRestorePointStale, exp_alerts: []}
+  - name: 'CitusRestorePointStale: fires after a day without a restore point'
     interval: 1m
     input_series:
-      - {series: 'cistern_citus_backup_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '0x1600'}
-      - {series: 'cistern_citus_backup_point_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x1600'}
+      - {series: 'cistern_citus_backup_restore_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '0x1600'}
+      - {series: 'cistern_citus_backup_restore_point_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x1600'}
       # A new cluster.
-      - {series: 'cistern_citus_backup_point_timestamp_seconds{job="node", instance="other1", deployment="other"}', values: '_x200 0x1400'}
-      - {series: 'cistern_citus_backup_point_period_seconds{job="node", instance="other1", deployment="other"}', values: '3600x1600'}
+      - {series: 'cistern_citus_backup_restore_point_timestamp_seconds{job="node", instance="other1", deployment="other"}', values: '_x200 0x1400'}
+      - {series: 'cistern_citus_backup_restore_point_period_seconds{job="node", instance="other1", deployment="other"}', values: '3600x1600'}
     alert_rule_test:
-      - {eval_time: 1444m, alertname: CitusRestorePointOld, exp_alerts: []}
+      - {eval_time: 1444m, alertname: CitusRestorePointStale, exp_alerts: []}
       - eval_time: 1445m
-        alertname: CitusRestorePointOld
+        alertname: CitusRestorePointStale
         exp_alerts:
           - exp_labels: {deployment: citus, instance: coordinator, job: node, severity: warning}
             exp_annotations: {values: '<citus>'}
@@ -254,7 +254,7 @@ tests:
   - name: 'CitusBackupShrunk: fires while the newest restore point is shrunk'
     interval: 1m
     input_series:
-      - {series: 'cistern_citus_backup_point_shrunk_ratio{job="node", instance="db1", deployment="citus"}', values: '0.25x30 0.5x30'}
+      - {series: 'cistern_citus_backup_restore_point_shrunk_ratio{job="node", instance="db1", deployment="citus"}', values: '0.25x30 0.5x30'}
     alert_rule_test:
       - eval_time: 30m
         alertname: CitusBackupShrunk

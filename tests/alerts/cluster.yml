@@ -18,17 +18,17 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: feed, severity: critical}
             exp_annotations: {values: '<feed>'}
-      - {eval_time: 5m, alertname: RedisClusterNodeCutOff, exp_alerts: []}
-  - name: 'RedisClusterNodeCutOff: fires if one node fails while another is ok'
+      - {eval_time: 5m, alertname: RedisClusterNodeIsolated, exp_alerts: []}
+  - name: 'RedisClusterNodeIsolated: fires if one node fails while another is ok'
     interval: 1m
     input_series:
       - {series: 'redis_cluster_state{job="redis", deployment="feed", instance="feed1"}', values: '1x30'}
       - {series: 'redis_cluster_state{job="redis", deployment="feed", instance="feed2"}', values: '1x3 0x30'}
       - {series: 'redis_cluster_state{job="redis", deployment="down", instance="down1"}', values: '0x30'}
     alert_rule_test:
-      - {eval_time: 4m, alertname: RedisClusterNodeCutOff, exp_alerts: []}
+      - {eval_time: 4m, alertname: RedisClusterNodeIsolated, exp_alerts: []}
       - eval_time: 5m
-        alertname: RedisClusterNodeCutOff
+        alertname: RedisClusterNodeIsolated
         exp_alerts:
           - exp_labels: {job: redis, deployment: feed, instance: feed2, severity: critical}
             exp_annotations: {values: '<feed><feed2>'}
@@ -108,26 +108,26 @@ tests:
       - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis1"}', values: '0x60'}
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisShardReplicasMissing, exp_alerts: []}
-  - name: 'RedisClusterStranger: fires if any node knows an undeclared node'
+  - name: 'RedisClusterUnknownNode: fires if any node knows an undeclared node'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_nodes{deployment="feed"}', values: '6x60'}
       - {series: 'redis_cluster_known_nodes{job="redis", deployment="feed", instance="feed1"}', values: '6x3 7x60'}
       - {series: 'redis_cluster_known_nodes{job="redis", deployment="feed", instance="feed2"}', values: '6x60'}
     alert_rule_test:
-      - {eval_time: 8m, alertname: RedisClusterStranger, exp_alerts: []}
+      - {eval_time: 8m, alertname: RedisClusterUnknownNode, exp_alerts: []}
       - eval_time: 9m
-        alertname: RedisClusterStranger
+        alertname: RedisClusterUnknownNode
         exp_alerts:
           - exp_labels: {deployment: feed, severity: critical}
             exp_annotations: {values: '<feed><1>'}
-  - name: 'RedisClusterStranger: ignores the declared number of nodes or fewer'
+  - name: 'RedisClusterUnknownNode: ignores the declared number of nodes or fewer'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_nodes{deployment="feed"}', values: '6x60'}
       - {series: 'redis_cluster_known_nodes{job="redis", deployment="feed", instance="feed1"}', values: '6x3 5x60'}
     alert_rule_test:
-      - {eval_time: 20m, alertname: RedisClusterStranger, exp_alerts: []}
+      - {eval_time: 20m, alertname: RedisClusterUnknownNode, exp_alerts: []}
   # The rules for a single primary must not apply to a cluster.
   - name: 'no alert fires for a healthy cluster with three shards'
     interval: 1m
@@ -145,7 +145,7 @@ tests:
       - {series: 'redis_connected_slaves{job="redis", deployment="feed", instance="feed3"}', values: '1x60'}
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisNoPrimary, exp_alerts: []}
-      - {eval_time: 20m, alertname: RedisTwoPrimaries, exp_alerts: []}
+      - {eval_time: 20m, alertname: RedisMultiplePrimaries, exp_alerts: []}
       - {eval_time: 20m, alertname: RedisFailover, exp_alerts: []}
       - {eval_time: 20m, alertname: RedisReplicasMissing, exp_alerts: []}
       - {eval_time: 20m, alertname: RedisWritesRefused, exp_alerts: []}

@@ -82,7 +82,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
-  - name: 'RedisTwoPrimaries: fires if two instances report the primary role'
+  - name: 'RedisMultiplePrimaries: fires if two instances report the primary role'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -91,13 +91,13 @@ tests:
       - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis2", role="master"}', values: '_ 1x30'}
       - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis3", role="slave"}', values: '1x30'}
     alert_rule_test:
-      - {eval_time: 2m, alertname: RedisTwoPrimaries, exp_alerts: []}
+      - {eval_time: 2m, alertname: RedisMultiplePrimaries, exp_alerts: []}
       - eval_time: 3m
-        alertname: RedisTwoPrimaries
+        alertname: RedisMultiplePrimaries
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache><2><redis1><redis2>'}
-  - name: 'RedisTwoPrimaries: ignores a single primary and standalone instances'
+  - name: 'RedisMultiplePrimaries: ignores a single primary and standalone instances'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -107,7 +107,7 @@ tests:
       - {series: 'redis_instance_info{job="redis", deployment="alone", instance="a1", role="master"}', values: '1x30'}
       - {series: 'redis_instance_info{job="redis", deployment="alone", instance="a2", role="master"}', values: '1x30'}
     alert_rule_test:
-      - {eval_time: 10m, alertname: RedisTwoPrimaries, exp_alerts: []}
+      - {eval_time: 10m, alertname: RedisMultiplePrimaries, exp_alerts: []}
   - name: 'RedisFailover: fires when the primary changes'
     interval: 1m
     input_series:

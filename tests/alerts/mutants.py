@@ -79,9 +79,9 @@ def list_tested_alerts(test):
     return {case["alertname"] for case in test.get("alert_rule_test", [])}
 
 
-def is_detected(folder, name, groups, alert=None):
+def is_detected(directory, name, groups, alert=None):
     """Return whether a test fails with these rules. If `alert` is given, run only its cases."""
-    rules = folder / f"{name}.yml"
+    rules = directory / f"{name}.yml"
     rules.write_text(yaml.safe_dump({"groups": groups}), encoding="utf-8")
     for _path, suite in find_suites(name):
         files = [str(rules) if file.endswith(f"/{name}.yml") else str(TESTS / file) for file in suite["rule_files"]]
@@ -97,14 +97,14 @@ def main(names):
     survivors, mutant_count = [], 0
     for name in names or sorted(path.stem for path in RULES.glob("*.yml")):
         groups = yaml.safe_load((RULES / f"{name}.yml").read_text(encoding="utf-8"))["groups"]
-        with tempfile.TemporaryDirectory() as folder:
-            if is_detected(Path(folder), name, groups):
+        with tempfile.TemporaryDirectory() as directory:
+            if is_detected(Path(directory), name, groups):
                 sys.exit(f"{name}: the tests fail without a mutation")
             for description, number, rule in generate_mutants(groups):
                 changed = copy.deepcopy(groups)
                 changed[0]["rules"][number] = rule
                 mutant_count += 1
-                if not is_detected(Path(folder), name, changed, rule.get("alert")):
+                if not is_detected(Path(directory), name, changed, rule.get("alert")):
                     survivors.append(f"{name}, {description}")
                     print(f"survives: {survivors[-1]}", flush=True)
     print(f"{mutant_count} mutants, {len(survivors)} survive")

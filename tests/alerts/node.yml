@@ -320,42 +320,42 @@ tests:
         values: '1x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: NodeUnitFailed, exp_alerts: []}
-  - name: 'NodeCertificateEnds: fires less than two weeks before expiry'
+  - name: 'CertificateExpiring: fires less than two weeks before expiry'
     interval: 1m
     input_series:
-      - {series: 'cistern_certificate_end_seconds{job="node", instance="redis1", path="/etc/ssl/a.crt"}', values: '1209600x60'}
+      - {series: 'cistern_certificate_expiry_timestamp_seconds{job="node", instance="redis1", path="/etc/ssl/a.crt"}', values: '1209600x60'}
     alert_rule_test:
-      - {eval_time: 15m, alertname: NodeCertificateEnds, exp_alerts: []}
+      - {eval_time: 15m, alertname: CertificateExpiring, exp_alerts: []}
       - eval_time: 20m
-        alertname: NodeCertificateEnds
+        alertname: CertificateExpiring
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, path: /etc/ssl/a.crt, severity: critical}
             exp_annotations: {values: '<redis1></etc/ssl/a.crt><13d 23h 40m 0s>'}
-  - name: 'NodeCertificateEnds: does not fire a month before expiry'
+  - name: 'CertificateExpiring: does not fire a month before expiry'
     interval: 1m
     input_series:
-      - {series: 'cistern_certificate_end_seconds{job="node", instance="redis1", path="/etc/ssl/a.crt"}', values: '2592000x60'}
+      - {series: 'cistern_certificate_expiry_timestamp_seconds{job="node", instance="redis1", path="/etc/ssl/a.crt"}', values: '2592000x60'}
     alert_rule_test:
-      - {eval_time: 50m, alertname: NodeCertificateEnds, exp_alerts: []}
-  - name: 'NodeTextfileBroken: fires if a file is unreadable'
+      - {eval_time: 50m, alertname: CertificateExpiring, exp_alerts: []}
+  - name: 'NodeTextfileScrapeError: fires if a file is unreadable'
     interval: 1m
     input_series:
       - {series: 'node_textfile_scrape_error{job="node", instance="redis1"}', values: '0 1x30'}
       - {series: 'node_textfile_scrape_error{job="node", instance="redis2"}', values: '0x30'}
     alert_rule_test:
-      - {eval_time: 15m, alertname: NodeTextfileBroken, exp_alerts: []}
+      - {eval_time: 15m, alertname: NodeTextfileScrapeError, exp_alerts: []}
       - eval_time: 16m
-        alertname: NodeTextfileBroken
+        alertname: NodeTextfileScrapeError
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: warning}
             exp_annotations: {values: '<redis1>'}
-  - name: 'NodeTextfileBroken: ignores readable files and a missing metric'
+  - name: 'NodeTextfileScrapeError: ignores readable files and a missing metric'
     interval: 1m
     input_series:
       - {series: 'node_textfile_scrape_error{job="node", instance="redis1"}', values: '0x30'}
       - {series: 'up{job="node", instance="redis2"}', values: '1x30'}
     alert_rule_test:
-      - {eval_time: 25m, alertname: NodeTextfileBroken, exp_alerts: []}
+      - {eval_time: 25m, alertname: NodeTextfileScrapeError, exp_alerts: []}
   - name: 'recording rules: a device of size 0 has no ratio'
     interval: 1m
     input_series:

@@ -36,7 +36,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: postgresql, severity: critical}
             exp_annotations: {values: '<worker1>'}
-  - name: 'PostgresqlExporterBlind: fires if the exporter is down or a query fails'
+  - name: 'PostgresqlScrapeFailed: fires if the exporter is down or a query fails'
     interval: 1m
     input_series:
       - {series: 'up{job="postgresql", deployment="citus", instance="worker1"}', values: '1 0x30'}
@@ -45,15 +45,15 @@ tests:
       - {series: 'pg_exporter_last_scrape_error{job="postgresql", deployment="citus", instance="worker2"}', values: '0 1x30'}
       - {series: 'up{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
     alert_rule_test:
-      - {eval_time: 5m, alertname: PostgresqlExporterBlind, exp_alerts: []}
+      - {eval_time: 5m, alertname: PostgresqlScrapeFailed, exp_alerts: []}
       - eval_time: 6m
-        alertname: PostgresqlExporterBlind
+        alertname: PostgresqlScrapeFailed
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: postgresql, severity: warning}
             exp_annotations: {values: '<worker1>'}
           - exp_labels: {deployment: citus, instance: worker2, job: postgresql, severity: warning}
             exp_annotations: {values: '<worker2>'}
-  - name: 'PostgresqlExporterBlind: ignores a server that the exporter reports as down'
+  - name: 'PostgresqlScrapeFailed: ignores a server that the exporter reports as down'
     interval: 1m
     input_series:
       - {series: 'up{job="postgresql", deployment="citus", instance="worker2"}', values: '1x30'}
@@ -61,7 +61,7 @@ tests:
       - {series: 'pg_exporter_last_scrape_error{job="postgresql", deployment="citus", instance="worker2"}', values: '1x30'}
       - {series: 'up{job="redis", deployment="cache", instance="redis1"}', values: '0x30'}
     alert_rule_test:
-      - {eval_time: 20m, alertname: PostgresqlExporterBlind, exp_alerts: []}
+      - {eval_time: 20m, alertname: PostgresqlScrapeFailed, exp_alerts: []}
   - name: 'PostgresqlConnectionsNearLimit: fires if active and idle connections exceed the threshold'
     interval: 1m
     input_series:
@@ -111,7 +111,7 @@ tests:
         values: '3600x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: PostgresqlLongTransaction, exp_alerts: []}
-  - name: 'PostgresqlSlotKeepsWal: fires only above the threshold'
+  - name: 'PostgresqlReplicationSlotLag: fires only above the threshold'
     interval: 1m
     input_series:
       - series: 'pg_replication_slots_pg_wal_lsn_diff{job="postgresql", deployment="citus", instance="worker1", slot_name="move", database="chat"}'
@@ -119,20 +119,20 @@ tests:
       - series: 'pg_replication_slots_pg_wal_lsn_diff{job="postgresql", deployment="citus", instance="worker2", slot_name="move", database="chat"}'
         values: '5368709120x30'
     alert_rule_test:
-      - {eval_time: 10m, alertname: PostgresqlSlotKeepsWal, exp_alerts: []}
+      - {eval_time: 10m, alertname: PostgresqlReplicationSlotLag, exp_alerts: []}
       - eval_time: 11m
-        alertname: PostgresqlSlotKeepsWal
+        alertname: PostgresqlReplicationSlotLag
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, severity: warning, slot_name: move}
             exp_annotations: {values: '<worker1><move><5Gi>'}
-  - name: 'PostgresqlSlotKeepsWal: ignores the exact threshold and a server without slots'
+  - name: 'PostgresqlReplicationSlotLag: ignores the exact threshold and a server without slots'
     interval: 1m
     input_series:
       - series: 'pg_replication_slots_pg_wal_lsn_diff{job="postgresql", deployment="citus", instance="worker2", slot_name="move", database="chat"}'
         values: '5368709120x30'
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="worker1"}', values: '1x30'}
     alert_rule_test:
-      - {eval_time: 25m, alertname: PostgresqlSlotKeepsWal, exp_alerts: []}
+      - {eval_time: 25m, alertname: PostgresqlReplicationSlotLag, exp_alerts: []}
   - name: 'CitusShardsMissing: fires for a dropped shard table'
     interval: 1m
     input_series:
@@ -270,26 +270,26 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, node: worker1, severity: warning}
             exp_annotations: {values: '<citus><worker1>'}
-  - name: 'CitusUnseen: fires if servers are up but none reports the nodes'
+  - name: 'CitusMetricsMissing: fires if servers are up but none reports the nodes'
     interval: 1m
     input_series:
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="worker1"}', values: '1x30'}
     alert_rule_test:
-      - {eval_time: 9m, alertname: CitusUnseen, exp_alerts: []}
+      - {eval_time: 9m, alertname: CitusMetricsMissing, exp_alerts: []}
       - eval_time: 10m
-        alertname: CitusUnseen
+        alertname: CitusMetricsMissing
         exp_alerts:
           - exp_labels: {deployment: citus, severity: warning}
             exp_annotations: {values: '<citus>'}
-  - name: 'CitusUnseen: does not fire if the coordinator reports or all servers are down'
+  - name: 'CitusMetricsMissing: does not fire if the coordinator reports or all servers are down'
     interval: 1m
     input_series:
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
       - {series: 'citus_node_active{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}', values: '1x30'}
       - {series: 'pg_up{job="postgresql", deployment="other", instance="o1"}', values: '0x30'}
     alert_rule_test:
-      - {eval_time: 20m, alertname: CitusUnseen, exp_alerts: []}
+      - {eval_time: 20m, alertname: CitusMetricsMissing, exp_alerts: []}
   - name: 'recording rules: sum all databases and handle an idle server'
     interval: 1m
     input_series:

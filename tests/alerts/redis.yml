@@ -29,7 +29,7 @@ tests:
       - {series: 'up{job="redis", deployment="cache", instance="redis2"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisInstanceDown, exp_alerts: []}
-  - name: 'RedisExporterBlind: fires if the exporter is down or lacks permissions'
+  - name: 'RedisScrapeFailed: fires if the exporter is down or lacks permissions'
     interval: 1m
     input_series:
       - {series: 'up{job="redis", deployment="cache", instance="redis1"}', values: '1 0x30'}
@@ -39,9 +39,9 @@ tests:
       - series: 'redis_exporter_last_scrape_error{job="redis", deployment="cache", instance="redis3", err="NOPERM no permissions"}'
         values: '_ 1x30'
     alert_rule_test:
-      - {eval_time: 5m, alertname: RedisExporterBlind, exp_alerts: []}
+      - {eval_time: 5m, alertname: RedisScrapeFailed, exp_alerts: []}
       - eval_time: 6m
-        alertname: RedisExporterBlind
+        alertname: RedisScrapeFailed
         exp_alerts:
           - exp_labels: {deployment: cache, err: "NOPERM no permissions", instance: redis3, job: redis, severity: warning}
             exp_annotations: {values: '<redis3><redis><NOPERM no permissions>'}
@@ -49,7 +49,7 @@ tests:
             exp_annotations: {values: '<redis1><redis>'}
           - exp_labels: {instance: redis1, job: sentinel, severity: warning}
             exp_annotations: {values: '<redis1><sentinel>'}
-  - name: 'RedisExporterBlind: ignores an instance that the exporter reports as down'
+  - name: 'RedisScrapeFailed: ignores an instance that the exporter reports as down'
     interval: 1m
     input_series:
       - {series: 'up{job="redis", deployment="cache", instance="redis1"}', values: '1x30'}
@@ -59,7 +59,7 @@ tests:
         values: '1x30'
       - {series: 'redis_exporter_last_scrape_error{job="redis", deployment="cache", instance="redis2", err=""}', values: '0x30'}
     alert_rule_test:
-      - {eval_time: 20m, alertname: RedisExporterBlind, exp_alerts: []}
+      - {eval_time: 20m, alertname: RedisScrapeFailed, exp_alerts: []}
   - name: 'RedisRestarting: fires for two restarts in 30 minutes, but not for one'
     interval: 1m
     input_series:
@@ -324,7 +324,7 @@ tests:
     alert_rule_test:
       - {eval_time: 6m, alertname: RedisSnapshotFailed, exp_alerts: []}
       - {eval_time: 12m, alertname: RedisSnapshotFailed, exp_alerts: []}
-  - name: 'RedisSnapshotOld: fires after a day with unsaved changes'
+  - name: 'RedisSnapshotStale: fires after a day with unsaved changes'
     interval: 1m
     input_series:
       - {series: 'redis_rdb_last_save_timestamp_seconds{job="redis", deployment="cache", instance="redis1"}', values: '-86400x60'}
@@ -340,13 +340,13 @@ tests:
       - {series: 'redis_rdb_changes_since_last_save{job="redis", deployment="cache", instance="redis4"}', values: '5x60'}
       - {series: 'cistern:redis_snapshots{deployment="cache", instance="redis4"}', values: '0x60'}
     alert_rule_test:
-      - {eval_time: 15m, alertname: RedisSnapshotOld, exp_alerts: []}
+      - {eval_time: 15m, alertname: RedisSnapshotStale, exp_alerts: []}
       - eval_time: 16m
-        alertname: RedisSnapshotOld
+        alertname: RedisSnapshotStale
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis1><1d 0h 16m 0s>'}
-  - name: 'RedisSnapshotOld: ignores no changes, disabled snapshots and exactly one day'
+  - name: 'RedisSnapshotStale: ignores no changes, disabled snapshots and exactly one day'
     interval: 1m
     input_series:
       - {series: 'redis_rdb_last_save_timestamp_seconds{job="redis", deployment="cache", instance="redis1"}', values: '-90000x60'}
@@ -359,7 +359,7 @@ tests:
       - {series: 'redis_rdb_changes_since_last_save{job="redis", deployment="cache", instance="redis3"}', values: '5x60'}
       - {series: 'cistern:redis_snapshots{deployment="cache", instance="redis3"}', values: '1x60'}
     alert_rule_test:
-      - {eval_time: 30m, alertname: RedisSnapshotOld, exp_alerts: []}
+      - {eval_time: 30m, alertname: RedisSnapshotStale, exp_alerts: []}
   - name: 'RedisAofFailing: fires for a failed write but not for a failed rewrite'
     interval: 1m
     input_series:
@@ -458,22 +458,22 @@ tests:
             exp_annotations: {values: '<cache><rdb>'}
           - exp_labels: {deployment: cache, instance: aof, job: redis, severity: warning}
             exp_annotations: {values: '<cache><aof>'}
-  - name: 'RedisHoles: counts only unfixed vulnerabilities'
+  - name: 'RedisKnownVulnerabilities: counts only unfixed vulnerabilities'
     interval: 1m
     input_series:
-      - {series: 'cistern_redis_hole{job="node", instance="a", id="CVE-1", needs="nobody"}', values: '0 1x30'}
-      - {series: 'cistern_redis_hole{job="node", instance="a", id="CVE-2", needs="user"}', values: '0 1x18 0x20'}
-      - {series: 'cistern_redis_hole{job="node", instance="a", id="CVE-3", needs="user"}', values: '0x30'}
-      - {series: 'cistern_redis_hole{job="node", instance="b", id="CVE-1", needs="nobody"}', values: '0x30'}
+      - {series: 'cistern_redis_vulnerability{job="node", instance="a", id="CVE-1", needs="nobody"}', values: '0 1x30'}
+      - {series: 'cistern_redis_vulnerability{job="node", instance="a", id="CVE-2", needs="user"}', values: '0 1x18 0x20'}
+      - {series: 'cistern_redis_vulnerability{job="node", instance="a", id="CVE-3", needs="user"}', values: '0x30'}
+      - {series: 'cistern_redis_vulnerability{job="node", instance="b", id="CVE-1", needs="nobody"}', values: '0x30'}
     alert_rule_test:
-      - {eval_time: 15m, alertname: RedisHoles, exp_alerts: []}
+      - {eval_time: 15m, alertname: RedisKnownVulnerabilities, exp_alerts: []}
       - eval_time: 16m
-        alertname: RedisHoles
+        alertname: RedisKnownVulnerabilities
         exp_alerts:
           - exp_labels: {instance: a, severity: warning}
             exp_annotations: {values: '<a><2>'}
       - eval_time: 25m
-        alertname: RedisHoles
+        alertname: RedisKnownVulnerabilities
         exp_alerts:
           - exp_labels: {instance: a, severity: warning}
             exp_annotations: {values: '<a><1>'}
@@ -538,14 +538,14 @@ tests:
         exp_samples:
           - {labels: 'deployment:redis_hit_rate:ratio5m{deployment="cache"}', value: 0.5}
       - eval_time: 10m
-        expr: 'instance:redis_memory_share:ratio'
+        expr: 'instance:redis_memory_usage:ratio'
         exp_samples:
-          - {labels: 'instance:redis_memory_share:ratio{job="redis", deployment="cache", instance="a"}', value: 0.25}
-          - {labels: 'instance:redis_memory_share:ratio{job="redis", deployment="cache", instance="b"}', value: 0.5}
+          - {labels: 'instance:redis_memory_usage:ratio{job="redis", deployment="cache", instance="a"}', value: 0.25}
+          - {labels: 'instance:redis_memory_usage:ratio{job="redis", deployment="cache", instance="b"}', value: 0.5}
       - eval_time: 10m
-        expr: 'deployment:redis_memory_share:ratio'
+        expr: 'deployment:redis_memory_usage:ratio'
         exp_samples:
-          - {labels: 'deployment:redis_memory_share:ratio{deployment="cache"}', value: 0.5}
+          - {labels: 'deployment:redis_memory_usage:ratio{deployment="cache"}', value: 0.5}
       - eval_time: 10m
         expr: 'deployment:redis_evictions:rate5m'
         exp_samples:

@@ -26,16 +26,18 @@ SHIPPED = {
     *("bindep.txt", "changelogs", "docs", "meta", "playbooks", "plugins", "roles", "templates"),
 }
 # The sanity tests without dependencies. The others install their tools from PyPI.
-ALONE = (
+STANDALONE_SANITY_TESTS = (
     *("action-plugin-docs", "compile", "empty-init", "ignores", "line-endings", "no-assert", "no-get-exception"),
     *("no-illegal-filenames", "no-smart-quotes", "replace-urlopen", "shebang", "symlinks", "use-argspec-type-path"),
     "use-compat-six",
 )
-WITH_TOOLS = (
+PYPI_SANITY_TESTS = (
     *("ansible-doc", "changelog", "import", "pep8", "pylint", "runtime-metadata", "validate-modules", "yamllint"),
 )
 # The environment variables that pip needs to reach PyPI.
-FOR_PIP = {name: value for name, value in os.environ.items() if re.match(r"(?i)PIP_|https?_proxy$|no_proxy$", name)}
+PIP_ENVIRONMENT = {
+    name: value for name, value in os.environ.items() if re.match(r"(?i)PIP_|https?_proxy$|no_proxy$", name)
+}
 
 
 def run(*command, cwd, home, **environment):
@@ -48,11 +50,11 @@ def run(*command, cwd, home, **environment):
     return done.stdout
 
 
-class Place:
+class Installation:
     """A directory with the installed collection, an empty home directory and a working directory."""
 
-    def __init__(self, folder, tarball):
-        self.work, self.home, self.collections = (folder / name for name in ("work", "home", "collections"))
+    def __init__(self, directory, tarball):
+        self.work, self.home, self.collections = (directory / name for name in ("work", "home", "collections"))
         for each in (self.work, self.home, self.collections):
             each.mkdir()
         self.tarball, self.core = tarball, self.collections / "ansible_collections/cistern/core"
@@ -69,15 +71,15 @@ class Place:
 
 @pytest.fixture(scope="module")
 def tarball(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("built")
-    run("ansible-galaxy", "collection", "build", "--output-path", folder, ROOT, cwd=folder, home=folder)
-    [archive] = folder.glob("*.tar.gz")
+    directory = tmp_path_factory.mktemp("built")
+    run("ansible-galaxy", "collection", "build", "--output-path", directory, ROOT, cwd=directory, home=directory)
+    [archive] = directory.glob("*.tar.gz")
     return archive
 
 
 @pytest.fixture(scope="module")
 def installed(tmp_path_factory, tarball):
-    installation = Place(tmp_path_factory.mktemp("installed"), tarball)
+    installation = Installation(tmp_path_factory.mktemp("installed"), tarball)
     shutil.copytree(ROOT / "inventories/dev", installation.work / "inventory")
     for path in installation.work.glob("inventory/group_vars/*/*.yml"):
         path.write_text(path.read_text("utf-8").replace("development-password-only", "not-published-anywhere"), "utf-8")
@@ -171,7 +173,7 @@ def test_execution_environment_includes_all_dependencies(tmp_path):
 @pytest.fixture(scope="module")
 def sanity_installation(tmp_path_factory, tarball):
     """The installed collection and its dependencies, in the layout that ansible-test requires."""
-    installation = Place(tmp_path_factory.mktemp("sane"), tarball)
+    installation = Installation(tmp_path_factory.mktemp("sane"), tarball)
     for name in ("crypto", "postgresql"):
         other = installation.collections / "ansible_collections/community" / name
         other.parent.mkdir(exist_ok=True)
@@ -182,16 +184,18 @@ def sanity_installation(tmp_path_factory, tarball):
     return installation
 
 
-def sanity(installation, tests):
+def run_sanity(installation, tests):
     """Run sanity tests on the controller's Python version only; older versions may not be installed."""
     python = f"--python={sys.version_info.major}.{sys.version_info.minor}"
     chosen = [f"--test={test}" for test in tests]
     STATE.mkdir(parents=True, exist_ok=True)
-    return run("ansible-test", "sanity", "--color=no", python, *chosen, cwd=installation.core, home=STATE, **FOR_PIP)
+    return run(
+        "ansible-test", "sanity", "--color=no", python, *chosen, cwd=installation.core, home=STATE, **PIP_ENVIRONMENT
+    )
 
 
 def test_passes_sanity_tests_without_dependencies(sanity_installation):
-    sanity(sanity_installation, ALONE)
+    run_sanity(sanity_installation, STANDALONE_SANITY_TESTS)
 
 
 def test_sanity_detects_undocumented_action_plugin(sanity_installation):
@@ -199,7 +203,7 @@ def test_sanity_detects_undocumented_action_plugin(sanity_installation):
     added.write_text("", encoding="utf-8")
     try:
         with pytest.raises(AssertionError, match="of_the_test.py.*no matching module"):
-            sanity(sanity_installation, ["action-plugin-docs"])
+            run_sanity(sanity_installation, ["action-plugin-docs"])
     finally:
         added.unlink()
 
@@ -214,8 +218,8 @@ def test_passes_sanity_tests_that_need_pypi(sanity_installation, tmp_path):
     existing = {path.name for path in STATE.glob(".ansible/test/venv/*")}
     command = [sys.executable, "-m", "pip", "download", "--quiet", "--no-deps", "--dest", tmp_path, "voluptuous"]
     if (
-        not existing >= {f"sanity.{test}" for test in WITH_TOOLS}
+        not existing >= {f"sanity.{test}" for test in PYPI_SANITY_TESTS}
         and subprocess.run(command, check=False).returncode != 0
     ):
         pytest.skip("PyPI cannot be reached from here")
-    sanity(sanity_installation, WITH_TOOLS)
+    run_sanity(sanity_installation, PYPI_SANITY_TESTS)

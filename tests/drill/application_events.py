@@ -6,11 +6,11 @@ import time
 
 import instances
 import nodes
-from chatting import Chatting
+from chat_load import Chatting
 from deployment import SentinelDeployment
 from event import NO_GAP, SWITCHOVER, Events
 from inventory import host_vars_of
-from write_ledger import Errors, Write, gaps, gather
+from write_ledger import Errors, Write, build_result, gaps
 
 EVENTS = Events()
 event = EVENTS.event
@@ -53,7 +53,7 @@ class ChatLoad(Chatting):
         ]
         # Exclude the final consistency reads, which happen after the load has stopped.
         reads = [at for pair in self.pairs for at in pair.reads if at <= self.ended]
-        return gather("", self.began, self.ended, writes, reads, 0, self.lost, Errors(self.began))
+        return build_result("", self.began, self.ended, writes, reads, 0, self.lost, Errors(self.began))
 
 
 class Platform(SentinelDeployment):
@@ -80,7 +80,7 @@ class Platform(SentinelDeployment):
 
     def describe_cache_outage(self):
         """Describe how long the application ran without its cache."""
-        return f"/health reported degraded for {self.load.spent('degraded'):.1f} s"
+        return f"/health reported degraded for {self.load.seconds_in_status('degraded'):.1f} s"
 
 
 @event("app-switchover", "planned Redis switchover", lost=0, gap=NO_GAP)
@@ -92,12 +92,12 @@ def switchover(platform):
 
 @event("app-primary-gone", "Redis primary killed (SIGKILL), kept down until failover", lost=0, gap=SWITCHOVER)
 def primary_gone(platform):
-    from events import primary_gone as gone
+    from sentinel_events import primary_gone as gone
 
     detection_seconds = platform.primary().vars["redis_sentinel_config"]["down-after-milliseconds"] / 1000
     gone(platform)
     platform.wait_for_status("ok")
-    assert platform.load.spent("degraded") <= detection_seconds + CACHE_RECOVERY_SECONDS, (
+    assert platform.load.seconds_in_status("degraded") <= detection_seconds + CACHE_RECOVERY_SECONDS, (
         platform.describe_cache_outage()
     )
     return platform.describe_cache_outage()
@@ -129,7 +129,7 @@ def restart_database(platform):
 def rotate_password(platform):
     original = next(iter(platform.nodes.values())).vars["redis_password"]
     for secret in ("another#throw-away$`x`", original):
-        platform.run_operation("redis_rotate", redis_password=secret, redis_rotate_seconds=5)
+        platform.run_operation("redis_rotate", redis_password=secret, redis_rotate_grace_seconds=5)
     platform.wait_for_status("ok")
 
 

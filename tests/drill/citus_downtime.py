@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / path) for path in ("collections", "tests/support", "tests/effects")]
+sys.path[:0] = [str(ROOT / path) for path in ("collections", "tests/support", "tests/scenarios")]
 
 import apt_archive  # noqa: E402
 import chat_tables  # noqa: E402
@@ -38,7 +38,7 @@ def measure():
     playbook.run()
     with coordinator.connect() as connection:
         citus_load.prepare(connection)
-    [archive] = apt_archive.hosts(INVENTORY, "archive")
+    [archive] = apt_archive.read_hosts(INVENTORY, "archive")
     citus_archive.offer(archive, list(citus_archive.packages(archive))[-1])
     missed = []
     for event, (name, variables) in EVENTS.items():

@@ -8,10 +8,10 @@ import redis
 from cluster import View
 from cluster_load import SLOTS
 from event import NO_GAP, Events, failover_limit
-from events import live_change, rolling_restart
+from isolated_client import IsolatedClient
 from redis.crc import key_slot
 from redis.exceptions import RedisClusterException
-from stale import IsolatedClient
+from sentinel_events import live_change, rolling_restart
 from waiting import wait_for
 
 EVENTS = Events()
@@ -93,7 +93,7 @@ def reshard(cluster):
     first = cluster.owners()
     cluster.run_operation("redis_rebalance", redis_rebalance_by="keys")
     second = cluster.owners()
-    client = cluster.load.client(patience=5)
+    client = cluster.load.client(timeout=5)
     for begin in range(0, len(keys), 500):
         client.unlink(*keys[begin : begin + 500])
     cluster.run_operation("redis_rebalance")
@@ -163,7 +163,7 @@ def partition(cluster):
     with IsolatedClient(old) as isolated:
         time.sleep(3)
         onset = time.monotonic()
-        faults.cut_off(old)
+        faults.partition(old)
         wait_taken_over(cluster, old)
         time.sleep(max(0.0, onset + 40 - time.monotonic()))
         faults.heal(old)

@@ -83,7 +83,7 @@ class Deployment:
 
     def end_faults(self):
         for node in self.nodes.values():
-            faults.end(node)
+            faults.clear_all(node)
 
     def versions(self):
         return ", ".join(sorted({each.direct().info("server")["redis_version"] for each in self.nodes.values()}))

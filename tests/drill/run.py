@@ -25,10 +25,10 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "examples/chat/tests")
 
 import application_events
 import cluster_events
-import events
 import redis
 import report
 import security_events
+import sentinel_events
 from cluster import Cluster
 from conftest import Playbook
 from deployment import SentinelDeployment
@@ -51,7 +51,7 @@ class Drill:
 
 
 DRILLS = {
-    "sentinel": Drill(SentinelDeployment, "redis_sentinel", events.EVENTS),
+    "sentinel": Drill(SentinelDeployment, "redis_sentinel", sentinel_events.EVENTS),
     "cluster": Drill(Cluster, "redis_cluster", cluster_events.EVENTS),
     "application": Drill(application_events.Platform, "app", application_events.EVENTS),
     "security": Drill(

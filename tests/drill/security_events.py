@@ -6,13 +6,13 @@ import tempfile
 from pathlib import Path
 
 import instances
-from application import READ
+from application import READ_ENV_COMMAND
 from cluster import Cluster
 from cluster_load import ClusterLoad
 from deployment import Deployment, SentinelDeployment
-from either_way_load import EitherWayClusterLoad, EitherWayLoad
 from event import NO_GAP, Events
 from load import Load
+from tls_fallback_load import TlsFallbackClusterLoad, TlsFallbackLoad
 
 EVENTS = Events()
 USER = {"name": "load", "rules": "~* &* +@all", "password": "throw-away of the load"}
@@ -82,7 +82,7 @@ class Secured(Deployment):
 
         Until .env names a CA, the TLS load uses the deployment's CA if that exists.
         """
-        values = json.loads(self.host.check_output(READ))
+        values = json.loads(self.host.check_output(READ_ENV_COMMAND))
         deployment_ca = Path(next(iter(self.nodes.values())).vars["redis_ca_dir"], "ca.crt")
         authorities = ""
         if "REDIS_TLS_CA" in values:
@@ -104,7 +104,7 @@ class SecuredSentinel(Secured, SentinelDeployment):
     """The Sentinel variant."""
 
     def new_load(self):
-        self.load = EitherWayLoad(rate=80)
+        self.load = TlsFallbackLoad(rate=80)
         self.load.ways = self.ways()
         return self.load
 
@@ -125,7 +125,7 @@ class SecuredCluster(Secured, Cluster):
     app_options = ("--inventory", str(Path(__file__).with_name("app.yml")))
 
     def new_load(self):
-        self.load = EitherWayClusterLoad((), None, self.owners(), rate=30)
+        self.load = TlsFallbackClusterLoad((), None, self.owners(), rate=30)
         self.load.ways = self.ways()
         return self.load
 

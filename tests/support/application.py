@@ -11,10 +11,10 @@ from redis.exceptions import RedisClusterException
 from redis.retry import Retry
 from redis.sentinel import Sentinel
 
-READ = "set -a; . /srv/app/.env; python3 -c 'import json, os; print(json.dumps(dict(os.environ)))'"
+READ_ENV_COMMAND = "set -a; . /srv/app/.env; python3 -c 'import json, os; print(json.dumps(dict(os.environ)))'"
 
 
-def _login(values):
+def _extract_credentials(values):
     return {"username": values.get("REDIS_USERNAME"), "password": values["REDIS_PASSWORD"]}
 
 
@@ -41,7 +41,7 @@ class Application(Background):
         self._reader.join()
 
     def _update(self):
-        self._values = json.loads(self.host.check_output(READ))
+        self._values = json.loads(self.host.check_output(READ_ENV_COMMAND))
 
     def _read(self):
         while not self._stop.wait(self._seconds):
@@ -58,7 +58,7 @@ class Application(Background):
 
     def _write_to_cluster(self, values):
         nodes = [ClusterNode(*each.split(":")) for each in values["REDIS_CLUSTER_NODES"].split(",")]
-        with RedisCluster(startup_nodes=nodes, **_login(values), **self._options) as client:
+        with RedisCluster(startup_nodes=nodes, **_extract_credentials(values), **self._options) as client:
             # Each node authenticates separately, so a write to one shard is not enough.
             client.ping(target_nodes=RedisCluster.ALL_NODES)
             client.incr("unread_count:0")
@@ -66,6 +66,8 @@ class Application(Background):
     def _write_through_sentinel(self, values):
         endpoints = [each.split(":") for each in values["REDIS_SENTINELS"].split(",")]
         sentinel_options = {"password": values["REDIS_SENTINEL_PASSWORD"], **self._options}
-        sentinel = Sentinel(endpoints, sentinel_kwargs=sentinel_options, **_login(values), **self._options)
+        sentinel = Sentinel(
+            endpoints, sentinel_kwargs=sentinel_options, **_extract_credentials(values), **self._options
+        )
         with sentinel.master_for(values["REDIS_SENTINEL_MASTER"]) as client:
             client.incr("unread_count:0")

@@ -1,6 +1,6 @@
 """Create, sign and serve an APT repository on a lab host: /srv/archive, at http://ADDRESS:8099/archive.
 
-archive.py and citus_archive.py add the Redis and Citus packages to its pool.
+redis_archive.py and citus_archive.py add the Redis and Citus packages to its pool.
 """
 
 import shlex
@@ -14,7 +14,7 @@ from ansible.vars.manager import VariableManager
 
 POOL = "/srv/archive/pool"
 
-TOOLS = """
+INSTALL_SCRIPT = """
 set -eu
 export DEBIAN_FRONTEND=noninteractive
 install='apt-get install -qy --no-install-recommends apt-utils gpg gpg-agent'
@@ -27,13 +27,13 @@ mkdir -p /srv/archive/pool
 }
 """
 
-SERVE = """
+SERVE_SCRIPT = """
 set -eu
 systemctl is-active --quiet archive ||
     systemd-run --unit archive --working-directory /srv python3 -m http.server --bind BIND 8099
 """
 
-LISTS = """
+INDEX_SCRIPT = """
 set -eu
 cd /srv
 lists=archive/dists/SUITE/main/binary-amd64
@@ -47,7 +47,7 @@ gpg --batch --yes --clearsign --output InRelease Release
 """
 
 
-def hosts(inventory, group):
+def read_hosts(inventory, group):
     """Return a group's hosts as Instance objects for running commands. They need no Redis server or variables."""
     loader = DataLoader()
     manager = InventoryManager(loader, sources=[str(inventory)])
@@ -65,17 +65,17 @@ def hosts(inventory, group):
 
 def prepare(instance):
     """Install the tools and create the pool directory and the signing key."""
-    instance.run(TOOLS)
+    instance.run(INSTALL_SCRIPT)
 
 
 def serve(instance, bind="127.0.0.1"):
     """Serve /srv/archive over HTTP. Bind to 0.0.0.0 to allow access from other hosts."""
-    instance.run(SERVE.replace("BIND", bind))
+    instance.run(SERVE_SCRIPT.replace("BIND", bind))
 
 
 def publish(instance, suite):
     """Generate and sign the package index."""
-    instance.run(LISTS.replace("SUITE", suite))
+    instance.run(INDEX_SCRIPT.replace("SUITE", suite))
 
 
 def fetch_key(instance, name):
@@ -84,7 +84,7 @@ def fetch_key(instance, name):
     key.write_text(instance.run("cat /root/archive.gpg") + "\n", encoding="utf-8")
 
 
-def pipe(instance, command, data=b""):
+def run_with_input(instance, command, data=b""):
     """Run a command as root with `data` on stdin and return stdout as bytes. Raise RuntimeError if it fails."""
     host_vars = instance.vars
     ssh = [

@@ -21,16 +21,18 @@ class Backups:
         self.unit, self.state = f"cistern-redis-backup-{self.name}", f"{STATE}/{self.name}"
         self.repository = instance.vars["redis_backup"]["repository"]
 
-    def run(self, verb, fails=False):
+    def run(self, operation, fails=False):
         """Run a job to completion and return its JSON result. Assert that it fails exactly if `fails` is set."""
-        output = self.sh(f"systemctl start {self.unit}@{verb} 2> /dev/null; echo $?; cat {self.state}/{verb}.json")
+        output = self.sh(
+            f"systemctl start {self.unit}@{operation} 2> /dev/null; echo $?; cat {self.state}/{operation}.json"
+        )
         code, _, result = output.partition("\n")
         parsed = json.loads(result)
         assert (code != "0") == fails == (not parsed["ok"]), output
         return parsed
 
-    def begin(self, verb):
-        self.sh(f"systemctl start --no-block {self.unit}@{verb}")
+    def begin(self, operation):
+        self.sh(f"systemctl start --no-block {self.unit}@{operation}")
 
     def start_and_kill(self, program, pattern):
         """Start a backup, and kill the whole unit when it runs this program with matching arguments."""
@@ -45,11 +47,11 @@ class Backups:
         command = f"systemctl list-units --no-legend --plain --state=activating,deactivating '{self.unit}*'; true"
         wait_for(lambda: not self.sh(command), seconds)
 
-    def result(self, verb):
-        return self.sh(f"systemctl show --property Result --value {self.unit}@{verb}")
+    def result(self, operation):
+        return self.sh(f"systemctl show --property Result --value {self.unit}@{operation}")
 
     def sh(self, command):
-        return faults.inside(self.instance, command)
+        return faults.run_on_host(self.instance, command)
 
     def facts(self):
         return json.loads(self.sh(f"cat {self.state}/facts.json"))
@@ -64,35 +66,35 @@ class Backups:
     def snapshots(self):
         return self.list_repository_files("snapshots")
 
-    def list_repository_files(self, folder):
+    def list_repository_files(self, directory):
         """Return the file names in a repository directory, read directly from the SFTP or S3 storage."""
         if self.repository.startswith("sftp:"):
-            return sorted(faults.inside(self.store, f"ls {self.repository.split(':', 2)[2]}/{folder}").split())
+            return sorted(faults.run_on_host(self.store, f"ls {self.repository.split(':', 2)[2]}/{directory}").split())
         host, bucket, prefix = self.repository.removeprefix("s3:http://").split("/", 2)
         with urllib.request.urlopen(
-            f"http://{host}/{bucket}?list-type=2&prefix={prefix}/{folder}/", timeout=20
+            f"http://{host}/{bucket}?list-type=2&prefix={prefix}/{directory}/", timeout=20
         ) as response:
             listing = ElementTree.fromstring(response.read())
         return sorted(each.text for each in listing.iter() if each.tag.endswith("}Key"))
 
 
-def primary(cache):
+def find_primary(cache):
     [found] = [instance for instance in cache.values() if instance.role() == "master"]
     return found
 
 
-def replicas(cache):
+def list_replicas(cache):
     """Return the replicas in the order in which they are chosen for a backup."""
     return [cache[name] for name in sorted(cache) if cache[name].role() == "slave"]
 
 
-def in_line(cache):
+def is_replicating(cache):
     """Return whether there is exactly one primary and all other instances replicate from it."""
     roles = [instance.role() for instance in cache.values()]
     if sorted(roles) != ["master", *["slave"] * (len(cache) - 1)]:
         return False
-    online = primary(cache).redis().info("replication")["connected_slaves"]
-    links = {each.redis().info("replication")["master_link_status"] for each in replicas(cache)}
+    online = find_primary(cache).redis().info("replication")["connected_slaves"]
+    links = {each.redis().info("replication")["master_link_status"] for each in list_replicas(cache)}
     return online == len(cache) - 1 and links == {"up"}
 
 

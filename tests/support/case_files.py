@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-FOLDER = ROOT / "tests/unit/cases"
+DIRECTORY = ROOT / "tests/unit/cases"
 
 
 class Cases:
@@ -17,9 +17,9 @@ class Cases:
     entries and lists the keys that these entries may have.
     """
 
-    def __init__(self, folder, *keys, **entries):
-        self.folder, self.keys, self.entries = folder, {*keys, *entries}, entries
-        self.paths = sorted((FOLDER / folder).glob("*.yml"))
+    def __init__(self, directory, *keys, **entries):
+        self.directory, self.keys, self.entries = directory, {*keys, *entries}, entries
+        self.paths = sorted((DIRECTORY / directory).glob("*.yml"))
 
     def __len__(self):
         return len(self.paths)
@@ -30,7 +30,7 @@ class Cases:
 
     def read(self, path):
         """Return a case, given its Path or its file name without the extension."""
-        path = FOLDER / self.folder / f"{path}.yml" if isinstance(path, str) else path
+        path = DIRECTORY / self.directory / f"{path}.yml" if isinstance(path, str) else path
         case = yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader) or {}
         errors = list(self._find_errors(case))
         if errors:
@@ -41,14 +41,14 @@ class Cases:
         return {path.stem: self.read(path) for path in self.paths}
 
     def _find_errors(self, case):
-        yield from _unknown(case, self.keys, f"a case of {self.folder}")
+        yield from _find_unknown_keys(case, self.keys, f"a case of {self.directory}")
         for name in [name for name in self.entries if isinstance(case, dict) and isinstance(case.get(name), dict)]:
             for entry, keys in case[name].items():
                 if keys is not None:
-                    yield from _unknown(keys, self.entries[name], f"an entry of {name}", f"{name}: {entry}: ")
+                    yield from _find_unknown_keys(keys, self.entries[name], f"an entry of {name}", f"{name}: {entry}: ")
 
 
-def _unknown(mapping, keys, description, where=""):
+def _find_unknown_keys(mapping, keys, description, where=""):
     if not isinstance(mapping, dict):
         yield f"{where}must be a mapping; {description} has {', '.join(sorted(keys))}"
         return

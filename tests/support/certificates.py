@@ -19,9 +19,9 @@ class Authority:
         self.key, self.certificate = key, certificate
 
     @classmethod
-    def of_folder(cls, folder, passphrase):
+    def from_directory(cls, directory, passphrase):
         """Load ca.key and ca.crt from a directory. Return None if either file is missing."""
-        key, certificate = Path(folder, "ca.key"), Path(folder, "ca.crt")
+        key, certificate = Path(directory, "ca.key"), Path(directory, "ca.crt")
         if not key.is_file() or not certificate.is_file():
             return None
         secret = passphrase.encode() if passphrase else None
@@ -33,24 +33,24 @@ class Authority:
     @classmethod
     def unknown(cls, called="CA of the Citus nodes"):
         """Return a new CA that no host trusts. By default it has the same name as the Citus role's CA."""
-        key, name = ec.generate_private_key(ec.SECP256R1()), _name(called)
-        return cls(key, _built(name, name, key.public_key(), -HOUR, HOUR, True).sign(key, hashes.SHA256()))
+        key, name = ec.generate_private_key(ec.SECP256R1()), _make_name(called)
+        return cls(key, _make_builder(name, name, key.public_key(), -HOUR, HOUR, True).sign(key, hashes.SHA256()))
 
     def pem(self):
         return self.certificate.public_bytes(serialization.Encoding.PEM).decode("ascii")
 
-    def certificate_for(self, folder, name=NODE, since=-HOUR, until=HOUR, address=None):
+    def certificate_for(self, directory, name=NODE, since=-HOUR, until=HOUR, address=None):
         """Issue a certificate into a new directory and return the libpq options {sslcert, sslkey}.
 
         `since` and `until` are timedeltas from now. Server certificates need `address` as a subject alternative name.
         """
         key = ec.generate_private_key(ec.SECP256R1())
-        builder = _built(_name(name), self.certificate.subject, key.public_key(), since, until, False)
+        builder = _make_builder(_make_name(name), self.certificate.subject, key.public_key(), since, until, False)
         if address:
             names = [x509.IPAddress(ipaddress.ip_address(address))]
             builder = builder.add_extension(x509.SubjectAlternativeName(names), critical=False)
-        Path(folder).mkdir()
-        crt, pem = Path(folder, "client.crt"), Path(folder, "client.key")
+        Path(directory).mkdir()
+        crt, pem = Path(directory, "client.crt"), Path(directory, "client.key")
         crt.write_bytes(builder.sign(self.key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
         pem.touch(mode=0o600)
         pem.write_bytes(
@@ -61,11 +61,11 @@ class Authority:
         return {"sslcert": str(crt), "sslkey": str(pem)}
 
 
-def _name(text):
+def _make_name(text):
     return x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, text)])
 
 
-def _built(subject, issuer, key, since, until, is_ca):
+def _make_builder(subject, issuer, key, since, until, is_ca):
     now = datetime.datetime.now(datetime.timezone.utc)
     return (
         x509.CertificateBuilder()

@@ -5,13 +5,13 @@ import instances
 SCHEMA = instances.ROOT / "inventories/lab/chat.sql"
 
 
-def distributed(coordinator):
+def list_distributed_tables(coordinator):
     if coordinator.value("SELECT count(*) AS n FROM pg_extension WHERE extname = 'citus'") == 0:
         return set()
     return {row["name"] for row in coordinator.rows("SELECT logicalrelid::text AS name FROM pg_dist_partition")}
 
 
-def contents(coordinator):
+def checksum_messages(coordinator):
     """Return count and checksum of the application's rows."""
     with coordinator.connect() as connection:
         return connection.execute(

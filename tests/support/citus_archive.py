@@ -32,7 +32,7 @@ def _tar(directory, *names):
 
 def _build_stand_in(host, target, directory):
     sources = _tar(citus_packages.STAND_IN, "build.py", "extension")
-    built = apt_archive.pipe(host, BUILD_SCRIPT.format(postgresql=target.postgresql), sources)
+    built = apt_archive.run_with_input(host, BUILD_SCRIPT.format(postgresql=target.postgresql), sources)
     subprocess.run(["tar", "--extract", "--directory", directory], input=built, check=True)
 
 
@@ -46,7 +46,7 @@ def packages(host):
 def offer(host, version):
     """Add a release to the host's repository and sign the index."""
     path = packages(host)[version]
-    apt_archive.pipe(host, f"tar -C {apt_archive.POOL} -x", _tar(path.parent, path.name))
+    apt_archive.run_with_input(host, f"tar -C {apt_archive.POOL} -x", _tar(path.parent, path.name))
     apt_archive.publish(host, SUITE)
 
 
@@ -56,7 +56,7 @@ def main():
     parser.add_argument("--release", choices=["latest", "previous"], default="latest")
     args = parser.parse_args()
     print(citus_packages.source().notice(), flush=True)
-    [host] = apt_archive.hosts(args.inventory, "archive")
+    [host] = apt_archive.read_hosts(args.inventory, "archive")
     versions = list(packages(host))
     apt_archive.prepare(host)
     offer(host, versions[0 if args.release == "previous" else -1])

@@ -17,11 +17,13 @@ class Backups:
         self.node, cluster = node, node.vars["citus_cluster"]
         self.unit, self.state = f"cistern-citus-backup-{cluster}", f"{STATE}/{cluster}"
 
-    def run(self, verb, fails=False):
+    def run(self, operation, fails=False):
         """Run a job to completion and return its JSON result. Assert that it fails exactly if `fails` is set."""
-        wait_until_stopped = f"while [ $(systemctl is-active {self.unit}@{verb}) = deactivating ]; do sleep .2; done"
-        start = f"systemctl start {self.unit}@{verb} 2> /dev/null; echo $?; cat {self.state}/{verb}.json"
-        output = faults.inside(self.node, f"{wait_until_stopped}; {start}")
+        wait_until_stopped = (
+            f"while [ $(systemctl is-active {self.unit}@{operation}) = deactivating ]; do sleep .2; done"
+        )
+        start = f"systemctl start {self.unit}@{operation} 2> /dev/null; echo $?; cat {self.state}/{operation}.json"
+        output = faults.run_on_host(self.node, f"{wait_until_stopped}; {start}")
         code, _, result = output.partition("\n")
         parsed = json.loads(result)
         assert (code != "0") == fails == (not parsed["ok"]), output
@@ -32,7 +34,7 @@ class Backups:
         """Yield a predicate that becomes true when a restore reaches this state. Polling on the host is fastest."""
         wait = f"for i in $(seq 3000); do grep -qsw {state} {self.state}/journal.json && exit; sleep .05; done; exit 1"
         with ThreadPoolExecutor() as pool:
-            watcher = pool.submit(faults.inside, self.node, wait)
+            watcher = pool.submit(faults.run_on_host, self.node, wait)
             yield watcher.done
             watcher.result()
 
@@ -44,9 +46,9 @@ class Store:
         self.instance = instance
         self.bucket, self.path = repository["s3-bucket"], repository["path"].strip("/")
 
-    def objects(self, folder):
+    def objects(self, directory):
         """Return {name: size in bytes} of the first 1,000 objects below a repository directory."""
-        listed = self._python(f"read('{STORE}/{self.bucket}?list-type=2&prefix={self.path}/{folder}').decode()")
+        listed = self._python(f"read('{STORE}/{self.bucket}?list-type=2&prefix={self.path}/{directory}').decode()")
         found = re.findall(r"<Key>([^<]+)</Key>.*?<Size>(\d+)</Size>", listed, re.DOTALL)
         return {name: int(size) for name, size in found}
 
@@ -62,4 +64,4 @@ who = {{"Authorization": "AWS4-HMAC-SHA256 Credential=x/20260101/x/s3/aws4_reque
 read = lambda where: urlopen(Request(where, headers=who)).read()
 sys.stdout.write(str({expression}))
 """
-        return faults.inside(self.instance, f"python3 - <<'PROGRAM'\n{program}\nPROGRAM")
+        return faults.run_on_host(self.instance, f"python3 - <<'PROGRAM'\n{program}\nPROGRAM")

@@ -13,8 +13,8 @@ from write_ledger import longest_gap
 
 CONVERSATIONS = 64
 # Reconnect regularly, so that a broken certificate or password change causes errors.
-AT_ONCE = 20
-ROOM = 10**9  # the range of row numbers reserved for one run
+WRITES_PER_CONNECTION = 20
+NUMBERS_PER_RUN = 10**9  # the range of row numbers reserved for one run
 
 
 class Load:
@@ -22,7 +22,7 @@ class Load:
 
     def __init__(self, connection_options, writers=3, rate=60):
         self.connection_options, self.interval = connection_options, writers / rate
-        self.first = int(time.time()) * ROOM
+        self.first = int(time.time()) * NUMBERS_PER_RUN
         self.errors = []  # (seconds since the start, error message)
         self.acknowledged = {}  # {row number: monotonic time}
         self.began = self.ended = None
@@ -43,7 +43,7 @@ class Load:
         self.ended = time.monotonic()
 
     def _write(self, writer):
-        number, connection = self.first + writer * (ROOM // 100), None
+        number, connection = self.first + writer * (NUMBERS_PER_RUN // 100), None
         while not self._stop.is_set():
             number += 1
             sent = time.monotonic()
@@ -57,7 +57,7 @@ class Load:
                 self.acknowledged[number] = time.monotonic()
             except psycopg.Error as error:
                 self.errors.append((round(time.monotonic() - self.began, 2), " ".join(str(error).split())))
-            if connection and (number % AT_ONCE == 0 or number not in self.acknowledged):
+            if connection and (number % WRITES_PER_CONNECTION == 0 or number not in self.acknowledged):
                 connection.close()
                 connection = None
             self._stop.wait(max(0.02, sent + self.interval - time.monotonic()))
@@ -76,7 +76,8 @@ class Load:
         """Return the numbers of the acknowledged rows that do not exist."""
         with psycopg.connect(**self.connection_options) as connection:
             found = connection.execute(
-                "SELECT message_id FROM messages WHERE message_id BETWEEN %s AND %s", (self.first, self.first + ROOM)
+                "SELECT message_id FROM messages WHERE message_id BETWEEN %s AND %s",
+                (self.first, self.first + NUMBERS_PER_RUN),
             )
             return sorted(set(self.acknowledged) - {number for (number,) in found})
 

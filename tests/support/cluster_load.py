@@ -6,13 +6,13 @@ import random
 import time
 
 import redis
-from load import PATIENCE, Load
+from load import TIMEOUT, Load
 from redis.backoff import NoBackoff
 from redis.cluster import ClusterNode, RedisCluster
 from redis.crc import key_slot
 from redis.exceptions import RedisClusterException
 from redis.retry import Retry
-from write_ledger import gaps, key_of
+from write_ledger import gaps, make_key
 
 SLOTS = 16384
 
@@ -41,7 +41,7 @@ class ClusterLoad(Load):
         self.nodes = list(nodes)
         self.parts = parts or {slot: slot * 3 // SLOTS for slot in range(SLOTS)}
 
-    def client(self, patience=PATIENCE):
+    def client(self, timeout=TIMEOUT):
         """Return a new client without retries, so that every failed attempt is counted."""
         shuffled = random.sample(self.nodes, len(self.nodes))
         return Client(
@@ -49,8 +49,8 @@ class ClusterLoad(Load):
             username=self.user,
             password=self.password,
             decode_responses=True,
-            socket_timeout=patience,
-            socket_connect_timeout=patience,
+            socket_timeout=timeout,
+            socket_connect_timeout=timeout,
             retry=Retry(NoBackoff(), 0),
             protocol=2,
             driver_info=None,
@@ -64,7 +64,7 @@ class ClusterLoad(Load):
             yield next(n for n in numbers if self.part_of(writer, n) == part)
 
     def part_of(self, writer, n):
-        return self.parts[key_slot(key_of(self.run, writer, n).encode())]
+        return self.parts[key_slot(make_key(self.run, writer, n).encode())]
 
     def _failed(self, error, client):
         self.errors.note(error, time.monotonic())
@@ -80,8 +80,8 @@ class ClusterLoad(Load):
         deadline = time.monotonic() + within
         while True:
             try:
-                client, lost = self.client(patience=5), []
-                for batch in batches(writes, 500):
+                client, lost = self.client(timeout=5), []
+                for batch in split_into_batches(writes, 500):
                     values = client.mget_nonatomic([write.key(run) for write in batch])
                     lost += [write for write, value in zip(batch, values, strict=True) if value != str(write.n)]
                 return lost
@@ -108,5 +108,5 @@ class ClusterLoad(Load):
         return dataclasses.replace(super().result(), longest_write_gap=gap, gap_began=when - self.began)
 
 
-def batches(entries, size):
+def split_into_batches(entries, size):
     return [entries[begin : begin + size] for begin in range(0, len(entries), size)]

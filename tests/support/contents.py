@@ -2,7 +2,7 @@
 
 import os
 
-READS = {
+READ_COMMANDS = {
     "string": ("GET",),
     "list": ("LRANGE", 0, -1),
     "set": ("SMEMBERS",),
@@ -10,7 +10,7 @@ READS = {
     "hash": ("HGETALL",),
     "stream": ("XRANGE", "-", "+"),
 }
-PAGE = 1000
+BATCH_SIZE = 1000
 
 
 def contents(client):
@@ -19,31 +19,31 @@ def contents(client):
     for name in client.info("keyspace"):
         number = int(name[2:])
         client.execute_command("SELECT", number)
-        keys = list(client.scan_iter(count=PAGE))
-        types = _together(client, [("TYPE", key) for key in keys])
-        values = _together(client, [_read(kind, key) for kind, key in zip(types, keys)])
-        expiry_times = _together(client, [("PEXPIRETIME", key) for key in keys])
-        values = [_scored(value) if kind == "zset" else value for kind, value in zip(types, values)]
+        keys = list(client.scan_iter(count=BATCH_SIZE))
+        types = _run_pipelined(client, [("TYPE", key) for key in keys])
+        values = _run_pipelined(client, [_build_read_command(kind, key) for kind, key in zip(types, keys)])
+        expiry_times = _run_pipelined(client, [("PEXPIRETIME", key) for key in keys])
+        values = [_parse_scores(value) if kind == "zset" else value for kind, value in zip(types, values)]
         dump.update({(number, key): (value, expiry) for key, value, expiry in zip(keys, values, expiry_times)})
     client.execute_command("SELECT", 0)
     return dump
 
 
-def _read(kind, key):
-    command, *arguments = READS[kind]
+def _build_read_command(kind, key):
+    command, *arguments = READ_COMMANDS[kind]
     return command, key, *arguments
 
 
-def _scored(value):
+def _parse_scores(value):
     """Return {member: score}. Scores are floats because Redis versions format them differently."""
     return {member: float(score) for member, score in zip(value[::2], value[1::2])}
 
 
-def _together(client, commands):
+def _run_pipelined(client, commands):
     replies = []
-    for begin in range(0, len(commands), PAGE):
+    for begin in range(0, len(commands), BATCH_SIZE):
         pipeline = client.pipeline(transaction=False)
-        for words in commands[begin : begin + PAGE]:
+        for words in commands[begin : begin + BATCH_SIZE]:
             pipeline.execute_command(*words)
         replies += pipeline.execute()
     return replies

@@ -8,7 +8,7 @@ from doctor_evidence import ADDRESSES, machine, redis
 HOSTS = [f"feed{number}" for number in range(1, 7)]
 PORTS = {host: 6379 if number < 3 else 6380 for number, host in enumerate(HOSTS)}
 # Each replica runs on a different machine than its primary.
-FOLLOWS = {"feed4": "feed2", "feed5": "feed3", "feed6": "feed1"}
+PRIMARY_OF = {"feed4": "feed2", "feed5": "feed3", "feed6": "feed1"}
 SLOTS = {"feed1": "0-5460", "feed2": "5461-10922", "feed3": "10923-16383"}
 ADDRESSES.update({host: f"192.0.2.2{number % 3 + 1}" for number, host in enumerate(HOSTS)})
 
@@ -17,9 +17,9 @@ def endpoint(host):
     return f"{ADDRESSES[host]} {PORTS[host]}"
 
 
-def known(host):
+def make_node_entry(host):
     """Return a node's parsed CLUSTER NODES entry. Its ID is `id-<host>`."""
-    primary = FOLLOWS.get(host, "")
+    primary = PRIMARY_OF.get(host, "")
     return {
         "endpoint": endpoint(host), "flags": ["slave" if primary else "master"],
         "of": f"id-{primary}" if primary else "",
@@ -27,18 +27,18 @@ def known(host):
     }  # fmt: skip
 
 
-def instance(host):
+def make_instance(host):
     """Return (expected state, probe evidence) for an instance."""
-    template_host = "redis2" if host in FOLLOWS else "redis1"
+    template_host = "redis2" if host in PRIMARY_OF else "redis1"
     want, have = copy.deepcopy(redis(template_host))
     expected_server, reported = doctor_evidence.server(host, PORTS[host], "server")
     want.update(expected_server, deployment="feed", mode="cluster")
     have.update(reported)
     for info in (have["info"], have["later"]):
-        if host in FOLLOWS:
-            info.update(master_host=ADDRESSES[FOLLOWS[host]], master_port=PORTS[FOLLOWS[host]])
+        if host in PRIMARY_OF:
+            info.update(master_host=ADDRESSES[PRIMARY_OF[host]], master_port=PORTS[PRIMARY_OF[host]])
         else:
-            follower = next(each for each, primary in FOLLOWS.items() if primary == host)
+            follower = next(each for each, primary in PRIMARY_OF.items() if primary == host)
             del info["slave1"]
             info["slave0"] = f"ip={ADDRESSES[follower]},port={PORTS[follower]},state=online,offset=5000,lag=0"
     have["config"].update(
@@ -50,15 +50,15 @@ def instance(host):
         }
     )
     have["node"] = {
-        "id": f"id-{host}", "ok": True, "epoch": 3, "knows": {f"id-{each}": known(each) for each in HOSTS},
+        "id": f"id-{host}", "ok": True, "epoch": 3, "knows": {f"id-{each}": make_node_entry(each) for each in HOSTS},
         "unanswered": {}, "open": [], "keys": 1000, "stray": [],
     }  # fmt: skip
     return want, have
 
 
-def usual():
+def make_healthy_cluster():
     """Return (expected state, probe evidence) for a healthy cluster."""
-    want, _evidence = doctor_evidence.usual()
+    want, _evidence = doctor_evidence.make_healthy_deployment()
     nodes = [
         {
             "host": host, "address": ADDRESSES[host], "port": PORTS[host], "endpoint": endpoint(host),
@@ -74,7 +74,7 @@ def usual():
     }  # fmt: skip
     want["hosts"], evidence = {}, {}
     for host in HOSTS:
-        expected_redis, reported = instance(host)
+        expected_redis, reported = make_instance(host)
         want["hosts"][host] = {"machine": f"{ADDRESSES[host]} 22", "redis": expected_redis}
         evidence[host] = {
             "machine": machine(["/var/lib/redis"]), "redis": reported, "clock": {"least": -0.5, "most": 0.5}

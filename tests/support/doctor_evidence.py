@@ -4,7 +4,7 @@ import copy
 from pathlib import Path
 
 import yaml
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_judgement
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks as doctor_judgement
 from deep_merge import deep_merge
 from messages import Message
 
@@ -13,11 +13,11 @@ HOSTS = ("redis1", "redis2", "redis3")
 ADDRESSES = {host: f"192.0.2.1{number}" for number, host in enumerate((*HOSTS, "watch1", "db1"), 1)}
 LIMITS = yaml.safe_load((ROOT / "roles/doctor/vars/main.yml").read_text(encoding="utf-8"))["__doctor_thresholds"]
 GIB = 1 << 30
-REFUSES = {"connects": False, "why": "Connection refused"}
-DEAF = {"127.0.0.1 6379": REFUSES, "192.0.2.11 6379": REFUSES}
+CONNECTION_REFUSED = {"connects": False, "why": "Connection refused"}
+REFUSED_ENDPOINTS = {"127.0.0.1 6379": CONNECTION_REFUSED, "192.0.2.11 6379": CONNECTION_REFUSED}
 STOPPED = {
     "unit": {"active": "inactive", "sub": "dead", "pid": 0}, "answers": False, "login": "", "sockets": [],
-    "endpoints": DEAF, "info": "gone", "later": "gone", "config": "gone",
+    "endpoints": REFUSED_ENDPOINTS, "info": "gone", "later": "gone", "config": "gone",
 }  # fmt: skip
 PLAY = "ansible-playbook -i inventories/staging playbooks"
 
@@ -77,7 +77,7 @@ def info(host):
 
 def redis(host):
     want, have = server(host, 6379, "server")
-    want.update(folder="/var/lib/redis", deployment="cache", mode="sentinel")
+    want.update(directory="/var/lib/redis", deployment="cache", mode="sentinel")
     have.update(
         info=info(host), later=info(host), seconds=1.0, ping_ms=0.2, slow=[], latency={}, drift=[], may_write=True,
         swapped=0,
@@ -106,14 +106,14 @@ DISK = {
 }  # fmt: skip
 
 
-def machine(folders):
+def machine(directories):
     return {
         "container": False, "cores": 2, "load": 0.1,
         "memory": {"total": 4 * GIB, "available": 3 * GIB, "swap_total": 0, "swap_free": 0},
         "kernel": {"vm.overcommit_memory": "1", "transparent_hugepage": "madvise", "net.core.somaxconn": "4096"},
         "killed": [],
         "clock": {"synchronized": True, "service": "chrony", "now": 1000000.0},
-        "disks": {folder: dict(DISK) for folder in folders},
+        "disks": {directory: dict(DISK) for directory in directories},
     }  # fmt: skip
 
 
@@ -130,7 +130,7 @@ def application():
     }  # fmt: skip
 
 
-def usual():
+def make_healthy_deployment():
     """Return (expected state, probe evidence) for a healthy deployment."""
     nodes = [
         {"host": host, "address": ADDRESSES[host], "port": 6379, "endpoint": f"{ADDRESSES[host]} 6379"}
@@ -195,21 +195,21 @@ def usual():
     return want, evidence
 
 
-def changed(base, change):
-    return without_gone(deep_merge(base, change))
+def apply_overrides(base, change):
+    return drop_removed_keys(deep_merge(base, change))
 
 
-def without_gone(value):
+def drop_removed_keys(value):
     if not isinstance(value, dict):
         return value
-    return {key: without_gone(item) for key, item in value.items() if item != "gone"}
+    return {key: drop_removed_keys(item) for key, item in value.items() if item != "gone"}
 
 
-def judged(case, usual=usual):
+def evaluate_changes(case, usual=make_healthy_deployment):
     want, evidence = usual()
-    want, evidence = changed(want, case.get("want", {})), changed(evidence, case.get("have", {}))
+    want, evidence = apply_overrides(want, case.get("want", {})), apply_overrides(evidence, case.get("have", {}))
     untouched = copy.deepcopy((want, evidence))
-    findings = doctor_judgement.judge(want, evidence)
+    findings = doctor_judgement.collect_findings(want, evidence)
     assert (want, evidence) == untouched
     return findings, evidence
 
@@ -232,18 +232,18 @@ def assert_finding(finding, message=(), evidence=(), evidence_count=None, **fiel
     assert evidence_count in (None, len(finding.evidence)), finding.evidence
 
 
-def of_redis(**info):
+def override_redis_info(**info):
     """Return an override that sets INFO fields in both samples of redis1."""
     return {"redis1": {"redis": {"info": info, "later": info}}}
 
 
-def of_disk(**disk):
+def override_disk(**disk):
     return {"redis1": {"machine": {"disks": {"/var/lib/redis": {"total": 1000, "files": 1000, **disk}}}}}
 
 
-def replica(**info):
+def override_replica_info(**info):
     return {"redis2": {"redis": {"later": info}}}
 
 
-def of_redis1(**redis):
+def override_redis_evidence(**redis):
     return {"redis1": {"redis": redis}}

@@ -3,7 +3,7 @@
 import random
 
 # fmt: off
-NASTY = [
+EDGE_CASES = [
     "", " ", "  two  ", "\t", "plain", "a=b", "=", "#", "a #b", "#a", "~", "~root", "a:~", "*", "?", "[a]", "!!",
     "{a,b}", "'", "''", '"', '""', "'\"'", "it's", "it's \"so\"", "'a'", '"a"',
     "\\", "\\\\", "\\\\\\", "a\\", "'\\", "\\'", '\\"', "'\\\\",
@@ -19,7 +19,7 @@ NASTY = [
 # fmt: on
 
 
-def random_values():
+def generate_random_values():
     """Yield 600 reproducible random strings of ASCII, non-ASCII and quoting characters."""
     generator = random.Random(20)
     printable = [chr(code) for code in range(32, 127)]
@@ -28,4 +28,4 @@ def random_values():
             yield "".join(generator.choices(alphabet, k=generator.randint(1, 24)))
 
 
-VALUES = {f"KEY_{number}": value for number, value in enumerate([*NASTY, *random_values()])}
+VALUES = {f"KEY_{number}": value for number, value in enumerate([*EDGE_CASES, *generate_random_values()])}

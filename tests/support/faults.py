@@ -24,52 +24,52 @@ def podman(*words, check=True):
     return done.stdout.strip()
 
 
-def inside(instance, command):
+def run_on_host(instance, command):
     """Run a shell command as root on the host, without SSH."""
     return podman("exec", instance.vars["lab_container"], "sh", "-c", command)
 
 
-def in_network_of(instance, environment=()):
+def build_netns_prefix(instance, environment=()):
     """Return a command prefix that runs a local program in the host's network namespace."""
-    return _entering(instance, "--net", environment)
+    return _build_nsenter_prefix(instance, "--net", environment)
 
 
-def _entering(instance, namespace, environment=()):
+def _build_nsenter_prefix(instance, namespace, environment=()):
     pid = podman("inspect", "--format", "{{.State.Pid}}", instance.vars["lab_container"])
     as_root = [] if os.geteuid() == 0 else ["sudo", f"--preserve-env={','.join(environment)}"]
     return [*as_root, "nsenter", "--target", pid, namespace]
 
 
 @contextlib.contextmanager
-def small_disk(instance, folder, size):
+def small_disk(instance, directory, size):
     """Mount a tmpfs of this size, with the same contents, over a directory. The host itself may not mount."""
     fill = (
-        f"set -e; mkdir /mnt/small; mount -t tmpfs -o size={size} small /mnt/small; cp -a {folder}/. /mnt/small; "
-        f"chown --reference={folder} /mnt/small; chmod --reference={folder} /mnt/small; "
-        f"mount --move /mnt/small {folder}; rmdir /mnt/small"
+        f"set -e; mkdir /mnt/small; mount -t tmpfs -o size={size} small /mnt/small; cp -a {directory}/. /mnt/small; "
+        f"chown --reference={directory} /mnt/small; chmod --reference={directory} /mnt/small; "
+        f"mount --move /mnt/small {directory}; rmdir /mnt/small"
     )
-    subprocess.run([*_entering(instance, "--mount"), "sh", "-c", fill], check=True)
+    subprocess.run([*_build_nsenter_prefix(instance, "--mount"), "sh", "-c", fill], check=True)
     try:
         yield
     finally:
-        subprocess.run([*_entering(instance, "--mount"), "umount", folder], check=True)
+        subprocess.run([*_build_nsenter_prefix(instance, "--mount"), "umount", directory], check=True)
 
 
 def kill(instance, unit="", stays_down=False):
     """Kill a service (default: the instance's) with SIGKILL. systemd restarts it unless `stays_down` is set."""
     unit = unit or instance.unit
     if stays_down:
-        folder = f"/run/systemd/system/{unit}.d"
-        inside(instance, f"mkdir -p {folder}; printf '[Service]\\nRestart=no\\n' > {folder}/zz-fault.conf")
-        inside(instance, "systemctl daemon-reload")
-    inside(instance, f"systemctl kill --signal=KILL {unit}")
+        directory = f"/run/systemd/system/{unit}.d"
+        run_on_host(instance, f"mkdir -p {directory}; printf '[Service]\\nRestart=no\\n' > {directory}/zz-fault.conf")
+        run_on_host(instance, "systemctl daemon-reload")
+    run_on_host(instance, f"systemctl kill --signal=KILL {unit}")
 
 
 def revive(instance, unit=""):
     """Start a service that was killed with `stays_down`."""
     unit = unit or instance.unit
-    inside(instance, f"rm -f /run/systemd/system/{unit}.d/zz-fault.conf; systemctl daemon-reload")
-    inside(instance, f"systemctl reset-failed {unit}; systemctl start {unit}")
+    run_on_host(instance, f"rm -f /run/systemd/system/{unit}.d/zz-fault.conf; systemctl daemon-reload")
+    run_on_host(instance, f"systemctl reset-failed {unit}; systemctl start {unit}")
 
 
 def freeze(instance):
@@ -81,7 +81,7 @@ def thaw(instance):
     podman("unpause", instance.vars["lab_container"])
 
 
-def out_of_reach(*hosts):
+def make_unreachable_vars(*hosts):
     """Return extra variables that make these hosts unreachable for Ansible without affecting their services."""
     return {"ansible_port": f"{{{{ 1 if inventory_hostname in {[*hosts]} else 22 }}}}"}
 
@@ -89,7 +89,7 @@ def out_of_reach(*hosts):
 def reboot(instance):
     """Reboot the host cleanly and wait until it accepts SSH logins."""
     podman("restart", "--time", "20", instance.vars["lab_container"])
-    _wait_until_it_lets_in(instance)
+    _wait_for_ssh_login(instance)
 
 
 def power_off(instance):
@@ -99,62 +99,62 @@ def power_off(instance):
 
 def power_on(instance):
     podman("start", instance.vars["lab_container"])
-    _wait_until_it_lets_in(instance)
+    _wait_for_ssh_login(instance)
 
 
-def _wait_until_it_lets_in(instance):
+def _wait_for_ssh_login(instance):
     """Wait for systemd-user-sessions: until it starts, which can be after Redis, only root may log in."""
     # is-active fails while either unit is inactive.
     state = "systemctl is-active ssh systemd-user-sessions || true"
-    wait_for(lambda: inside(instance, state).split() == ["active", "active"], 120)
+    wait_for(lambda: run_on_host(instance, state).split() == ["active", "active"], 120)
 
 
-def cut_off(instance, others=()):
+def partition(instance, others=()):
     """Partition the host from `others`, or from all hosts, until heal() or a reboot."""
     addresses = ", ".join(other.address for other in others)
     inward = f"ip saddr {{ {addresses} }}" if others else 'iif != "lo"'
     outward = f"ip daddr {{ {addresses} }}" if others else 'oif != "lo"'
     rules = RULES.format(inward=inward, outward=outward)
-    subprocess.run([*in_network_of(instance), "nft", "-f", "-"], input=rules, text=True, check=True)
+    subprocess.run([*build_netns_prefix(instance), "nft", "-f", "-"], input=rules, text=True, check=True)
 
 
 def heal(instance):
-    subprocess.run([*in_network_of(instance), "nft", "delete", "table", "inet", "fault"], check=True)
+    subprocess.run([*build_netns_prefix(instance), "nft", "delete", "table", "inet", "fault"], check=True)
 
 
 def kill_run(process):
     """Kill a playbook run and its workers with SIGKILL. ansible-core starts each worker in its own session."""
-    for pid in [process.pid, *_below(process.pid)]:
+    for pid in [process.pid, *_list_descendants(process.pid)]:
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, signal.SIGKILL)
 
 
-def _below(pid):
+def _list_descendants(pid):
     """Return the PIDs of all descendants of a process."""
     try:
         with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as file:
             children = [int(child) for child in file.read().split()]
     except FileNotFoundError:  # The process has exited.
         return []
-    return [*children, *[descendant for child in children for descendant in _below(child)]]
+    return [*children, *[descendant for child in children for descendant in _list_descendants(child)]]
 
 
 def kill_modules(hosts):
     """Kill the Ansible modules on the hosts, which would otherwise keep running after their playbook was killed."""
     for instance in hosts:
         # Pipelined modules appear as plain python3, and the hosts run no other Python programs.
-        inside(instance, "pkill -9 -x python3 || true")
+        run_on_host(instance, "pkill -9 -x python3 || true")
 
 
-def end(instance):
+def clear_all(instance):
     """Undo any pause, power-off, network partition or killed service on the host."""
     state = podman("inspect", "--format", "{{.State.Status}}", instance.vars["lab_container"])
     if state == "paused":
         thaw(instance)
     elif state != "running":
         power_on(instance)
-    tables = [*in_network_of(instance), "nft", "list", "tables"]
+    tables = [*build_netns_prefix(instance), "nft", "list", "tables"]
     if "inet fault" in subprocess.run(tables, capture_output=True, text=True, check=True).stdout:
         heal(instance)
-    for path in inside(instance, "ls /run/systemd/system/*/zz-fault.conf 2> /dev/null || true").split():
+    for path in run_on_host(instance, "ls /run/systemd/system/*/zz-fault.conf 2> /dev/null || true").split():
         revive(instance, path.split("/")[-2].removesuffix(".d"))

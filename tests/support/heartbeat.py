@@ -6,9 +6,9 @@ import time
 
 from background import Background
 
-EVERY = 0.02
+INTERVAL_SECONDS = 0.02
 # A longer delay, in seconds, indicates a stalled disk or scheduler.
-STANDS_STILL = 0.05
+STALL_SECONDS = 0.05
 
 
 class Heartbeat(Background):
@@ -32,16 +32,16 @@ class Heartbeat(Background):
 
     def without(self, gap, began):
         """Return the duration of a gap minus the stalls that occurred during it."""
-        late = [late for at, late in self._late if began <= at <= began + gap + EVERY]
-        return gap - sum(each for each in late if each > STANDS_STILL)
+        late = [late for at, late in self._late if began <= at <= began + gap + INTERVAL_SECONDS]
+        return gap - sum(each for each in late if each > STALL_SECONDS)
 
     def _run(self):
         with tempfile.TemporaryFile() as file:
             while not self._stop.is_set():
                 began = time.monotonic()
-                self._stop.wait(EVERY)
+                self._stop.wait(INTERVAL_SECONDS)
                 file.write(b"x")
                 file.flush()
                 os.fsync(file.fileno())
                 now = time.monotonic()
-                self._late.append((now, now - began - EVERY))
+                self._late.append((now, now - began - INTERVAL_SECONDS))

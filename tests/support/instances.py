@@ -19,7 +19,7 @@ from redis.backoff import NoBackoff
 from redis.retry import Retry
 
 ROLE = ROOT / "roles" / "redis"
-_kept: list = []
+_temporary_directories: list = []
 
 
 def read(inventory, group="redis"):
@@ -31,11 +31,13 @@ def read(inventory, group="redis"):
 
 
 @functools.cache
-def _shown(folder, passphrase):
+def _issue_client_certificate(directory, passphrase):
     """Issue a client certificate from the CA in a directory and return its redis-py options. It is deleted at exit."""
     temporary = tempfile.TemporaryDirectory(prefix="cistern-client-")
-    pair = certificates.Authority.of_folder(folder, passphrase).certificate_for(f"{temporary.name}/shown", "tests")
-    _kept.append(temporary)
+    pair = certificates.Authority.from_directory(directory, passphrase).certificate_for(
+        f"{temporary.name}/shown", "tests"
+    )
+    _temporary_directories.append(temporary)
     return {"ssl_certfile": pair["sslcert"], "ssl_keyfile": pair["sslkey"]}
 
 
@@ -55,22 +57,22 @@ class Instance:
         return self.name
 
     @property
-    def by_tls(self):
+    def requires_tls(self):
         """Whether the deployment requires TLS."""
         return self.vars["redis_tls"] == "required"
 
     @property
     def port(self):
-        return int(self.vars["redis_tls_port" if self.by_tls else "redis_port"])
+        return int(self.vars["redis_tls_port" if self.requires_tls else "redis_port"])
 
     @property
     def sentinel_port(self):
-        return int(self.vars["redis_sentinel_tls_port" if self.by_tls else "redis_sentinel_port"])
+        return int(self.vars["redis_sentinel_tls_port" if self.requires_tls else "redis_sentinel_port"])
 
     @property
     def ca(self):
         """The path of the deployment's CA certificate, or None without TLS."""
-        return f"{self.vars['redis_ca_dir']}/ca.crt" if self.by_tls else None
+        return f"{self.vars['redis_ca_dir']}/ca.crt" if self.requires_tls else None
 
     @property
     def user(self):
@@ -79,13 +81,13 @@ class Instance:
 
     def shown(self):
         """Return the redis-py options for a client certificate, or {} if the instance requires none."""
-        if not self.by_tls or self.vars["redis_tls_clients"] == "password":
+        if not self.requires_tls or self.vars["redis_tls_clients"] == "password":
             return {}
-        return _shown(self.vars["redis_ca_dir"], self.vars["redis_ca_passphrase"])
+        return _issue_client_certificate(self.vars["redis_ca_dir"], self.vars["redis_ca_passphrase"])
 
     def encrypted(self):
         """Return the redis-py options for TLS, or {} if the instance does not require TLS."""
-        if not self.by_tls:
+        if not self.requires_tls:
             return {}
         return {"ssl": True, "ssl_ca_certs": self.ca, "ssl_check_hostname": True, **self.shown()}
 
@@ -97,7 +99,7 @@ class Instance:
             merged.update(self.vars[layer])
         merged.update(
             {
-                "port": 0 if self.by_tls else self.port,
+                "port": 0 if self.requires_tls else self.port,
                 "bind": " ".join(self.vars["redis_bind"]),
                 "requirepass": self.vars["redis_password"],
                 # If `default` is disabled, replicas use a generated password, which the replication tests cover.
@@ -180,12 +182,12 @@ class Tunnel:
 
     def __init__(self, instance):
         self.instance = instance
-        self.folder = tempfile.TemporaryDirectory(prefix="cistern-tunnel-")
+        self.directory = tempfile.TemporaryDirectory(prefix="cistern-tunnel-")
         self.process, self._port = None, 0
 
     def end(self):
         """Return the redis-py options for the local end of the tunnel."""
-        if not self.instance.by_tls:
+        if not self.instance.requires_tls:
             return {"unix_socket_path": self.path()}
         if not self._port:
             with socket.socket() as listener:
@@ -196,7 +198,7 @@ class Tunnel:
         return {"host": "127.0.0.1", "port": self._port, **self.instance.encrypted(), "ssl_check_hostname": False}
 
     def path(self):
-        path = f"{self.folder.name}/redis"
+        path = f"{self.directory.name}/redis"
         if self.process and self.process.poll() is None:
             return path
         host_vars, target = self.instance.vars, f"{self.instance.vars['redis_bind'][0]}:{self.instance.port}"
@@ -234,7 +236,7 @@ class Tunnel:
         if self.process:
             self.process.terminate()
             self.process.wait()
-        self.folder.cleanup()
+        self.directory.cleanup()
 
 
 def primaries(instances):

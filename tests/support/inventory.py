@@ -19,11 +19,11 @@ from ansible.vars.manager import VariableManager
 ROOT = Path(__file__).resolve().parents[2]
 # Each host has one shared SSH connection per session. Control socket paths must be short.
 CONTROL = tempfile.TemporaryDirectory(prefix="cistern-ssh-")
-OF_THE_HOST = ("ansible_host", "ansible_user", "ansible_ssh", "ansible_port", "lab_", "cistern_")
+CONNECTION_PREFIXES = ("ansible_host", "ansible_user", "ansible_ssh", "ansible_port", "lab_", "cistern_")
 
 
 @functools.cache
-def _plugins():
+def _init_plugins():
     """Initialize Ansible's plugin loader, so that inventories can use lookups and filters."""
     # Ansible finds the collection's filters only in packages that its own loader has imported.
     for name in [name for name in sys.modules if name.partition(".")[0] == "ansible_collections"]:
@@ -31,11 +31,11 @@ def _plugins():
     init_plugin_loader([str(ROOT / "collections")])
 
 
-def _trusted(value):
+def _trust_templates(value):
     if isinstance(value, dict):
-        return {key: _trusted(item) for key, item in value.items()}
+        return {key: _trust_templates(item) for key, item in value.items()}
     if isinstance(value, list):
-        return [_trusted(item) for item in value]
+        return [_trust_templates(item) for item in value]
     return trust_as_template(value) if isinstance(value, str) else value
 
 
@@ -45,7 +45,7 @@ def host_vars_of(inventory, group, role, prefixes):
     The result includes the connection variables and those that start with one of `prefixes`, with the defaults of
     `role`.
     """
-    _plugins()
+    _init_plugins()
     loader = DataLoader()
     password_file = os.environ.get("ANSIBLE_VAULT_PASSWORD_FILE")
     if password_file:
@@ -55,12 +55,14 @@ def host_vars_of(inventory, group, role, prefixes):
     hosts = InventoryManager(loader, sources=[str(inventory)] if isinstance(inventory, (str, Path)) else inventory)
     variables = VariableManager(loader, hosts)
     all_hostvars = HostVars(hosts, variables, loader)
-    defaults = _trusted(yaml.safe_load((ROOT / "roles" / role / "defaults/main.yml").read_text(encoding="utf-8")))
+    defaults = _trust_templates(
+        yaml.safe_load((ROOT / "roles" / role / "defaults/main.yml").read_text(encoding="utf-8"))
+    )
     result = {}
     for host in hosts.get_hosts(group) if group in hosts.groups else []:
         host_vars = {**defaults, **variables.get_vars(host=host), "hostvars": all_hostvars}
         templar = Templar(loader, variables=host_vars)
-        wanted = [name for name in host_vars if name.startswith((*prefixes, *OF_THE_HOST))]
+        wanted = [name for name in host_vars if name.startswith((*prefixes, *CONNECTION_PREFIXES))]
         if "redis_deployment" not in host_vars:  # The default depends on it, and spare hosts have none.
             wanted = [name for name in wanted if name != "redis_ca_dir"]
         result[host.name] = {name: templar.template(host_vars[name]) for name in wanted}

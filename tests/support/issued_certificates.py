@@ -3,23 +3,23 @@
 import subprocess
 
 
-def openssl(folder, *words):
-    subprocess.run(["openssl", *words], cwd=folder, check=True, capture_output=True)
+def openssl(directory, *words):
+    subprocess.run(["openssl", *words], cwd=directory, check=True, capture_output=True)
 
 
-def authority(folder, name, by=None):
+def create_authority(directory, name, by=None):
     issuer_options = ["-CA", f"{by}.crt", "-CAkey", f"{by}.key"] if by else []
     openssl(
-        folder,
+        directory,
         *("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "9"),
         *("-subj", f"/CN={name}", "-addext", "keyUsage=critical,keyCertSign", "-keyout", f"{name}.key"),
         *("-out", f"{name}.crt", *issuer_options),
     )
 
 
-def certificate(folder, by, names="IP:192.0.2.1", host="redis1", subject="", more=()):
+def issue_certificate(directory, by, names="IP:192.0.2.1", host="redis1", subject="", more=()):
     openssl(
-        folder,
+        directory,
         *("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "9"),
         *(
             "-subj",

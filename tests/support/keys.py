@@ -17,15 +17,15 @@ def fill(all_instances, count=KEYS):
         pipeline.execute()
 
 
-def counts(all_instances):
+def count_keys(all_instances):
     return {name: instance.redis().dbsize() for name, instance in all_instances.items()}
 
 
-def all_have(all_instances, count=KEYS):
+def expected_counts(all_instances, count=KEYS):
     return dict.fromkeys(all_instances, count)
 
 
-def in_effect(all_instances, name):
+def read_config_values(all_instances, name):
     return {instance.redis().config_get(name)[name] for instance in all_instances.values()}
 
 

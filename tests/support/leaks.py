@@ -3,7 +3,7 @@
 import base64
 
 # Commands that print the places where a secret could leak.
-PLACES = {
+LEAK_SOURCES = {
     "arguments": "ps -ewwo args",
     "environment": "cat /proc/[0-9]*/environ",
     "journal": "journalctl --boot --no-pager",
@@ -11,7 +11,7 @@ PLACES = {
 }
 
 
-def contents(machine, secret, command):
+def count_occurrences(machine, secret, command):
     """Return the number of lines in a command's output that contain the secret, verbatim or escaped by Python.
 
     The secret is sent in base64, so that the search itself does not leak it.

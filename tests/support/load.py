@@ -24,11 +24,11 @@ import redis
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 from redis.sentinel import MasterNotFoundError, Sentinel
-from write_ledger import Errors, Write, gaps, gather, key_of, missing
+from write_ledger import Errors, Write, build_result, find_missing, gaps, make_key
 
 # Seconds to wait for a paused or partitioned host. This is shorter than the write pause of a switchover, so that
 # clients find the new primary sooner.
-PATIENCE = 0.5
+TIMEOUT = 0.5
 RETRY_AFTER = (0.02, 0.05)
 
 
@@ -84,11 +84,11 @@ class Load:
         for thread in self._threads:
             thread.join()
 
-    def client(self, patience=PATIENCE):
+    def client(self, timeout=TIMEOUT):
         """Return a new client without retries, so that every failed attempt is counted."""
         options = {
-            "socket_timeout": patience,
-            "socket_connect_timeout": patience,
+            "socket_timeout": timeout,
+            "socket_connect_timeout": timeout,
             "retry": Retry(NoBackoff(), 0),
             "protocol": 2,
             # Otherwise redis-py reads its version from disk for every connection.
@@ -120,7 +120,7 @@ class Load:
             n = next(numbers)
             sent = time.monotonic()
             try:
-                client.set(key_of(self.run, writer, n), n)
+                client.set(make_key(self.run, writer, n), n)
             except Exception as error:  # Any error would be visible to an application.
                 self._failed(error, client)
                 continue
@@ -151,7 +151,7 @@ class Load:
         deadline = time.monotonic() + within
         while True:
             now = time.monotonic()
-            all_are_writing = all(each and now - each[-1].at < PATIENCE for each in self.writes)
+            all_are_writing = all(each and now - each[-1].at < TIMEOUT for each in self.writes)
             if all_are_writing and now - max(self.errors.last, self.began) >= seconds:
                 return
             if now > deadline:
@@ -162,11 +162,11 @@ class Load:
         """Return the acknowledged writes that are missing on the current primary. Retry errors for `within` seconds."""
         deadline = time.monotonic() + within
         while True:
-            client = self.client(patience=5)
+            client = self.client(timeout=5)
             try:
                 if client.execute_command("ROLE")[0] != "master":
                     raise MasterNotFoundError("the queried server is a replica")
-                lost = missing(client, self.run, [write for each in self.writes for write in each])
+                lost = find_missing(client, self.run, [write for each in self.writes for write in each])
                 if lost and client.info("stats")["evicted_keys"]:
                     raise RuntimeError("the server has evicted keys, so missing keys do not indicate lost writes")
                 self._lost = lost
@@ -178,7 +178,7 @@ class Load:
 
     def forget(self):
         """Delete the keys that the workload wrote."""
-        client = self.client(patience=5)
+        client = self.client(timeout=5)
         for each in self.writes:
             for begin in range(0, len(each), 500):
                 client.unlink(*(write.key(self.run) for write in each[begin : begin + 500]))
@@ -190,7 +190,7 @@ class Load:
     def result(self):
         ended = self.ended or time.monotonic()
         writes, reads = [list(each) for each in self.writes], list(self.reads)
-        return gather(self.run, self.began, ended, writes, reads, self.reads_wrong, self._lost, self.errors)
+        return build_result(self.run, self.began, ended, writes, reads, self.reads_wrong, self._lost, self.errors)
 
 
 def main():

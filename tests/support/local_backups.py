@@ -18,7 +18,7 @@ from pathlib import Path
 from unittest import mock
 
 import local_role
-from ansible_collections.cistern.core.plugins.module_utils.backup.__main__ import VERBS
+from ansible_collections.cistern.core.plugins.module_utils.backup.__main__ import OPERATIONS
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
 from backups import parse_metrics
@@ -94,7 +94,7 @@ class BackupJobs:
             "STATE_DIRECTORY": str(self.state),
             "PYTHONPATH": str(ROOT / "collections"),
         }
-        for operation in VERBS["redis"]:
+        for operation in OPERATIONS["redis"]:
             command = [sys.executable, "-c", LAUNCHER, "redis", operation]
             self.host.services.define(self._unit_of(operation), command, kind="oneshot", env=self._environment)
         self.configure()
@@ -119,7 +119,7 @@ class BackupJobs:
             "backup.redis.shadow.BINARY": find_program("redis-server"),
             # A job waits for the other processes in its cgroup, which here include pytest.
             "backup.job.LAST_SECONDS": 0,
-            "redis.trust.FOLDER": self.host.overrides["module_utils.redis.trust.FOLDER"],
+            "redis.trust.DIRECTORY": self.host.overrides["module_utils.redis.trust.DIRECTORY"],
         }
         self._environment["OVERRIDES"] = json.dumps(defaults | (overrides or {}))
 
@@ -140,7 +140,7 @@ class BackupJobs:
 
     def restore(self, backup="latest", check=False, listings=None, **request):
         """Run the redis_restore module. `request` contains role variables such as redis_restore_families."""
-        variables = self.instance.role_variables(**request, redis_restore_from=backup)
+        variables = self.instance.role_variables(**request, redis_restore_to=backup)
         [task] = role_files.read("redis", "tasks/restore_module.yml")
         private = {"__redis_restore": Backup(variables).describe_restore(), "__redis_restore_listings": listings}
         arguments = local_role.evaluate(task["cistern.core.redis_restore"], collections.ChainMap(private, variables))

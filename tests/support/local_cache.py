@@ -23,11 +23,11 @@ class LocalCache:
 
     def __init__(self, servers, families=None):
         self.servers = servers
-        self.policy = policy.resolved("cache", {"cache_families": families or {}}, policy.BASELINE)
+        self.policy = policy.resolve_policy("cache", {"cache_families": families or {}}, policy.BASELINE)
 
     def invalidate(self, check=False, **variables):
         """Return the result of cache_invalidate for each server. `variables` are those of the playbook."""
-        request, errors = invalidation.request(variables, {"cache": self.policy})
+        request, errors = invalidation.resolve_request(variables, {"cache": self.policy})
         assert errors == []
         arguments = {"targets": request["targets"], "flush": request["flush"]}
         return [server.host.run("cache_invalidate", arguments | _connection(server), check) for server in self.servers]
@@ -42,7 +42,7 @@ class LocalCache:
                 server.name: server.host.run("cache_report", {**arguments, **_connection(server), "host": server.name})
                 for server in self.servers
             }
-        return report.report("cache", self.policy, results)
+        return report.build_report("cache", self.policy, results)
 
     def warm(self, names="", check=False, **options):
         """Return the result of cache_warm for each server. `names` is cache_warm_families."""
@@ -53,7 +53,9 @@ class LocalCache:
         # One poll covers the whole job, so each result is final.
         arguments = {"deployment": "cache", "name": "redis", "families": families, "files": files, "poll": 300}
         if check:
-            arguments["samples"] = {name: warm_action._sample(families[name], path) for name, path in files.items()}
+            arguments["samples"] = {
+                name: warm_action._sample_file(families[name], path) for name, path in files.items()
+            }
         results = []
         for server in self.servers:
             data = server.host.make_directory("warm-data")

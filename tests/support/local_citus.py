@@ -65,7 +65,7 @@ class CitusNode(LocalPostgres):
             "archive_command": "",
             "tls": dict.fromkeys(("ca", "certificate", "key"), ""),
         }
-        self._settings = settings.settings({"memory_mb": 256, "cores": 1}, cluster) | {
+        self._settings = settings.compute_settings({"memory_mb": 256, "cores": 1}, cluster) | {
             "ssl": "off",
             "citus.node_conninfo": "sslmode=disable",
             "shared_buffers": "16MB",

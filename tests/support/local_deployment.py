@@ -15,8 +15,8 @@ from unittest import mock
 
 import local_role
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import drift
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, wanted
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import detect_instance_drift
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, build_want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import options as sentinel_options
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
@@ -66,7 +66,7 @@ class _Managed(Server):
                     file["secret_content"] = file.pop("content")
             return files
 
-        with mock.patch.object(module_args, "rendered", render):
+        with mock.patch.object(module_args, "render_files", render):
             arguments = getattr(module_args, self.kind)(None, variables, SPECS[self.kind](variables))
         return self.host.relocate(arguments)
 
@@ -99,7 +99,7 @@ class ManagedInstance(_Managed):
         """Return the drift and health that the role's first task finds, without gathering the machine's facts."""
         parameters = ArgumentSpecValidator(INSTANCE).validate(self.arguments()).validated_parameters
         with self.host.activated():
-            return drift(wanted(parameters, "observe"))
+            return detect_instance_drift(build_want(parameters, "observe"))
 
 
 class ManagedSentinel(_Managed, Sentinel):
@@ -116,7 +116,7 @@ class ManagedSentinel(_Managed, Sentinel):
     def observe(self):
         parameters = ArgumentSpecValidator(sentinel_options.SENTINEL).validate(self.arguments()).validated_parameters
         with self.host.activated():
-            return sentinel_drift.drift(sentinel_options.wanted(parameters, "observe"))
+            return sentinel_drift.detect_sentinel_drift(sentinel_options.build_want(parameters, "observe"))
 
 
 class Deployment:
@@ -133,7 +133,7 @@ class Deployment:
             "redis_password": PASSWORD,
             "redis_port": PORT,
             "redis_sentinel_port": SENTINEL_PORT,
-            "redis_kernel": False,
+            "redis_tune_kernel": False,
             "redis_start_guard_timeout": 1,
             # By default, Redis delays each full synchronization by five seconds.
             "redis_group_config": {"repl-diskless-sync-delay": 0},
@@ -156,13 +156,13 @@ class Deployment:
 
     def inventory_hosts(self, servers):
         """Return servers in the form that the controller's validation uses."""
-        baselines = schema.baselines()
+        baselines = schema.load_baselines()
         return [InventoryHost(each.name, (each.address, 22), each.hostvars, {}, {}, **baselines) for each in servers]
 
     def describe(self):
         """Return the deployment as redis_check reports it: name, mode, nodes, sentinels, ..."""
         instances, sentinels = self.inventory_hosts(self.instances), self.inventory_hosts(self.sentinels)
-        return deployments.deployments(instances, sentinels, schema.options())[self.name]
+        return deployments.build_deployments(instances, sentinels, schema.load_options())[self.name]
 
     def check_result(self):
         """Return what redis_check registers."""
@@ -172,8 +172,8 @@ class Deployment:
             "instances": names,
             "members": deployments.list_members(self.inventory_hosts(self.instances), declared),
             "leaving": {"instances": {}},
-            "sentinels": deployments.sentinels(declared),
-            "machines": inventory.machines(self.inventory_hosts(self.instances + self.sentinels), names),
+            "sentinels": deployments.list_sentinels(declared),
+            "machines": inventory.describe_machines(self.inventory_hosts(self.instances + self.sentinels), names),
         }
 
     def configure(self, phase="change", check=False, **options):
@@ -210,7 +210,7 @@ class Deployment:
             arguments = {name: value for name, value in instance.arguments().items() if name in names}
             result = instance.host.run("redis_health", {**arguments, "timeout": timeout})
             hosts[instance.name] = {"__redis_verified": result}
-        return health.verdict(hosts, strict=False)
+        return health.compute_verdict(hosts, strict=False)
 
     def converge(self):
         """Start or reconfigure all servers, without restarts, and wait until they are connected. Return self.

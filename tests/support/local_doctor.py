@@ -10,13 +10,13 @@ from unittest import mock
 
 import doctor_evidence
 import local_role
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected, judge, report
-from doctor_look import RELAXED_THRESHOLDS, Look
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks, expected, report
+from doctor_run import RELAXED_THRESHOLDS, DoctorReport
 
 OVERRIDES = {
     "module_utils.doctor.machine.observe": doctor_evidence.machine,
     "module_utils.doctor.redis.SAMPLE_SECONDS": 0,
-    "module_utils.doctor.service.package": lambda _name: {"version": "", "offered": ""},
+    "module_utils.doctor.service.describe_package": lambda _name: {"version": "", "offered": ""},
 }
 # CPU usage is meaningless without a sampling interval.
 THRESHOLDS = {**doctor_evidence.LIMITS, **RELAXED_THRESHOLDS, "cpu_share": float("inf")}
@@ -28,27 +28,30 @@ def diagnose(deployment, app=None, hidden=()):
     `app` is doctor_probe's option of that name; it is probed on the first host.
     """
     declared, hosts, evidence = deployment.describe(), {}, {}
-    uses_tls = expected.tls.links(declared["tls"])
+    uses_tls = expected.tls.has_tls_links(declared["tls"])
     sentinel_hosts = [sentinel.host for sentinel in deployment.sentinels]
     for instance in deployment.instances:
         host = instance.host
         variables = local_role.resolve("doctor", host.name, {host.name: instance.hostvars})
-        parts = {"redis": expected.redis(variables, uses_tls)}
+        parts = {"redis": expected.describe_redis(variables, uses_tls)}
         if host in sentinel_hosts:
-            parts["sentinel"] = expected.sentinel(variables, uses_tls)
+            parts["sentinel"] = expected.describe_sentinel(variables, uses_tls)
         if app and not hosts:
             parts["app"] = app
         with mock.patch.dict(host.overrides, OVERRIDES):
             evidence[host.name] = host.run("doctor_probe", parts)["evidence"]
-        options = expected.options(declared, "redis", instance.username is None)
+        options = expected.build_cli_options(declared, "redis", instance.username is None)
         parts["redis"].update(deployment=deployment.name, mode=declared["mode"], options=options)
         hosts[host.name] = {**host.relocate(parts), "machine": f"{host.address} 22"}
     want = {"inventory": "-i inventory.yml", "deployments": {deployment.name: declared}, "sentinels": {}, "cluster": {}}
-    findings = judge.judge({**want, "hosts": hosts, "limits": THRESHOLDS}, evidence)
-    output, document = "\n".join(report.lines(findings, evidence)), report.document(findings, evidence, "")
+    findings = checks.collect_findings({**want, "hosts": hosts, "limits": THRESHOLDS}, evidence)
+    output, document = (
+        "\n".join(report.format_report(findings, evidence)),
+        report.build_document(findings, evidence, ""),
+    )
     secrets = {*hidden, *(server.password for server in deployment.instances + deployment.sentinels)}
     assert [secret for secret in secrets if secret in output + json.dumps([document, evidence])] == []
-    return Look(None, output, document)
+    return DoctorReport(None, output, document)
 
 
 def paste(command, server, answer="", check=True):

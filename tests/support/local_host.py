@@ -68,17 +68,17 @@ class LocalHost:
         self.make_directory("/run")
         self.overrides = {
             "module_utils.host.systemd._systemctl": self.services.systemctl,
-            "module_utils.host.systemd.last_words": self.services.read_journal,
-            "module_utils.host.systemd.STAMPS": f"{root}/run/cistern",
+            "module_utils.host.systemd.read_journal_tail": self.services.read_journal,
+            "module_utils.host.systemd.RUNTIME_DIRECTORY": f"{root}/run/cistern",
             "module_utils.redis.client.BINARY": find_program("redis-server"),
             "module_utils.redis.client.SENTINEL": find_program("redis-sentinel"),
             "module_utils.redis.client.USER": USER,
-            "module_utils.redis.cluster.migrate.ASIDE": f"{root}/var/lib/cistern/redis-cluster-replaced.jsonl",
+            "module_utils.redis.cluster.migrate.CONFLICTS_FILE": f"{root}/var/lib/cistern/redis-cluster-replaced.jsonl",
             "module_utils.redis.connection.CONFIG_FILES": f"{root}/etc/redis/*.conf",
             "module_utils.redis.start_guard.state.DIRECTORY": f"{root}/var/lib/cistern-start-guard",
-            "module_utils.redis.trust.FOLDER": f"{root}/etc/ssl/cistern-redis",
+            "module_utils.redis.trust.DIRECTORY": f"{root}/etc/ssl/cistern-redis",
             "module_utils.redis.users.FILE": {"owner": USER, "group": GROUP, "mode": "0600"},
-            "modules.redis_cluster.RUNNING": root / "run/cistern",
+            "modules.redis_cluster.MARKER_DIRECTORY": root / "run/cistern",
         }
 
     def path(self, path):

@@ -62,11 +62,11 @@ class Machine:
             or host_vars.get("citus_address")
             or self.address
         )
-        units = {"prometheus-node-exporter.service": (address, host_vars["monitoring_node_port"])}
+        units = {"prometheus-node-exporter.service": (address, host_vars["monitoring_node_exporter_port"])}
         if {"redis", "redis_sentinel"} & set(self.groups):
-            units["prometheus-redis-exporter.service"] = (address, host_vars["monitoring_redis_port"])
+            units["prometheus-redis-exporter.service"] = (address, host_vars["monitoring_redis_exporter_port"])
         if "citus" in self.groups:
-            units["prometheus-postgres-exporter.service"] = (address, host_vars["monitoring_postgresql_port"])
+            units["prometheus-postgres-exporter.service"] = (address, host_vars["monitoring_postgresql_exporter_port"])
         if self.runs_prometheus:
             bind = host_vars["monitoring_bind"]
             units["prometheus.service"] = (bind, host_vars["monitoring_prometheus_port"])
@@ -105,7 +105,7 @@ class Machine:
         return {(each["labels"]["job"], each["labels"]["instance"]): each["health"] for each in found}
 
 
-def wanted_targets(machines, server):
+def list_expected_targets(machines, server):
     """Return the set of (job, instance) that a Prometheus server must scrape."""
     targets = {("prometheus", server.groups["monitoring"][0]), ("alertmanager", server.groups["monitoring"][0])}
     for machine in machines.values():
@@ -114,7 +114,7 @@ def wanted_targets(machines, server):
         targets |= {("postgresql", name) for name in machine.groups.get("citus", [])}
         replicated = [name for name in machine.groups.get("redis", []) if _mode(machine, name) == SENTINELS]
         sentinel_hosts = machine.groups.get("redis_sentinel", [])[:1] or replicated[:1]
-        targets |= {(SENTINELS, name) for name in sentinel_hosts if machine.hosts[name]["monitoring_sentinels"]}
+        targets |= {(SENTINELS, name) for name in sentinel_hosts if machine.hosts[name]["monitoring_scrape_sentinels"]}
     return targets
 
 
@@ -122,6 +122,6 @@ def _mode(machine, name):
     return machine.hosts[name].get("redis_mode", "standalone")
 
 
-def thresholds():
+def read_default_thresholds():
     """Return the role's default alert thresholds."""
     return yaml.safe_load((ROOT / "plugins/plugin_utils/monitoring/data/thresholds.yml").read_text(encoding="utf-8"))

@@ -36,7 +36,7 @@ class Node:
         self.name, self.vars, self.coordinates = name, host_vars, coordinates
         self.address = host_vars.get("ansible_host", name)
         self.unit = f"postgresql@{host_vars['postgresql_version']}-{host_vars['citus_cluster']}.service"
-        self.folder = f"/etc/postgresql/{host_vars['postgresql_version']}/{host_vars['citus_cluster']}"
+        self.directory = f"/etc/postgresql/{host_vars['postgresql_version']}/{host_vars['citus_cluster']}"
 
     def __repr__(self):
         return self.name
@@ -79,7 +79,7 @@ class Node:
             "host": self.vars["citus_address"],
             "port": self.vars["citus_port"],
             "dbname": self.vars["citus_database"],
-            "user": self.vars["citus_role"],
+            "user": self.vars["citus_user"],
             "password": self.vars["citus_password"],
             "sslmode": "verify-full",
             "sslrootcert": f"{self.vars['citus_ca_dir']}/ca.crt",

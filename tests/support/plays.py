@@ -18,7 +18,7 @@ import threading
 import faults
 import instances
 
-LOADED = (
+PRELOADED_MODULES = (
     *("ansible.cli.playbook", "ansible.executor.module_common", "ansible.executor.playbook_executor"),
     *("ansible.plugins.connection.ssh", "ansible.plugins.strategy.linear", "ansible.template"),
     # Otherwise each worker imports these again.
@@ -37,7 +37,7 @@ class Play:
     def __init__(self, arguments):
         read_end, write_end = os.pipe()
         output = multiprocessing.reduction.DupFd(write_end)
-        self._process = _server().Process(target=_run, args=(arguments, dict(os.environ), output))
+        self._process = _get_fork_server().Process(target=_run, args=(arguments, dict(os.environ), output))
         self._process.start()
         # A failed test may leave the run behind, which would prevent pytest from exiting.
         atexit.register(self._kill_if_running)
@@ -79,11 +79,11 @@ class Play:
 
 
 @functools.cache
-def _server():
+def _get_fork_server():
     # Ansible reads its configuration on import.
     os.environ.update(CONFIGURATION)
     context = multiprocessing.get_context("forkserver")
-    context.set_forkserver_preload(list(LOADED))
+    context.set_forkserver_preload(list(PRELOADED_MODULES))
     return context
 
 

@@ -9,7 +9,7 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 FILES = ROOT / "roles/monitoring/files"
 
-WORDS = {"and", "or", "unless", "by", "on", "without", "ignoring", "bool", "offset", "group_left", "group_right"}
+KEYWORDS = {"and", "or", "unless", "by", "on", "without", "ignoring", "bool", "offset", "group_left", "group_right"}
 GROUPING = r"\b(?:by|on|without|ignoring|group_left|group_right)\s*\([^)]*\)"
 SELECTOR = r"(?<![\w:\"$])([a-zA-Z_:][\w:]*)?(\{[^}]*\})?(?:\[[^\]]*\])?"
 
@@ -42,7 +42,7 @@ def panels():
                 yield name, panel
 
 
-def filled(expr):
+def expand_variables(expr):
     """Return a panel's query with every dashboard variable set to All."""
     expr = expr.replace("$__rate_interval", "5m")
     return re.sub(r"\$\w+", ".*", expr)
@@ -54,7 +54,7 @@ def queries():
         yield name, rule["expr"]
     for name, panel in panels():
         for target in panel["targets"]:
-            yield f"{name}: {panel['title']} {target['refId']}", filled(target["expr"])
+            yield f"{name}: {panel['title']} {target['refId']}", expand_variables(target["expr"])
 
 
 def selectors(expr):
@@ -64,17 +64,22 @@ def selectors(expr):
     for match in re.finditer(SELECTOR, bare):
         name, braces = match[1] or "", match[2] or ""
         rest = bare[match.end() :].lstrip()
-        if not (name or braces) or (name in WORDS and not braces) or rest.startswith("(") or _in_string(bare, match):
+        if (
+            not (name or braces)
+            or (name in KEYWORDS and not braces)
+            or rest.startswith("(")
+            or _is_in_string(bare, match)
+        ):
             continue
         result.append(name + braces)
     return list(dict.fromkeys(result))
 
 
-def _in_string(text, match):
+def _is_in_string(text, match):
     return text[: match.start()].count('"') % 2 == 1
 
 
-def every_selector():
+def index_selectors():
     """Return {selector: name of the first rule or panel that uses it}."""
     users = {}
     for name, expr in [*queries(), *((name, rule["expr"]) for name, rule in alerts().items())]:

@@ -142,7 +142,7 @@ class SimulatedCluster:
 
     def observe(self, want):
         """Return the cluster state in the format that the redis_cluster module observes."""
-        slots = {name: [] if each.of else redis_slots.ranges(each.slots) for name, each in self.servers.items()}
+        slots = {name: [] if each.of else redis_slots.to_ranges(each.slots) for name, each in self.servers.items()}
         up = {each.endpoint: each for each in self.up()}
         views = {
             (endpoint := each["endpoint"]): self._view(up[endpoint], slots)
@@ -210,7 +210,9 @@ class SimulatedCluster:
                 replicas = {each["at"] for each in steps[number:] if each["do"] in ("fail over", "detach")}
                 moves = [each for each in steps[number:] if each["do"] == "move"]
                 for each in {each["to"]: each for each in moves if not {each["at"], each["to"]} & replicas}.values():
-                    self._mark(each["to"], redis_slots.expanded(each["slots"])[-1], "importing", self.at(each["at"]))
+                    self._mark(
+                        each["to"], redis_slots.expand_ranges(each["slots"])[-1], "importing", self.at(each["at"])
+                    )
                     yield number
             for _command in getattr(self, f"_{step['do'].replace(' ', '_')}")(step):
                 yield number
@@ -226,7 +228,7 @@ class SimulatedCluster:
             yield
 
     def _assign(self, step):
-        server, slots = self.at(step["at"]), set(redis_slots.expanded(step["slots"]))
+        server, slots = self.at(step["at"]), set(redis_slots.expand_ranges(step["slots"]))
         known = [server, *(self.servers[name] for name in server.knows)]
         if server.of or any(slots & each.slots for each in known):
             raise Error(f"{server.endpoint} is a replica, or a slot is already busy")
@@ -290,7 +292,7 @@ class SimulatedCluster:
 
     def _move(self, step):
         source, target = self._ends(step)
-        for slot in redis_slots.expanded(step["slots"]):
+        for slot in redis_slots.expand_ranges(step["slots"]):
             self._mark(step["to"], slot, "importing", source)
             yield
             self._mark(step["at"], slot, "migrating", target)
@@ -310,7 +312,7 @@ class SimulatedCluster:
 
     def _take_back(self, step):
         source, target = self._ends(step)
-        for slot in redis_slots.expanded(step["slots"]):
+        for slot in redis_slots.expand_ranges(step["slots"]):
             target.marks.pop(slot, None)
             self._mark(step["at"], slot, "importing", target)
             yield
@@ -324,7 +326,7 @@ class SimulatedCluster:
             yield
 
     def _close(self, step):
-        for slot in redis_slots.expanded(step["slots"]):
+        for slot in redis_slots.expand_ranges(step["slots"]):
             self.at(step["at"]).marks.pop(slot, None)
             yield
 

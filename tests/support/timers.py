@@ -1,7 +1,7 @@
 """Assertions about systemd timers on a host."""
 
 
-def assert_runs(host, timer, calendar):
+def assert_schedule(host, timer, calendar):
     """Assert that a timer is active and enabled with this schedule, or inactive if `calendar` is empty."""
     properties = host.run(f"systemctl show --property ActiveState,UnitFileState,TimersCalendar {timer}").stdout
     if not calendar:

@@ -18,10 +18,10 @@ class Write:
     at: float
 
     def key(self, run):
-        return key_of(run, self.writer, self.n)
+        return make_key(run, self.writer, self.n)
 
 
-def key_of(run, writer, n):
+def make_key(run, writer, n):
     return f"load:{run}:{writer}:{n}"
 
 
@@ -36,7 +36,7 @@ def longest_gap(times, began, ended):
     return max(gaps(times, began, ended), key=lambda gap: gap[0])
 
 
-def kind_of(error):
+def classify_error(error):
     """Return the server's error prefix, such as READONLY, or else the name of the exception class."""
     if isinstance(error, redis.ConnectionError) and "previous master is now a slave" in str(error):
         return "READONLY"  # redis-py hides it
@@ -54,7 +54,7 @@ class Errors:
         self._lock = threading.Lock()
 
     def note(self, error, at):
-        kind = kind_of(error)
+        kind = classify_error(error)
         since = round(at - self.began, 3)
         with self._lock:
             self.last = max(self.last, at)
@@ -63,7 +63,7 @@ class Errors:
             entry["last"] = since
 
 
-def missing(client, run, writes, batch_size=500):
+def find_missing(client, run, writes, batch_size=500):
     """Read back every write and return the ones that are missing from the server."""
     lost = []
     for begin in range(0, len(writes), batch_size):
@@ -106,7 +106,7 @@ class Result:
         )
 
 
-def gather(run, began, ended, writes, reads, reads_wrong, lost, errors):
+def build_result(run, began, ended, writes, reads, reads_wrong, lost, errors):
     """Return a Result. `writes` has one list per writer, and `reads` lists the times of successful reads."""
     all_writes = sorted((write for each in writes for write in each), key=lambda write: write.at)
     gap, gap_began = longest_gap([write.at for write in all_writes], began, ended)

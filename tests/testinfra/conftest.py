@@ -6,51 +6,51 @@ import pytest
 
 
 def pytest_sessionstart(session):
-    if not _found(session.config) and not _cluster(session.config):
-        raise pytest.UsageError(f"{_inventory(session.config)} is missing or has no hosts in group redis or citus.")
+    if not _read_instances(session.config) and not _read_citus_nodes(session.config):
+        raise pytest.UsageError(f"{_get_inventory(session.config)} is missing or has no hosts in group redis or citus.")
 
 
 def pytest_generate_tests(metafunc):
     if "node" in metafunc.fixturenames:
-        found = _cluster(metafunc.config)
+        found = _read_citus_nodes(metafunc.config)
         metafunc.parametrize("node", found.values(), ids=list(found), scope="session")
 
     if "instance" in metafunc.fixturenames:
-        found = _found(metafunc.config)
+        found = _read_instances(metafunc.config)
         metafunc.parametrize("instance", found.values(), ids=list(found), scope="session")
 
     for name, modes in (("members", ("replication", "sentinel")), ("cluster_nodes", ("cluster",))):
         if name in metafunc.fixturenames:
             found = {}
-            for instance in _found(metafunc.config).values():
+            for instance in _read_instances(metafunc.config).values():
                 if instance.vars["redis_mode"] in modes:
                     found.setdefault(instance.vars["redis_deployment"], []).append(instance)
             metafunc.parametrize(name, found.values(), ids=list(found), scope="session")
 
 
-def _inventory(config):
+def _get_inventory(config):
     inventory = config.getoption("ansible_inventory")
     if not inventory:
         raise pytest.UsageError("specify --ansible-inventory=inventories/<environment>")
     return inventory
 
 
-def _found(config):
+def _read_instances(config):
     if not hasattr(config, "_instances"):
-        config._instances = instances.read(_inventory(config))
+        config._instances = instances.read(_get_inventory(config))
     return config._instances
 
 
-def _cluster(config):
+def _read_citus_nodes(config):
     if not hasattr(config, "_nodes"):
-        config._nodes = nodes.read(_inventory(config))
+        config._nodes = nodes.read(_get_inventory(config))
     return config._nodes
 
 
 @pytest.fixture(scope="session")
 def cluster(pytestconfig):
     """The Citus nodes by name."""
-    return _cluster(pytestconfig)
+    return _read_citus_nodes(pytestconfig)
 
 
 @pytest.fixture(scope="session")
@@ -63,7 +63,7 @@ def coordinator(cluster):
 @pytest.fixture(scope="session")
 def all_instances(pytestconfig):
     """All instances, by name."""
-    return _found(pytestconfig)
+    return _read_instances(pytestconfig)
 
 
 def pytest_unconfigure(config):

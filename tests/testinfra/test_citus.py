@@ -26,7 +26,7 @@ BENCHMARK = {
 }
 
 
-def normal(value):
+def format_setting(value):
     """Return an inventory value in the format of current_setting()."""
     if isinstance(value, bool):
         return "on" if value else "off"
@@ -36,7 +36,7 @@ def normal(value):
 def test_server_runs_and_starts_at_boot(node):
     service = node.host.service(node.unit)
     assert service.is_running
-    assert node.host.file(f"{node.folder}/start.conf").content_string.split("\n")[-2] == "auto"
+    assert node.host.file(f"{node.directory}/start.conf").content_string.split("\n")[-2] == "auto"
     listening = node.run(f"ss --listening --tcp --numeric --no-header 'sport = :{node.vars['citus_port']}'")
     addresses = {line.split()[3].rsplit(":", 1)[0].strip("[]") for line in listening.splitlines()}
     assert addresses == set(node.vars["citus_bind"])
@@ -52,7 +52,7 @@ def test_settings_match_the_inventory(node):
     for layer in ("citus_config", "citus_group_config", "citus_host_config"):
         wanted.update({name: value for name, value in node.vars[layer].items() if value is not None})
     for name, value in wanted.items():
-        assert node.value(f"SELECT current_setting('{name}') AS v") == normal(value), name
+        assert node.value(f"SELECT current_setting('{name}') AS v") == format_setting(value), name
     assert node.value("SELECT current_setting('shared_preload_libraries') AS v").split(",")[0].strip() == "citus"
     assert node.value("SELECT current_setting('citus.local_hostname') AS v") == node.vars["citus_address"]
     assert "sslmode=verify-full" in node.value("SELECT current_setting('citus.node_conninfo') AS v")
@@ -72,7 +72,7 @@ def test_server_files_have_expected_owners_and_modes(node):
         f"/usr/share/postgresql/{version}/extension": "root 755",
         f"/usr/lib/postgresql/{version}/lib": "root 755",
         node.value("SELECT current_setting('data_directory') AS v"): "postgres 700",
-        f"{node.folder}/pg_hba.conf": "postgres 640",
+        f"{node.directory}/pg_hba.conf": "postgres 640",
         f"/var/log/postgresql/postgresql-{version}-{cluster}.log": "postgres 640",
     }
     assert node.run(f"stat --format '%U %a' {' '.join(modes)}").splitlines() == list(modes.values())
@@ -89,7 +89,7 @@ def test_max_connections_covers_the_pools_of_all_nodes(node, cluster):
         name: int(node.value(f"SELECT current_setting('{name}') AS v"))
         for name in ("max_connections", "citus.max_shared_pool_size", "max_prepared_transactions", "max_wal_senders")
     }
-    clients = node.vars["citus_client_connections"]
+    clients = node.vars["citus_max_client_connections"]
     assert settings["max_connections"] >= len(cluster) * settings["citus.max_shared_pool_size"] + clients
     assert settings["max_prepared_transactions"] >= settings["max_connections"]
 
@@ -143,7 +143,7 @@ def test_nodes_authenticate_with_client_certificates(coordinator, cluster):
 
 def test_application_login_requires_tls_and_its_own_credentials(node):
     with node.connect() as connection:
-        assert connection.execute("SELECT current_user").fetchone() == (node.vars["citus_role"],)
+        assert connection.execute("SELECT current_user").fetchone() == (node.vars["citus_user"],)
         assert connection.execute("SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()").fetchone() == (True,)
     for wrong in ({"sslmode": "disable"}, {"password": "not the one"}, {"user": "postgres"}, {"dbname": "postgres"}):
         with pytest.raises(psycopg.OperationalError):
@@ -163,7 +163,7 @@ def test_node_key_is_private_and_certificate_is_not_expiring(node):
 def test_password_is_stored_only_as_a_scram_hash(node):
     password = node.vars["citus_password"]
     assert node.value(
-        f"SELECT rolpassword LIKE 'SCRAM-SHA-256$%' AS v FROM pg_authid WHERE rolname = '{node.vars['citus_role']}'"
+        f"SELECT rolpassword LIKE 'SCRAM-SHA-256$%' AS v FROM pg_authid WHERE rolname = '{node.vars['citus_user']}'"
     )
     # Not even a private file may contain the password. It is sent in base64 because sudo logs its command line.
     encoded = base64.b64encode(password.encode()).decode()

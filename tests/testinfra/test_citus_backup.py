@@ -14,20 +14,20 @@ def backed_up(node):
     return node
 
 
-def unit_of(node):
+def get_unit_name(node):
     return f"cistern-citus-backup-{node.vars['citus_cluster']}"
 
 
 def test_backup_timers_match_the_schedule(backed_up):
     declared = {**DEFAULTS, **backed_up.vars["citus_backup"]}
-    for key, verb in TIMERS.items():
-        calendar = declared[key] if verb != "point" or backed_up.coordinates else ""
-        timers.assert_runs(backed_up.host, f"{unit_of(backed_up)}@{verb}.timer", calendar)
+    for key, operation in TIMERS.items():
+        calendar = declared[key] if operation != "point" or backed_up.coordinates else ""
+        timers.assert_schedule(backed_up.host, f"{get_unit_name(backed_up)}@{operation}.timer", calendar)
 
 
 def test_wal_is_archived_to_the_repository(backed_up):
     """The check job switches to a new WAL segment and waits for it to appear in the repository."""
-    unit = f"{unit_of(backed_up)}@check.service"
+    unit = f"{get_unit_name(backed_up)}@check.service"
     done = backed_up.host.run(f"systemctl start {unit}")
     assert done.rc == 0, backed_up.host.run(f"journalctl --no-pager --output cat --lines 5 --unit {unit}").stdout
     assert backed_up.value("SELECT current_setting('archive_mode') AS v") == "on"
@@ -36,5 +36,5 @@ def test_wal_is_archived_to_the_repository(backed_up):
 def test_no_backup_files_remain_when_backups_are_disabled(node):
     if node.vars["citus_backup"]:
         pytest.skip("a backup is declared")
-    leftovers = node.host.run(f"ls -d /etc/systemd/system/{unit_of(node)}@* /etc/pgbackrest/cistern-*")
+    leftovers = node.host.run(f"ls -d /etc/systemd/system/{get_unit_name(node)}@* /etc/pgbackrest/cistern-*")
     assert leftovers.stdout == "" and node.value("SELECT current_setting('archive_mode') AS v") == "off"

@@ -47,7 +47,7 @@ def test_units_listen_only_on_declared_addresses(machine):
 def test_exporters_allow_only_prometheus_and_local_addresses(machine, machines):
     """Check the unit's properties only: IPAddressDeny= needs kernel support that containers may lack."""
     prometheus_addresses = {
-        address for each in machines.values() if each.runs_prometheus for address, _port in [first(each)]
+        address for each in machines.values() if each.runs_prometheus for address, _port in [get_first_endpoint(each)]
     }
     for unit in machine.units:
         if unit.endswith("-exporter.service"):
@@ -56,10 +56,12 @@ def test_exporters_allow_only_prometheus_and_local_addresses(machine, machines):
             assert set(properties["IPAddressDeny"].split()) == {"0.0.0.0/0", "::/0"}, unit
             allowed = {each.removesuffix("/32").removesuffix("/128") for each in properties["IPAddressAllow"].split()}
             servers = machine.redis_addresses if "redis" in unit else set()
-            assert allowed == {"127.0.0.0/8", "::1", first(machine)[0], *prometheus_addresses, *servers}, unit
+            assert allowed == {"127.0.0.0/8", "::1", get_first_endpoint(machine)[0], *prometheus_addresses, *servers}, (
+                unit
+            )
 
 
-def first(machine):
+def get_first_endpoint(machine):
     return next(iter(machine.units.values()))
 
 
@@ -76,7 +78,7 @@ def test_all_expected_targets_are_up(prometheus_host, machines):
         if set(targets.values()) == {"up"} or time.monotonic() > deadline:
             break
         time.sleep(1)
-    assert set(targets) == monitoring.wanted_targets(machines, prometheus_host)
+    assert set(targets) == monitoring.list_expected_targets(machines, prometheus_host)
     assert {target: health for target, health in targets.items() if health != "up"} == {}
 
 
@@ -87,10 +89,10 @@ def test_exporters_can_connect_to_all_servers(prometheus_host):
 
 def test_retention_matches_the_inventory(prometheus_host):
     flags = prometheus_host.prometheus("status/flags")
-    assert in_days(flags["storage.tsdb.retention.time"]) == in_days(prometheus_host.vars["monitoring_retention"])
+    assert parse_days(flags["storage.tsdb.retention.time"]) == parse_days(prometheus_host.vars["monitoring_retention"])
 
 
-def in_days(text):
+def parse_days(text):
     days = {"y": 365, "w": 7, "d": 1, "h": 1 / 24, "m": 1 / 24 / 60, "s": 1 / 24 / 3600}
     parts = re.findall(r"(\d+)([ywdhms])", text)
     assert parts, text
@@ -102,7 +104,7 @@ def test_rules_are_loaded_and_evaluated(prometheus_host):
     rules = [rule for group in groups for rule in group["rules"]]
     assert len([rule for rule in rules if rule["type"] == "alerting"]) >= 30
     assert {rule["name"]: rule["lastError"] for rule in rules if rule["health"] == "err"} == {}
-    expected = {**monitoring.thresholds(), **prometheus_host.vars["monitoring_thresholds"]}
+    expected = {**monitoring.read_default_thresholds(), **prometheus_host.vars["monitoring_thresholds"]}
     actual = {
         labels["__name__"].removeprefix("cistern:threshold:"): value
         for labels, value in prometheus_host.query('{__name__=~"cistern:threshold:.+"}')
@@ -124,7 +126,7 @@ def test_watchdog_fires_and_alertmanager_is_connected(prometheus_host):
 def test_exports_expiry_time_of_each_certificate(machine, prometheus_host):
     redis_certificates = "$(ls /etc/ssl/cistern-redis/*/endpoints | sed 's/endpoints$/*.crt/')"
     paths = machine.host.run(f"ls {redis_certificates} /etc/ssl/cistern-citus/*.crt").stdout.split()
-    samples = prometheus_host.query(f"cistern_certificate_end_seconds{{instance='{machine.name}'}}")
+    samples = prometheus_host.query(f"cistern_certificate_expiry_timestamp_seconds{{instance='{machine.name}'}}")
     expiry_dates = [
         machine.run(f"openssl x509 -noout -enddate -in {path}").strip().removeprefix("notAfter=") for path in paths
     ]
@@ -135,7 +137,7 @@ def test_exports_expiry_time_of_each_certificate(machine, prometheus_host):
 
 def test_exports_known_redis_vulnerabilities(machine, prometheus_host):
     """Every CVE in the package's changelog must be reported as fixed."""
-    samples = prometheus_host.query(f"cistern_redis_hole{{instance='{machine.name}'}}")
+    samples = prometheus_host.query(f"cistern_redis_vulnerability{{instance='{machine.name}'}}")
     package = (
         "$(dpkg-query --show --showformat '${Package} ' redis-server redis-sentinel 2> /dev/null | cut -d ' ' -f 1)"
     )

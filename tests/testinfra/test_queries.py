@@ -20,7 +20,7 @@ import queries
 from inventory import host_vars_of, ssh
 
 # {reason: patterns of queries that return no data on a healthy deployment}
-EMPTY = {
+EXPECTED_EMPTY = {
     "the exporter has all required permissions": [r"redis_exporter_last_scrape_error\{.*NOPERM"],
     "caches use an allkeys eviction policy": [r"^redis_instance_info\{.*(noeviction|volatile)"],
     "the exporter in Debian 12 and Ubuntu 24.04 lacks this metric": [r"^redis_max_clients"],
@@ -28,7 +28,7 @@ EMPTY = {
     "no shard is being moved": [r"pg_replication_slots_pg_wal_lsn_diff"],
 }
 # {optional component: (pattern of the queries that need it, query that detects it)}
-PARTS = {
+OPTIONAL_COMPONENTS = {
     "Citus": (r"\bpg_|citus_|postgresql", 'up{job="postgresql"}'),
     "Sentinel": (r"sentinel", 'up{job="sentinel"}'),
     "Redis Cluster": (r"redis_(cluster|nodes|slots|shard)_|redis_nodes", "cistern:redis_nodes"),
@@ -42,17 +42,17 @@ PARTS = {
         r"citus_backup",
         "cistern_citus_backup_previous_bytes and on (instance) cistern_citus_backup_verified_timestamp_seconds > 0",
     ),
-    "server with a certificate": (r"cistern_certificate_", "cistern_certificate_end_seconds"),
+    "server with a certificate": (r"cistern_certificate_", "cistern_certificate_expiry_timestamp_seconds"),
     "key family": (r"cache_(?!hit)", "cistern:cache_family_ttl_seconds"),
     "scanned key": (
-        r"cache_\w+:ratio|cache_(keys|bytes):max(\{[^}]*\})?\)* > 0|cache_walk_keys\)* > 0|pttl",
-        "cistern_cache_walk_keys > 0",
+        r"cache_\w+:ratio|cache_(keys|bytes):max(\{[^}]*\})?\)* > 0|cache_scan_keys\)* > 0|pttl",
+        "cistern_cache_scan_keys > 0",
     ),
 }
-WHOLE = dict(queries.queries())
-PATIENCE = 120  # A rate needs two scrapes, and a recording rule based on it needs one more evaluation.
+QUERIES = dict(queries.queries())
+TIMEOUT = 120  # A rate needs two scrapes, and a recording rule based on it needs one more evaluation.
 
-ASK = """
+QUERY_SCRIPT = """
 import base64, json, sys, urllib.parse, urllib.request
 url, asked = sys.argv[1], json.loads(base64.b64decode(sys.argv[2]))
 def series(expr):
@@ -68,13 +68,13 @@ print(json.dumps({expr: series(expr) for expr in asked}))
 
 def pytest_generate_tests(metafunc):
     """Generate no test cases if the inventory has no monitoring group."""
-    has_prometheus = os.environ.get("PROMETHEUS_URL") or watchers(metafunc.config)
-    for fixture, values in (("name", WHOLE), ("selector", queries.every_selector())):
+    has_prometheus = os.environ.get("PROMETHEUS_URL") or read_prometheus_hosts(metafunc.config)
+    for fixture, values in (("name", QUERIES), ("selector", queries.index_selectors())):
         if fixture in metafunc.fixturenames:
             metafunc.parametrize(fixture, values if has_prometheus else [])
 
 
-def watchers(config):
+def read_prometheus_hosts(config):
     """Return {name: variables} for the hosts in the monitoring group."""
     inventory = config.getoption("ansible_inventory")
     if not inventory:
@@ -90,16 +90,18 @@ def count_series(pytestconfig):
     url = os.environ.get("PROMETHEUS_URL")
     if url:
         return lambda expressions: json.loads(
-            subprocess.check_output([sys.executable, "-c", ASK, url, packed(expressions)])
+            subprocess.check_output([sys.executable, "-c", QUERY_SCRIPT, url, encode_expressions(expressions)])
         )
-    name, host_vars = next(iter(watchers(pytestconfig).items()))
+    name, host_vars = next(iter(read_prometheus_hosts(pytestconfig).items()))
     host = ssh(host_vars, host_vars.get("ansible_host", name))
     address = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host_vars["monitoring_bind"], host_vars["monitoring_bind"])
     url = f"http://{f'[{address}]' if ':' in address else address}:{host_vars['monitoring_prometheus_port']}"
-    return lambda expressions: json.loads(host.check_output("python3 -c %s %s %s", ASK, url, packed(expressions)))
+    return lambda expressions: json.loads(
+        host.check_output("python3 -c %s %s %s", QUERY_SCRIPT, url, encode_expressions(expressions))
+    )
 
 
-def packed(expressions):
+def encode_expressions(expressions):
     return base64.b64encode(json.dumps(list(expressions)).encode()).decode()
 
 
@@ -108,53 +110,57 @@ def series_counts(count_series):
     """The series count of every query and selector. Queries without data are retried until a timeout."""
     counts = {}
     missing = {
-        *WHOLE.values(),
-        *queries.every_selector(),
-        *(detection_query for _pattern, detection_query in PARTS.values()),
+        *QUERIES.values(),
+        *queries.index_selectors(),
+        *(detection_query for _pattern, detection_query in OPTIONAL_COMPONENTS.values()),
     }
-    deadline = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + TIMEOUT
     while True:
         counts.update(count_series(sorted(missing)))
-        missing = {expr for expr, count in counts.items() if count == 0 and not reason_of(expr)}
-        missing -= {expr for expr in missing if part_that_is_not_there(expr, counts)}
+        missing = {expr for expr, count in counts.items() if count == 0 and not find_empty_reason(expr)}
+        missing -= {expr for expr in missing if find_absent_component(expr, counts)}
         if not missing or time.monotonic() > deadline:
             return counts
         time.sleep(5)
 
 
-def reason_of(expr):
-    return next((reason for reason, patterns in EMPTY.items() if any(re.search(each, expr) for each in patterns)), None)
+def find_empty_reason(expr):
+    return next(
+        (reason for reason, patterns in EXPECTED_EMPTY.items() if any(re.search(each, expr) for each in patterns)), None
+    )
 
 
-def part_that_is_not_there(expr, counts):
-    named = os.environ.get("EVERY_PART", ",".join(PARTS)).split(",")
-    parts = ((part, *PARTS[part]) for part in named if part in PARTS)
+def find_absent_component(expr, counts):
+    named = os.environ.get("EVERY_PART", ",".join(OPTIONAL_COMPONENTS)).split(",")
+    parts = ((part, *OPTIONAL_COMPONENTS[part]) for part in named if part in OPTIONAL_COMPONENTS)
     return next(
         (part for part, pattern, detection_query in parts if re.search(pattern, expr) and not counts[detection_query]),
         None,
     )
 
 
-def check(expr, counts):
-    part = part_that_is_not_there(expr, counts)
+def assert_has_data(expr, counts):
+    part = find_absent_component(expr, counts)
     if part:
         pytest.skip(f"there is no {part}")
     assert isinstance(counts[expr], int), f"{counts[expr]}: {expr}"
-    if not counts[expr] and reason_of(expr):
-        pytest.skip(reason_of(expr))
+    if not counts[expr] and find_empty_reason(expr):
+        pytest.skip(find_empty_reason(expr))
     assert counts[expr], f"no data: {expr}"
 
 
 def test_panel_or_recording_rule_returns_data(name, series_counts):
-    check(WHOLE[name], series_counts)
+    assert_has_data(QUERIES[name], series_counts)
 
 
 def test_selector_matches_a_series(selector, series_counts):
-    check(selector, series_counts)
+    assert_has_data(selector, series_counts)
 
 
 def test_exemptions_are_few_and_all_in_use():
-    expressions = [*WHOLE.values(), *queries.every_selector()]
-    patterns = [pattern for each in EMPTY.values() for pattern in each]
+    expressions = [*QUERIES.values(), *queries.index_selectors()]
+    patterns = [pattern for each in EXPECTED_EMPTY.values() for pattern in each]
     assert [pattern for pattern in patterns if not any(re.search(pattern, expr) for expr in expressions)] == []
-    assert len(EMPTY) <= 5 and sum(bool(reason_of(expr)) for expr in expressions) <= 0.1 * len(expressions)
+    assert len(EXPECTED_EMPTY) <= 5 and sum(bool(find_empty_reason(expr)) for expr in expressions) <= 0.1 * len(
+        expressions
+    )

@@ -10,7 +10,7 @@ import sentinels as suite
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.directives import size_in_bytes
 
 # The minimum Redis version of baseline directives. The role omits them on older servers.
-SINCE = {"cluster-ping-interval": (7, 2)}
+MINIMUM_VERSIONS = {"cluster-ping-interval": (7, 2)}
 
 
 def test_accepts_the_password(instance):
@@ -39,7 +39,7 @@ def test_declared_users_can_log_in(instance):
 
 
 def test_listens_only_on_declared_addresses(instance):
-    actual = listening(instance.run, instance.pid())
+    actual = list_listen_addresses(instance.run, instance.pid())
     wanted = {f"[{address}]" if ":" in address else address for address in instance.vars["redis_bind"]}
     assert actual == {f"{address.lstrip('-')}:{port}" for address in wanted for port in instance.ports()}
 
@@ -47,14 +47,16 @@ def test_listens_only_on_declared_addresses(instance):
 def test_every_directive_is_in_effect(instance):
     client = instance.redis()
     version = tuple(map(int, client.info("server")["redis_version"].split(".")))
-    supported = {name: value for name, value in instance.directives().items() if version >= SINCE.get(name, ())}
+    supported = {
+        name: value for name, value in instance.directives().items() if version >= MINIMUM_VERSIONS.get(name, ())
+    }
     actual = {name: client.config_get(name).get(name) for name in supported}
-    wanted = {name: as_server(name, value) for name, value in supported.items()}
+    wanted = {name: format_config_value(name, value) for name, value in supported.items()}
     # Redis reports the directory with symbolic links resolved.
     assert actual == {**wanted, "dir": instance.run(f"realpath {wanted['dir']}")}
 
 
-def as_server(name, value):
+def format_config_value(name, value):
     """Return an inventory value in the format of CONFIG GET."""
     if isinstance(value, bool):
         return "yes" if value else "no"
@@ -77,7 +79,7 @@ def test_config_file_matches_running_configuration(instance):
     assert {"port", "dir", "requirepass"} <= names
     plain = {name: rest[0] for name, *rest in lines if name in names and rest and re.fullmatch(r"[\w./-]+", rest[0])}
     assert {name: client.config_get(name).get(name) for name in plain} == {
-        name: as_server(name, text) for name, text in plain.items()
+        name: format_config_value(name, text) for name, text in plain.items()
     }
 
 
@@ -111,7 +113,7 @@ def test_unit_is_more_restricted_than_packaged(instance):
     assert exposure.is_lower_than_packaged(instance.run, instance.unit)
 
 
-def listening(run, pid):
+def list_listen_addresses(run, pid):
     """Return a process's listening addresses. In a container, only the socket's owner may see its process."""
     command = "ss --listening --tcp --numeric --processes --no-header"
     rows = [line.split() for line in run(f"{command}; runuser -u redis -- {command}").splitlines()]
@@ -119,7 +121,7 @@ def listening(run, pid):
 
 
 def test_kernel_settings_are_applied_and_persistent(instance):
-    if not instance.vars["redis_kernel"]:
+    if not instance.vars["redis_tune_kernel"]:
         assert not instance.host.file("/etc/sysctl.d/60-redis.conf").exists
         return
     assert "vm.overcommit_memory = 1" in instance.run("cat /etc/sysctl.d/60-redis.conf")
@@ -136,7 +138,7 @@ def test_kernel_settings_are_applied_and_persistent(instance):
 
 
 def test_unit_restarts_indefinitely_after_the_failover_delay(instance):
-    properties = unit_says(
+    properties = read_unit_properties(
         instance.run, instance.unit, "StartLimitIntervalUSec", "TimeoutStartUSec", "Restart", "RestartUSec"
     )
     assert properties["StartLimitIntervalUSec"] == "0" and properties["Restart"] == "always"
@@ -145,20 +147,20 @@ def test_unit_restarts_indefinitely_after_the_failover_delay(instance):
     detection_ms = {**suite.BASELINE, **instance.vars["redis_sentinel_config"]}["down-after-milliseconds"]
     if instance.vars["redis_mode"] == "cluster":
         detection_ms = instance.directives()["cluster-node-timeout"]
-    restart_delay = span_in_seconds(properties["RestartUSec"])
+    restart_delay = parse_time_span(properties["RestartUSec"])
     if instance.vars["redis_mode"] in ("sentinel", "cluster"):
         assert 2 * int(detection_ms) / 1000 <= restart_delay < 2 * int(detection_ms) / 1000 + 1
     else:
         assert restart_delay == 1
 
 
-def unit_says(run, unit, *properties):
+def read_unit_properties(run, unit, *properties):
     """Return {property: value} from `systemctl show`."""
     lines = run(f"systemctl show --property {','.join(properties)} {unit}").splitlines()
     return dict(line.split("=", 1) for line in lines)
 
 
-def span_in_seconds(text):
+def parse_time_span(text):
     """Convert a systemd time span such as "1min 30s" to seconds."""
     units = {"h": 3600, "min": 60, "s": 1, "ms": 0.001, "us": 0.000001}
     parts = re.findall(r"([\d.]+)(h|min|s|ms|us)\b", text)
@@ -168,10 +170,10 @@ def span_in_seconds(text):
 
 def test_logrotate_keeps_twelve_logs(instance):
     if instance.vars["redis_log_file"]:
-        assert kept_logs(instance.run, instance.vars["redis_log_file"]) == 12
+        assert count_log_rotations(instance.run, instance.vars["redis_log_file"]) == 12
 
 
-def kept_logs(run, log):
+def count_log_rotations(run, log):
     """Return the number of rotations that logrotate keeps of a log file."""
     plan = run("logrotate --debug /etc/logrotate.conf 2>&1")
     rules = re.split(r"^rotating pattern: ", plan, flags=re.MULTILINE)[1:]
@@ -180,7 +182,7 @@ def kept_logs(run, log):
     return int(kept.group(1)) if kept else 0
 
 
-PLACES = {
+LEAK_SOURCES = {
     "arguments and environments": "cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | tr '\\0' '\\n'",
     "the journal": "journalctl --no-pager --quiet",
     "units": "systemctl cat 'redis*' --no-pager",
@@ -191,13 +193,13 @@ PLACES = {
 }
 
 
-@pytest.mark.parametrize("place", PLACES)
+@pytest.mark.parametrize("place", LEAK_SOURCES)
 def test_password_does_not_leak(instance, place):
     # Encode the password so that this test does not expose it in the process list.
     pattern = base64.b64encode(instance.vars["redis_password"].encode()).decode()
     found = instance.host.run(
         f"pattern=$(mktemp) && echo {pattern} | base64 -d > $pattern"
-        f" && ({PLACES[place]}) | grep --text --count --fixed-strings --file $pattern; rm $pattern"
+        f" && ({LEAK_SOURCES[place]}) | grep --text --count --fixed-strings --file $pattern; rm $pattern"
     )
     assert found.stdout.strip() == "0", place
 

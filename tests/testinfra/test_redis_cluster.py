@@ -7,7 +7,7 @@ from redis.cluster import ClusterNode, RedisCluster
 SLOTS = 16384
 
 
-def shards(node):
+def read_shards(node):
     """Return a node's CLUSTER SLOTS as {primary: {slots: count, replicas: set}}, with nodes as (address, port)."""
     found = {}
     for first, last, primary, *replicas in node.redis().execute_command("CLUSTER SLOTS"):
@@ -18,28 +18,28 @@ def shards(node):
 
 
 def test_all_slots_are_served_and_nodes_agree_on_owners(cluster_nodes):
-    views = [shards(node) for node in cluster_nodes]
+    views = [read_shards(node) for node in cluster_nodes]
     assert sum(shard["slots"] for shard in views[0].values()) == SLOTS
     assert all(each == views[0] for each in views)
 
 
 def test_each_primary_has_replicas_on_other_machines(cluster_nodes):
     wanted = cluster_nodes[0].vars["redis_cluster_replicas"]
-    for (address, _port), shard in shards(cluster_nodes[0]).items():
+    for (address, _port), shard in read_shards(cluster_nodes[0]).items():
         assert len(shard["replicas"]) >= wanted
         assert address not in {replica for replica, _port in shard["replicas"]}
 
 
 def test_no_machine_has_half_of_the_primaries(cluster_nodes):
     """Otherwise the remaining primaries would lack the majority for a failover."""
-    found = shards(cluster_nodes[0])
+    found = read_shards(cluster_nodes[0])
     machines = collections.Counter(address for address, _port in found)
     assert 2 * max(machines.values()) < len(found)
 
 
 def test_cluster_members_match_the_inventory(cluster_nodes):
     wanted = {(node.vars["redis_address"].lower(), node.port) for node in cluster_nodes}
-    found = shards(cluster_nodes[0])
+    found = read_shards(cluster_nodes[0])
     assert {*found, *(replica for shard in found.values() for replica in shard["replicas"])} == wanted
 
 

@@ -3,16 +3,16 @@
 import time
 
 
-def roles(members):
+def read_roles(members):
     return {member.name: member.redis().execute_command("ROLE") for member in members}
 
 
 def test_exactly_one_primary(members):
-    assert [role[0] for role in roles(members).values()].count("master") == 1
+    assert [role[0] for role in read_roles(members).values()].count("master") == 1
 
 
 def test_every_replica_is_connected_to_the_primary(members):
-    replies = roles(members)
+    replies = read_roles(members)
     [primary] = [member for member in members if replies[member.name][0] == "master"]
     endpoint = [primary.vars["redis_address"].lower(), primary.vars["redis_announce_port"] or primary.port]
     links = {name: [role[1].lower(), role[2], role[3]] for name, role in replies.items() if role[0] == "slave"}
@@ -20,7 +20,7 @@ def test_every_replica_is_connected_to_the_primary(members):
 
 
 def test_primary_lists_replicas_at_their_announced_addresses(members):
-    replies = roles(members)
+    replies = read_roles(members)
     [primary] = [name for name, role in replies.items() if role[0] == "master"]
     seen = {(address.lower(), int(port)) for address, port, _offset in replies[primary][2]}
     wanted = {
@@ -32,7 +32,7 @@ def test_primary_lists_replicas_at_their_announced_addresses(members):
 
 
 def test_replicas_reach_the_primary_offset(members):
-    replies = roles(members)
+    replies = read_roles(members)
     [primary] = [member for member in members if replies[member.name][0] == "master"]
     written = primary.redis().info("replication")["master_repl_offset"]
     deadline = time.monotonic() + 10

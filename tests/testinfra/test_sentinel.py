@@ -6,7 +6,7 @@ import exposure
 import pytest
 import redis
 import sentinels as suite
-from test_redis import PLACES, kept_logs, listening, unit_says
+from test_redis import LEAK_SOURCES, count_log_rotations, list_listen_addresses, read_unit_properties
 
 
 def pytest_generate_tests(metafunc):
@@ -40,13 +40,13 @@ def test_rejects_missing_or_wrong_password(sentinel, password):
 
 
 def test_listens_only_on_declared_addresses(sentinel):
-    actual = listening(sentinel.run, sentinel.pid())
+    actual = list_listen_addresses(sentinel.run, sentinel.pid())
     wanted = {f"[{address}]" if ":" in address else address for address in sentinel.vars["redis_sentinel_bind"]}
     assert actual == {f"{address.lstrip('-')}:{sentinel.host.sentinel_port}" for address in wanted}
 
 
 def test_monitors_its_deployments(sentinel):
-    names = [suite.pairs(each)["name"] for each in sentinel.redis().execute_command("SENTINEL", "MASTERS")]
+    names = [suite.parse_fields(each)["name"] for each in sentinel.redis().execute_command("SENTINEL", "MASTERS")]
     assert set(names) >= set(sentinel.monitors)
 
 
@@ -113,21 +113,21 @@ def test_hook_scripts_are_installed_only_when_declared(sentinel):
 
 
 def test_unit_restarts_indefinitely(sentinel):
-    properties = unit_says(sentinel.run, suite.UNIT, "StartLimitIntervalUSec", "Restart", "RestartUSec")
+    properties = read_unit_properties(sentinel.run, suite.UNIT, "StartLimitIntervalUSec", "Restart", "RestartUSec")
     assert properties == {"StartLimitIntervalUSec": "0", "Restart": "always", "RestartUSec": "1s"}
 
 
 def test_logrotate_keeps_twelve_logs(sentinel):
     if sentinel.vars["redis_sentinel_log_file"]:
-        assert kept_logs(sentinel.run, sentinel.vars["redis_sentinel_log_file"]) == 12
+        assert count_log_rotations(sentinel.run, sentinel.vars["redis_sentinel_log_file"]) == 12
 
 
-@pytest.mark.parametrize("place", PLACES)
+@pytest.mark.parametrize("place", LEAK_SOURCES)
 def test_password_does_not_leak(sentinel, place):
     # Encode the password so that this test does not expose it in the process list.
     pattern = base64.b64encode(sentinel.vars["redis_sentinel_password"].encode()).decode()
     found = sentinel.host.host.run(
         f"pattern=$(mktemp) && echo {pattern} | base64 -d > $pattern"
-        f" && ({PLACES[place]}) | grep --text --count --fixed-strings --file $pattern; rm $pattern"
+        f" && ({LEAK_SOURCES[place]}) | grep --text --count --fixed-strings --file $pattern; rm $pattern"
     )
     assert found.stdout.strip() == "0", place

@@ -8,16 +8,16 @@ import datetime
 import socket
 import ssl
 
-import doors
+import access_checks
 import pytest
 from cryptography import x509
 
-NOBODY = "somebody-else.example.org"
+WRONG_HOST_NAME = "somebody-else.example.org"
 
 
 @pytest.fixture
 def tls_instance(instance):
-    if not instance.by_tls:
+    if not instance.requires_tls:
         pytest.skip("the deployment does not require TLS")
     return instance
 
@@ -46,7 +46,7 @@ def test_certificate_matches_the_host_and_is_not_expiring(tls_instance):
     remaining = certificate.not_valid_after_utc - datetime.datetime.now(datetime.timezone.utc)
     assert remaining > datetime.timedelta(days=29)
     with pytest.raises(ssl.SSLCertVerificationError):
-        handshake(tls_instance, tls_instance.port, name=NOBODY)
+        handshake(tls_instance, tls_instance.port, name=WRONG_HOST_NAME)
 
 
 def test_certificate_is_not_trusted_by_system_cas(tls_instance):
@@ -81,14 +81,14 @@ def test_cluster_bus_requires_client_certificate(tls_instance):
     if tls_instance.vars["redis_mode"] != "cluster":
         pytest.skip("the instance is not a cluster node")
     # Connect from the node's own machine, which the firewall allows.
-    tunnel = doors.Tunnel(tls_instance, tls_instance.address, tls_instance.ports()[1])
+    tunnel = access_checks.Tunnel(tls_instance, tls_instance.address, tls_instance.ports()[1])
     with contextlib.closing(tunnel), pytest.raises(ssl.SSLError, match="certificate required"):
         handshake(tls_instance, tunnel.port, address="127.0.0.1", present_certificate=False)
 
 
 def test_private_keys_have_expected_owners_and_modes(tls_instance):
-    folder = f"/etc/ssl/cistern-redis/{tls_instance.vars['redis_deployment']}"
-    lines = tls_instance.run(f"stat --format '%n %U %a' {folder}/*.key").splitlines()
+    directory = f"/etc/ssl/cistern-redis/{tls_instance.vars['redis_deployment']}"
+    lines = tls_instance.run(f"stat --format '%n %U %a' {directory}/*.key").splitlines()
     found = {name.rpartition("/")[2]: (user, mode) for name, user, mode in map(str.split, lines)}
     # Client keys belong to the users that run the clients.
     server_keys = {name: each for name, each in found.items() if name not in ("client.key", "application.key")}

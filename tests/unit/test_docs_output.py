@@ -21,13 +21,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore as citus_restore
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
+from converged_instance import make_converged_instance
 from deep_merge import deep_merge
-from doctor_evidence import judged
-from instance_usual import usual
+from doctor_evidence import evaluate_changes
 from messages import codes_in
 
 ROOT = Path(__file__).resolve().parents[2]
-# docs/reference is generated, and test_contract.py compares it with the code.
+# docs/reference is generated, and test_consistency.py compares it with the code.
 GENERATED = {*ROOT.glob("docs/reference/*")}
 PAGES = sorted({*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("inventories/*/README.md")} - GENERATED)
 FENCED = re.compile(r"(?:<!-- output: (?P<name>[\w-]+) -->\s*)?^```(?P<kind>\w*)\n(?P<text>.*?)^```$", re.M | re.S)
@@ -91,7 +91,7 @@ CITUS_WITH_ANOTHER_POSTGRESQL = """---
 postgresql_version: "14"
 citus_version: "13.2"
 citus_password: not-published-anywhere
-citus_clients: [192.0.2.0/24]
+citus_client_networks: [192.0.2.0/24]
 """
 
 
@@ -104,7 +104,7 @@ def printed(**result):
 
 
 def steps(**have):
-    want, found = usual()
+    want, found = make_converged_instance()
     return [describe(step) for step in plan(want, deep_merge(found, have))]
 
 
@@ -116,7 +116,7 @@ def settings_changed_by_hand():
 def doctor_findings():
     refusal = {"login": "refused", "role": "", "words": "WRONGPASS invalid username-password pair or user is disabled."}
     app = {"differs": ["REDIS_PASSWORD"], "redis": {"192.0.2.11 6379": refusal}}
-    return printed(report=doctor_report.lines(*judged({"have": {"watch1": {"app": app}}})))
+    return printed(report=doctor_report.format_report(*evaluate_changes({"have": {"watch1": {"app": app}}})))
 
 
 def restore_points():
@@ -127,7 +127,7 @@ def restore_points():
         {"name": "cistern-20261218T200000Z", "at": 1797624000, "of": "db1", "nodes": nodes},
     ]
     backup = {"label": "20261218-150524F", "at": 1797606324, "timeline": 1, "lsn": "0/4000000", "bytes": 1}
-    return citus_restore.lines({"points": points, "backups": {host: [backup] for host in hosts}})
+    return citus_restore.format_points({"points": points, "backups": {host: [backup] for host in hosts}})
 
 
 OUTPUTS = {
@@ -139,7 +139,7 @@ OUTPUTS = {
     "settings-changed-by-hand": lambda _run: settings_changed_by_hand(),
     "restart": lambda _run: steps(wanted={"databases": "32"})[-1],
     "doctor": lambda _run: doctor_findings(),
-    "env-with-a-dollar": lambda _run: "\n".join(dotenv.lines({"REDIS_PASSWORD": "it's $ixteen letters"})) + "\n",
+    "env-with-a-dollar": lambda _run: "\n".join(dotenv.format_lines({"REDIS_PASSWORD": "it's $ixteen letters"})) + "\n",
 }
 
 
@@ -159,7 +159,9 @@ def blocks(kind):
     )
 
 
-OPTIONS = {name for path in ROOT.glob("roles/*/meta/argument_specs.yml") for name in role_files.options(path.parts[-3])}
+OPTIONS = {
+    name for path in ROOT.glob("roles/*/meta/argument_specs.yml") for name in role_files.load_options(path.parts[-3])
+}
 ROLE_PREFIX = re.compile(rf"({'|'.join(path.name for path in ROOT.glob('roles/*'))}|postgresql)_")
 
 

@@ -59,9 +59,9 @@ def test_playbooks_pass_the_syntax_check(play, environment):
 
 
 @pytest.mark.parametrize("environment", ENVIRONMENTS)
-@pytest.mark.parametrize("playbook", ["redis_check.yml", "citus_check.yml", "monitoring_check.yml"])
+@pytest.mark.parametrize("playbook", ["redis_validate.yml", "citus_validate.yml", "monitoring_validate.yml"])
 def test_example_inventory_passes_validation(play, environment, playbook):
-    if (environment, playbook) == ("dev", "monitoring_check.yml"):
+    if (environment, playbook) == ("dev", "monitoring_validate.yml"):
         pytest.skip("dev has no monitoring")
     done = play(environment, f"playbooks/{playbook}")
     assert done.returncode == 0, done.stdout + done.stderr

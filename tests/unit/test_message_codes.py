@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, with_context, with_default
-from generator.codes import code_sources
+from generator.codes import find_code_sources
 from messages import Message, messages_in
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -55,7 +55,7 @@ def test_negative_assertions_use_existing_codes():
     """A misspelled code would make `not in` pass forever."""
     pattern = re.compile(r'Message\("(\w+)".*\) not in |"([A-Z]+_[A-Z_]+)" not in (?:messages\.)?codes')
     used = {"".join(match) for path in ROOT.glob("tests/**/*.py") for match in pattern.findall(path.read_text())}
-    assert used - set(code_sources()) == set()
+    assert used - set(find_code_sources()) == set()
 
 
 def test_adding_context_keeps_the_message_code_first():

@@ -61,9 +61,9 @@ def citus():
             row("Connections and transactions"),
             graph(
                 "Connections (% of max_connections)",
-                (f"instance:postgresql_connections_share:ratio{{{OF}}}", "{{instance}}"),
+                (f"instance:postgresql_connections_usage:ratio{{{OF}}}", "{{instance}}"),
                 unit="percentunit",
-                threshold="connections_share",
+                threshold="connections_ratio",
             ),
             graph(
                 "Connections by state", (f"sum by (state) (pg_stat_activity_count{{{AT}}})", "{{state}}"), stack=True
@@ -117,7 +117,7 @@ def citus():
                     "{{instance}} {{slot_name}}",
                 ),
                 unit="bytes",
-                threshold="slot_bytes",
+                threshold="replication_slot_bytes",
             ),
             graph(
                 "Size",

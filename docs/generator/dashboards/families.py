@@ -15,7 +15,7 @@ def families():
         "Keys, memory and TTLs by key family from the periodic scan, with hit rate and evictions.",
         [
             row("Current status"),
-            stat("Keys", f"sum(max by (deployment, shard) (cistern_cache_walk_keys{{{OF}}}))", width=4),
+            stat("Keys", f"sum(max by (deployment, shard) (cistern_cache_scan_keys{{{OF}}}))", width=4),
             stat("Memory in families", f"sum(family:cache_bytes:max{{{IN}}})", "bytes", width=4),
             stat(
                 "Keys without a family",
@@ -27,19 +27,17 @@ def families():
             ),
             stat(
                 "Last scan",
-                f"max(deployment:cache_walk_age:seconds{{{OF}}})",
+                f"max(deployment:cache_scan_age:seconds{{{OF}}})",
                 "s",
                 bad_above(5400, 10800),
                 "Time since the last key scan.",
                 4,
             ),
-            stat("Scan duration", f"max(cistern_cache_walk_seconds{{{OF}}})", "s", width=4),
+            stat("Scan duration", f"max(cistern_cache_scan_duration_seconds{{{OF}}})", "s", width=4),
             stat("Hit rate", f"min(deployment:redis_hit_rate:ratio5m{{{OF}}})", "percentunit", width=4, decimals=1),
             bars("Keys", f"sum by (family) (family:cache_keys:max{{{IN}}})", EACH),
             bars("Memory", f"sum by (family) (family:cache_bytes:max{{{IN}}})", EACH, "bytes"),
-            bars(
-                "Memory (% of total)", f"max by (family) (family:cache_bytes_share:ratio{{{IN}}})", EACH, "percentunit"
-            ),
+            bars("Memory (% of total)", f"max by (family) (family:cache_bytes:ratio{{{IN}}})", EACH, "percentunit"),
             row("Over time"),
             graph("Keys", (f"sum by (family) (family:cache_keys:max{{{IN}}})", EACH), stack=True, width=12),
             graph(
@@ -54,7 +52,7 @@ def families():
                 "Keys without a TTL",
                 (f"max by (family) (family:cache_keys_without_ttl:ratio{{{IN}}})", EACH),
                 unit="percentunit",
-                threshold="cache_share_without_ttl",
+                threshold="cache_without_ttl_ratio",
                 width=12,
                 about="Percentage of the family's keys that never expire.",
             ),
@@ -62,7 +60,7 @@ def families():
                 "Keys with a TTL above the policy",
                 (f"max by (family) (family:cache_keys_over_ttl:ratio{{{IN}}})", EACH),
                 unit="percentunit",
-                threshold="cache_share_over_ttl",
+                threshold="cache_over_ttl_ratio",
                 width=12,
             ),
             table(
@@ -70,7 +68,7 @@ def families():
                 [
                     ("keys", f"max by (deployment, family) (family:cache_keys:max{{{IN}}})", "short"),
                     ("bytes", f"max by (deployment, family) (family:cache_bytes:max{{{IN}}})", "bytes"),
-                    ("share", f"max by (deployment, family) (family:cache_bytes_share:ratio{{{IN}}})", "percentunit"),
+                    ("share", f"max by (deployment, family) (family:cache_bytes:ratio{{{IN}}})", "percentunit"),
                     (
                         "bytes per key",
                         f"max by (deployment, family) (family:cache_bytes:max{{{IN}}})"
@@ -94,9 +92,9 @@ def families():
             graph("Evictions", (f"deployment:redis_evictions:rate5m{{{OF}}}", "{{deployment}}"), unit="ops"),
             graph(
                 "Memory (% of maxmemory)",
-                (f"deployment:redis_memory_share:ratio{{{OF}}}", "{{deployment}}"),
+                (f"deployment:redis_memory_usage:ratio{{{OF}}}", "{{deployment}}"),
                 unit="percentunit",
-                threshold="memory_share",
+                threshold="memory_ratio",
             ),
         ],
         [

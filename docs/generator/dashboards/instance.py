@@ -34,7 +34,7 @@ def instance():
                 decimals=1,
             ),
             stat("Memory", f"max(redis_memory_used_bytes{{{AT}}})", "bytes"),
-            stat("Memory usage", f"max(instance:redis_memory_share:ratio{{{OF}}})", "percentunit", decimals=1),
+            stat("Memory usage", f"max(instance:redis_memory_usage:ratio{{{OF}}})", "percentunit", decimals=1),
             stat("Clients", f"sum(redis_connected_clients{{{AT}}})"),
             stat("Keys", f"max(sum by (instance) (redis_db_keys{{{AT}}}))"),
             stat(
@@ -104,9 +104,9 @@ def instance():
             row("Clients and network"),
             graph(
                 "Connections (% of maxclients)",
-                (f"instance:redis_connections_share:ratio{{{OF}}}", "{{instance}}"),
+                (f"instance:redis_connections_usage:ratio{{{OF}}}", "{{instance}}"),
                 unit="percentunit",
-                threshold="connections_share",
+                threshold="connections_ratio",
             ),
             graph(
                 "Clients",

@@ -43,7 +43,7 @@ def overview():
                 decimals=1,
             ),
             stat(
-                "Highest memory usage", f"max(deployment:redis_memory_share:ratio{{{OF}}})", "percentunit", decimals=1
+                "Highest memory usage", f"max(deployment:redis_memory_usage:ratio{{{OF}}})", "percentunit", decimals=1
             ),
             stat("Commands", f"sum(deployment:redis_commands:rate5m{{{OF}}})", "ops"),
             stat(
@@ -69,9 +69,9 @@ def overview():
             ),
             graph(
                 "Memory (% of maxmemory)",
-                (f"deployment:redis_memory_share:ratio{{{OF}}}", "{{deployment}}"),
+                (f"deployment:redis_memory_usage:ratio{{{OF}}}", "{{deployment}}"),
                 unit="percentunit",
-                threshold="memory_share",
+                threshold="memory_ratio",
                 about="The fullest instance. Deployments without maxmemory are not shown.",
             ),
             graph(
@@ -134,7 +134,7 @@ def overview():
                 unit="percentunit",
                 most=1,
                 width=6,
-                threshold="memory_available_share",
+                threshold="memory_available_ratio",
             ),
             graph(
                 "Free disk space",
@@ -142,7 +142,7 @@ def overview():
                 unit="percentunit",
                 most=1,
                 width=6,
-                threshold="disk_free_share",
+                threshold="disk_free_ratio",
             ),
             graph(
                 "Clock offset",

@@ -34,7 +34,11 @@ def env(directory, ports):
     hosts = {f"cache{n}": {"ansible_host": f"192.0.2.{n}", "redis_address": f"192.0.2.{n}"} for n in (1, 2, 3)}
     cache = {"redis_deployment": "cache", "redis_mode": "sentinel", "redis_password": PASSWORD}
     cache |= {"redis_port": ports["redis"], "redis_sentinel_port": ports["sentinel"]}
-    citus = {"citus_password": DATABASE_PASSWORD, "citus_port": ports["postgres"], "citus_clients": ["192.0.2.0/24"]}
+    citus = {
+        "citus_password": DATABASE_PASSWORD,
+        "citus_port": ports["postgres"],
+        "citus_client_networks": ["192.0.2.0/24"],
+    }
     app = {"app_env_path": f"{directory}/srv/.env", "app_env": {"SESSION_KEY": "sixteen letters."}}
     app |= {
         "app_env_database_sslmode": "require",

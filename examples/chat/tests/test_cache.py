@@ -9,8 +9,8 @@ import time
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation
-from people import until
 from servers import wait
+from simulated_users import wait_until
 
 from app.cache import Cache, decode, encode
 from app.chat import PAGES
@@ -164,7 +164,7 @@ def test_concurrent_misses_cause_one_load(run, caches, monkeypatch):
             )
 
         await read_concurrently(OTHER, Table())  # open the connections first; this can time out on a slow machine
-        await until(lambda: probe_all(process_caches))
+        await wait_until(lambda: probe_all(process_caches))
         table = Table()
         for loads in (1, 2):
             assert await read_concurrently(ONE, table) == ["old"] * 24 and table.loads == loads
@@ -243,9 +243,9 @@ def policy(env, directory):
 
 def invalidate_by_playbook(caches, policy, **variables):
     """Run the code behind playbooks/cache_invalidate.yml, and return the number of deleted keys."""
-    request, errors = invalidation.request(variables, {"cache": policy})
+    request, errors = invalidation.resolve_request(variables, {"cache": policy})
     assert errors == []
-    return sum(invalidate.drop(caches.primary().client, target)[0] for target in request["targets"])
+    return sum(invalidate.delete_keys(caches.primary().client, target)[0] for target in request["targets"])
 
 
 @pytest.mark.parametrize("event", EVENTS)

@@ -4,7 +4,7 @@ import asyncio
 
 import httpx
 import pytest
-from people import Person, client_of
+from simulated_users import User, create_client
 
 
 @pytest.fixture(scope="module")
@@ -12,8 +12,8 @@ def users(url):
     """Create three users and two messages. Return (IDs for path templates, the first user's headers)."""
 
     async def main():
-        async with client_of(url) as client:
-            me, one, other = [await Person.register(client) for _each in range(3)]
+        async with create_client(url) as client:
+            me, one, other = [await User.register(client) for _each in range(3)]
             theirs = await one.request(
                 "POST", f"{one.conversation_path(other)}/messages", json={"body": "a secret of two"}
             )
@@ -73,10 +73,10 @@ def test_rejects_invalid_request(method, path, options, status, url, users):
 
 def test_concurrent_registrations_create_one_user(url):
     async def main():
-        async with client_of(url) as client:
+        async with create_client(url) as client:
             person = {"username": "one-of-many", "email": "many@example.org"}
             # A cached "not found" must be invalidated by the registration.
-            user = await Person.register(client)
+            user = await User.register(client)
             paths = [("/users", {"username": "one-of-many"}), (f"/users/{user.id + 1}", {})]
             for path, params in paths:
                 assert (await client.get(path, params=params, headers=user.headers)).status_code == 404
@@ -90,7 +90,7 @@ def test_concurrent_registrations_create_one_user(url):
 def test_responses_and_log_contain_no_secrets(url, env, directory):
 
     async def main():
-        async with client_of(url) as client:
+        async with create_client(url) as client:
             return "".join([(await client.get(path)).text for path in ("/health", "/cache/stats", "/openapi.json")])
 
     found = asyncio.run(main()) + (directory / "application/log").read_text()

@@ -4,7 +4,7 @@ import importlib
 import sys
 
 # {server: {operation: module whose main(job) runs it}}. Each server's package also defines its Job class.
-VERBS = {
+OPERATIONS = {
     "redis": {
         "init": "repository",
         "take": "take",
@@ -31,16 +31,16 @@ VERBS = {
 
 
 def main():
-    server, verb = [*sys.argv[1:3], "", ""][:2]
-    if verb not in VERBS.get(server, {}):
-        known = " or ".join(f"{server} {'|'.join(verbs)}" for server, verbs in VERBS.items())
+    server, operation = [*sys.argv[1:3], "", ""][:2]
+    if operation not in OPERATIONS.get(server, {}):
+        known = " or ".join(f"{server} {'|'.join(operations)}" for server, operations in OPERATIONS.items())
         sys.exit(f"usage: python3 -m cistern.backup {known}")
     package = f"{__package__}.{server}"
-    from .job import run
+    from .job import run_operation
 
-    run(
-        verb,
-        importlib.import_module(f"{package}.{VERBS[server][verb]}").main,
+    run_operation(
+        operation,
+        importlib.import_module(f"{package}.{OPERATIONS[server][operation]}").main,
         importlib.import_module(f"{package}.job").Job,
     )
 

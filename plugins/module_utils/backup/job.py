@@ -17,7 +17,7 @@ from .errors import BackupFailed, NotReachable
 
 # How long to wait for another job of the same instance, such as a verification.
 LOCK_SECONDS = 3600
-LAST_SECONDS = 10
+CHILD_EXIT_TIMEOUT_SECONDS = 10
 
 
 class Job:
@@ -45,9 +45,9 @@ class Job:
         """Merge `facts` into the persistent state. The write is durable and safe against concurrent jobs."""
         with open(self.path("facts.lock"), "w", encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
-            atomic.write(self.path("facts.json"), json.dumps({**self.remembered(), **facts}), 0o600, durable=True)
+            atomic.write(self.path("facts.json"), json.dumps({**self.load_state(), **facts}), 0o600, durable=True)
 
-    def remembered(self):
+    def load_state(self):
         try:
             return json.loads(read_text(self.path("facts.json")))
         except (OSError, ValueError):
@@ -65,7 +65,7 @@ class Job:
         self.request_id = found.pop("id", "")
         return found
 
-    def result(self, verb, **found):
+    def result(self, operation, **found):
         """Write an operation's result for the Ansible module that started it."""
         found = {
             "invocation": os.environ.get("INVOCATION_ID", ""),
@@ -73,7 +73,7 @@ class Job:
             "asked": self.request_id,
             **found,
         }
-        atomic.write(self.path(f"{verb}.json"), json.dumps(found), 0o600)
+        atomic.write(self.path(f"{operation}.json"), json.dumps(found), 0o600)
 
     @contextlib.contextmanager
     def locked(self, name="lock", seconds=None):
@@ -91,7 +91,7 @@ class Job:
             yield
 
 
-def read(kind):
+def load_job(kind):
     """Load the current systemd unit's job as an instance of the Job subclass `kind`."""
     credentials = os.environ["CREDENTIALS_DIRECTORY"]
     lines = read_text(os.path.join(credentials, "job.json")).splitlines()
@@ -104,19 +104,19 @@ def read_text(path):
         return file.read()
 
 
-def run(verb, main, kind):
+def run_operation(operation, main, kind):
     """Run an operation and write its result. On failure, exit with status 1 and a one-line message."""
-    job = read(kind)
-    job.verb = verb
+    job = load_job(kind)
+    job.operation = operation
     try:
         found = main(job)
     except (BackupFailed, OSError) as error:
         text = with_default("[BACKUP_FAILED]", error)
-        job.result(verb, ok=False, text=text, unreachable=isinstance(error, NotReachable))
-        sys.exit(with_context(f"{job.deployment}: {verb}", text))
+        job.result(operation, ok=False, text=text, unreachable=isinstance(error, NotReachable))
+        sys.exit(with_context(f"{job.deployment}: {operation}", text))
     finally:
         _wait_for_child_processes()
-    job.result(verb, ok=True, **found)
+    job.result(operation, ok=True, **found)
     print(with_context(job.deployment, found["text"]), flush=True)
     if found.get("warning"):
         print(found["warning"], flush=True)
@@ -127,7 +127,7 @@ def _wait_for_child_processes():
 
     systemd can miss the exit of the last process if the main process has exited first.
     """
-    until = time.monotonic() + LAST_SECONDS
+    until = time.monotonic() + CHILD_EXIT_TIMEOUT_SECONDS
     with contextlib.suppress(OSError, IndexError):
         groups = read_text("/proc/self/cgroup")
         # If systemd has a named cgroup v1 hierarchy, its units are there and not in the unified one.

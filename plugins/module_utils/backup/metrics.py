@@ -11,7 +11,7 @@ from ..host import textfile
 
 CALENDAR = "/usr/bin/systemd-analyze"
 # Enough iterations for a frequent weekday schedule to include the gap of a weekend.
-MOMENTS = 1000
+ITERATIONS = 1000
 
 
 def exposition(prefix, metrics, deployment, values):
@@ -38,7 +38,7 @@ def period(calendar):
     return max((later - each for each, later in zip(moments, moments[1:])), default=None)
 
 
-def last_moment(calendar, now):
+def find_last_scheduled_time(calendar, now):
     """Return the Unix time at which an OnCalendar schedule last elapsed, or None. All hosts get the same result."""
     since, last = now - (period(calendar) or 366 * 86400) - 1, None
     while True:
@@ -52,7 +52,7 @@ def last_moment(calendar, now):
 
 def _list_scheduled_times(calendar, *options, **environment):
     """Return a schedule's next Unix times. Like timers, it uses the host's time zone unless TZ is set."""
-    command = [CALENDAR, "calendar", f"--iterations={MOMENTS}", *options, calendar]
+    command = [CALENDAR, "calendar", f"--iterations={ITERATIONS}", *options, calendar]
     output = subprocess.run(
         command, capture_output=True, text=True, check=False, env={**os.environ, "LC_ALL": "C", **environment}
     ).stdout

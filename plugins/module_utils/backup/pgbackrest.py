@@ -12,12 +12,12 @@ from .errors import BackupFailed, Damaged, NoRepository, NotReachable, OtherClus
 
 BINARY = "/usr/bin/pgbackrest"
 # Timeout of read-only queries to the repository.
-LOOK_SECONDS = 120
+QUERY_TIMEOUT_SECONDS = 120
 # Error codes are also exit codes (src/build/error/error.yaml in pgBackRest).
 LOCKED = 50
 # Stanza status in `info`: 0 OK, 1 missing stanza, 2 no backup. Higher values are repository errors.
 NO_BACKUP = 2
-MEANINGS = (
+KNOWN_ERRORS = (
     (
         r"'sftp' is not allowed",
         BackupFailed,
@@ -81,14 +81,14 @@ class PgBackRest:
                 f"[BACKUP_REPOSITORY_TIMEOUT] the repository did not respond within {seconds} s"
             ) from error
         if done.returncode:
-            raise failure(done.stderr.decode("utf-8", "replace"), command, done.returncode)
+            raise classify_error(done.stderr.decode("utf-8", "replace"), command, done.returncode)
         return done.stdout.decode("utf-8", "replace")
 
     def info(self):
         """Return {stanza: {backup: [...], archive: [...]}} from `pgbackrest info`, oldest backup first."""
         # pgBackRest copies undecryptable bytes into its JSON without escaping them.
         stanzas = json.loads(
-            self.call("info", "--output=json", seconds=LOOK_SECONDS, stanza=False) or "[]", strict=False
+            self.call("info", "--output=json", seconds=QUERY_TIMEOUT_SECONDS, stanza=False) or "[]", strict=False
         )
         found = {each["name"]: each for each in stanzas}
         broken = {name: each for name, each in found.items() if each["status"]["code"] > NO_BACKUP}
@@ -96,11 +96,11 @@ class PgBackRest:
         if self.stanza in broken or (broken and len(broken) == len(found)):
             each = broken.get(self.stanza) or next(iter(broken.values()))
             texts = [repo["status"]["message"] for repo in each["repo"] if repo["status"]["code"]]
-            raise failure("; ".join(texts) or each["status"]["message"], "info", each["status"]["code"])
+            raise classify_error("; ".join(texts) or each["status"]["message"], "info", each["status"]["code"])
         return {name: each for name, each in found.items() if name not in broken}
 
 
-def failure(text, command, code=0):
+def classify_error(text, command, code=0):
     """Return the exception for pgBackRest's error output, with an explanation if the error is known."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     first = next((line for line in lines if "ERROR" in line), (lines or ["no error output"])[0])
@@ -110,7 +110,7 @@ def failure(text, command, code=0):
     searchable = re.sub(r"'[^'\n]*'", _strip_quoted_name, text.split("\n*** ")[0])
     if command == "restore" and "No space left" in searchable:
         return BackupFailed(f"[RESTORE_DISK_FULL] this node's disk is full (pgbackrest {command}: {detail})")
-    for pattern, kind, meaning in MEANINGS:
+    for pattern, kind, meaning in KNOWN_ERRORS:
         if re.search(pattern, searchable, re.IGNORECASE):
             return kind(f"{meaning} (pgbackrest {command}: {detail})")
     if re.search("unable to load info file", text):

@@ -16,18 +16,18 @@ from .errors import BackupFailed, Damaged, Locked, NoRepository, NotReachable
 
 BINARY = "/usr/bin/restic"
 # Timeout of read-only queries. restic itself retries an unreachable backend for 15 minutes.
-LOOK_SECONDS = 120
-LOCK_AGAIN_SECONDS = 2
+QUERY_TIMEOUT_SECONDS = 120
+LOCK_RETRY_SECONDS = 2
 # Errors of restic 0.14 and 0.18, for all backends. "Is there a repository?" follows any error, so it is not used.
 ABSENT = re.compile(
     r"unable to open config file.*(does not exist|no such file|not found|NoSuchBucket|\(404\))", re.IGNORECASE
 )
 # restic 0.18 does not create a missing bucket, and retries for 15 minutes.
 NO_BUCKET = re.compile(r"bucket does not exist|NoSuchBucket", re.IGNORECASE)
-AWAY = re.compile(
+UNREACHABLE = re.compile(
     r"dial tcp|connection refused|connection reset|no such host|timed? ?out|ssh: |subprocess ssh", re.IGNORECASE
 )
-MEANINGS = (
+KNOWN_ERRORS = (
     (r"wrong password or no key found", NotReachable, "[BACKUP_WRONG_PASSWORD] the repository password is wrong"),
     (r"already locked", Locked, "[BACKUP_REPOSITORY_LOCKED] the repository is locked by another job"),
     (r"no space left|disk quota|507 Insufficient", BackupFailed, "[BACKUP_REPOSITORY_FULL] the repository is full"),
@@ -51,7 +51,7 @@ MEANINGS = (
 )
 OWNER = re.compile(r": lchown \S+: invalid argument$")
 # Prefixes of output lines that do not explain the error.
-ASIDE = ("Is there a repository", "lock was created at", "storage ID", "the `unlock` command")
+IGNORED_PREFIXES = ("Is there a repository", "lock was created at", "storage ID", "the `unlock` command")
 
 
 class Restic:
@@ -60,7 +60,7 @@ class Restic:
     def __init__(self, where, credentials, state):
         self.repository = where["repository"]
         # Seconds to wait for another job's exclusive lock.
-        self.patience = 0
+        self.timeout = 0
         self._environment = {
             "PATH": os.environ.get("PATH", "/usr/bin:/bin"),
             "TMPDIR": state,
@@ -75,14 +75,14 @@ class Restic:
 
     def call(self, *words, seconds=None, cwd=None):
         """Run restic and return its output. `seconds` is a timeout. Raises BackupFailed."""
-        until = time.monotonic() + self.patience
+        until = time.monotonic() + self.timeout
         while True:
             try:
                 return self._call(words, seconds, cwd)
             except Locked:
                 if time.monotonic() > until:
                     raise
-                time.sleep(LOCK_AGAIN_SECONDS)
+                time.sleep(LOCK_RETRY_SECONDS)
 
     def _call(self, words, seconds, cwd):
         try:
@@ -98,7 +98,7 @@ class Restic:
                 check=False,
             )
         except subprocess.TimeoutExpired as error:
-            detail = _complaint(_plain(error.stderr or ""))
+            detail = _summarize_errors(_decode_errors(error.stderr or ""))
             if NO_BUCKET.search(detail):
                 raise NotReachable(
                     "[BACKUP_BUCKET_MISSING] the bucket does not exist; create it, then run "
@@ -115,7 +115,7 @@ class Restic:
         """Run restic with --json and return the parsed output lines."""
         return [json.loads(line) for line in self.call(*words, "--json", **options).splitlines() if line.strip()]
 
-    def is_there(self, seconds=LOOK_SECONDS):
+    def repository_exists(self, seconds=QUERY_TIMEOUT_SECONDS):
         """Whether the repository exists. Raises NotReachable if it is unreachable or the password is wrong."""
         try:
             self.call("cat", "config", seconds=seconds)
@@ -126,7 +126,7 @@ class Restic:
     def make(self):
         """Create the repository. Return False if it already exists."""
         try:
-            self.call("init", seconds=LOOK_SECONDS)
+            self.call("init", seconds=QUERY_TIMEOUT_SECONDS)
         except BackupFailed as error:
             if "already exists" in str(error) or "already initialized" in str(error):
                 return False
@@ -135,7 +135,7 @@ class Restic:
 
     def snapshots(self, series):
         """Return the Redis snapshots whose restic host name is `series`."""
-        [found] = self.objects("snapshots", "--host", series, "--tag", "redis", seconds=LOOK_SECONDS) or [[]]
+        [found] = self.objects("snapshots", "--host", series, "--tag", "redis", seconds=QUERY_TIMEOUT_SECONDS) or [[]]
         return found or []
 
 
@@ -149,21 +149,21 @@ def _has_only_ownership_errors(text):
     return count is not None and int(count[1]) == len(found) and all(OWNER.search(line) for line in found)
 
 
-def _classify_error(text, verb):
+def _classify_error(text, operation):
     """Return the exception for restic's error output, with an explanation if the error is known."""
-    text = _plain(text)
-    detail = _complaint(text)
-    if ABSENT.search(text) and not AWAY.search(text):
-        return NoRepository(f"[BACKUP_REPOSITORY_MISSING] the repository does not exist (restic {verb}: {detail})")
-    for pattern, kind, meaning in MEANINGS:
+    text = _decode_errors(text)
+    detail = _summarize_errors(text)
+    if ABSENT.search(text) and not UNREACHABLE.search(text):
+        return NoRepository(f"[BACKUP_REPOSITORY_MISSING] the repository does not exist (restic {operation}: {detail})")
+    for pattern, kind, meaning in KNOWN_ERRORS:
         if re.search(pattern, text, re.IGNORECASE):
-            return kind(f"{meaning} (restic {verb}: {detail})")
-    if AWAY.search(text) or "unable to open" in text:
-        return NotReachable(f"[BACKUP_REPOSITORY_UNREACHABLE] restic {verb}: {detail}")
-    return BackupFailed(f"[BACKUP_RESTIC_FAILED] restic {verb}: {detail}")
+            return kind(f"{meaning} (restic {operation}: {detail})")
+    if UNREACHABLE.search(text) or "unable to open" in text:
+        return NotReachable(f"[BACKUP_REPOSITORY_UNREACHABLE] restic {operation}: {detail}")
+    return BackupFailed(f"[BACKUP_RESTIC_FAILED] restic {operation}: {detail}")
 
 
-def _plain(text):
+def _decode_errors(text):
     """Return restic's error output as plain text. With --json, 0.18 wraps errors in JSON objects."""
     text = text.decode("utf-8", "replace") if isinstance(text, bytes) else text
     return re.sub(
@@ -171,9 +171,9 @@ def _plain(text):
     )
 
 
-def _complaint(text):
+def _summarize_errors(text):
     """Return restic's last error line, and ssh's last line, which has the cause of an SFTP error."""
-    lines = [line.strip() for line in text.splitlines() if line.strip() and not line.startswith(ASIDE)]
+    lines = [line.strip() for line in text.splitlines() if line.strip() and not line.startswith(IGNORED_PREFIXES)]
     fatal = [line for line in lines if re.match(r"Fatal|Error", line)]
     ssh = [line for line in lines if line.startswith("subprocess ssh: ")]
     relevant = dict.fromkeys([*ssh[-1:], *(fatal or lines or ["no error output"])[-1:]])

@@ -4,14 +4,14 @@ import importlib
 import sys
 
 # The module that implements each operation.
-VERBS = {"warm": "warm.program", "warm-watch": "warm.program", "metrics": "inspect.program"}
+OPERATIONS = {"warm": "warm.program", "warm-watch": "warm.program", "metrics": "inspect.program"}
 
 
 def main():
-    verb, arguments = (sys.argv[1:2] or [""])[0], sys.argv[2:]
-    if verb not in VERBS:
-        sys.exit(f"usage: python3 -m cistern.cache {'|'.join(VERBS)} ...")
-    importlib.import_module(f".{VERBS[verb]}", __package__).main(verb, arguments)
+    operation, arguments = (sys.argv[1:2] or [""])[0], sys.argv[2:]
+    if operation not in OPERATIONS:
+        sys.exit(f"usage: python3 -m cistern.cache {'|'.join(OPERATIONS)} ...")
+    importlib.import_module(f".{OPERATIONS[operation]}", __package__).main(operation, arguments)
 
 
 if __name__ == "__main__":

@@ -7,17 +7,17 @@ PAGE = 1000
 BATCH = 500
 # Keys remembered for deduplication when counting, at 60 bytes each. Beyond this limit, a key that SCAN returns twice
 # (possible while the hash table shrinks) is counted twice.
-KEPT = 1_000_000
+MAX_REMEMBERED_KEYS = 1_000_000
 
 
-def found(client, target):
+def find_keys(client, target):
     """Yield the keys that match a target, {pattern, values}, in lists of at most BATCH.
 
     A pattern that identifies a single key is looked up directly, without SCAN.
     """
     pattern = Pattern(target["pattern"])
-    if not pattern.open_with(target["values"]):
-        key = pattern.filled(target["values"]).encode()
+    if not pattern.matches_many(target["values"]):
+        key = pattern.substitute(target["values"]).encode()
         if client.exists(key):
             yield [key]
         return
@@ -36,25 +36,25 @@ def found(client, target):
             return
 
 
-def count(client, target, earlier=()):
+def count_keys(client, target, earlier=()):
     """Return (number of matching keys, up to three examples), excluding keys that match an `earlier` target."""
     excluded = [Pattern(each["pattern"]).matcher(each["values"])[1] for each in earlier]
     examples: list = []
     seen: set = set()
     number = 0
-    for batch in found(client, target):
+    for batch in find_keys(client, target):
         keys = [key for key in batch if hash(key) not in seen and not any(each.fullmatch(key) for each in excluded)]
-        seen.update(hash(key) for key in keys[: KEPT - len(seen)])
+        seen.update(hash(key) for key in keys[: MAX_REMEMBERED_KEYS - len(seen)])
         number += len(keys)
         examples = (examples + keys)[:3]
     return number, examples
 
 
-def drop(client, target):
+def delete_keys(client, target):
     """UNLINK the keys that match a target. Return (number deleted, up to three examples)."""
     examples: list = []
     deleted = 0
-    for batch in found(client, target):
+    for batch in find_keys(client, target):
         deleted += client.unlink(*batch)
         examples = (examples + batch)[:3]
     return deleted, examples

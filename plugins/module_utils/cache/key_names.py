@@ -2,18 +2,18 @@
 
 import re
 
-LONGEST = 120
+MAX_LENGTH = 120
 _NUMBERS = re.compile(
     rb"(?P<uuid>[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12})"
     rb"|(?P<hex>(?<![0-9a-zA-Z])(?=[0-9a-fA-F]*[0-9])[0-9a-fA-F]{16,}(?![0-9a-zA-Z]))|(?P<n>[0-9]+)"
 )
 
 
-def shown(key):
+def format_key(key):
     r"""Return a key as one truncated line, with unprintable characters escaped as \xNN or \uNNNN."""
-    text = key[: LONGEST * 4].decode(errors="backslashreplace")
+    text = key[: MAX_LENGTH * 4].decode(errors="backslashreplace")
     text = "".join(each if each.isprintable() else _escape(each) for each in text)
-    return f"{text[:LONGEST]}..." if len(text) > LONGEST or len(key) > LONGEST * 4 else text
+    return f"{text[:MAX_LENGTH]}..." if len(text) > MAX_LENGTH or len(key) > MAX_LENGTH * 4 else text
 
 
 def _escape(character):
@@ -21,6 +21,6 @@ def _escape(character):
     return f"\\x{number:02x}" if number < 0x100 else f"\\u{number:04x}" if number < 0x10000 else f"\\U{number:08x}"
 
 
-def shape(key):
+def derive_pattern(key):
     """Derive a pattern from a key by replacing numbers with <n>, UUIDs with <uuid> and long hex strings with <hex>."""
-    return shown(_NUMBERS.sub(lambda found: b"<%s>" % str(found.lastgroup).encode(), key[: LONGEST * 4]))
+    return format_key(_NUMBERS.sub(lambda found: b"<%s>" % str(found.lastgroup).encode(), key[: MAX_LENGTH * 4]))

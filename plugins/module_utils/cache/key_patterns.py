@@ -42,7 +42,7 @@ class Pattern:
         renderers = {"text": lambda value: re.escape(value), "name": lambda _: "[^:]+", "any": lambda _: ".*"}
         return "".join(renderers[kind](value) for kind, value in self.parts).encode()
 
-    def filled(self, values):
+    def substitute(self, values):
         """Return the pattern with `values` substituted. Other placeholders remain."""
         renderers = {
             "text": lambda value: value,
@@ -68,7 +68,7 @@ class Pattern:
         begin = self.parts.index(("text", "{")) if ("text", "{") in self.parts else None
         return self.parts if begin is None else self.parts[begin + 1 : self.parts.index(("text", "}"))]
 
-    def open_with(self, values):
+    def matches_many(self, values):
         """Return whether the pattern can still match several keys after substituting `values`."""
         return any(kind == "any" or (kind == "name" and value not in values) for kind, value in self.parts)
 
@@ -88,7 +88,7 @@ def _format_part(part):
     return f"{{{part[1]}}}" if part[0] == "name" else part[1]
 
 
-def overlap(one, other):
+def find_common_key(one, other):
     """Return a key that both patterns match, or None.
 
     Runs a breadth-first search over the product of the patterns' automata.

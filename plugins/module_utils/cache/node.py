@@ -6,19 +6,19 @@ from ..redis.cluster import nodes, slots
 from ..redis.connection import redis
 
 
-def held(client):
+def query_slot_ownership(client):
     """Return the node's slot ownership, or None if cluster mode is disabled."""
     if not int(client.info("cluster").get("cluster_enabled", 0)):
         return None
-    return nodes.held(client.execute_command("CLUSTER", "NODES").decode())
+    return nodes.parse_slot_ownership(client.execute_command("CLUSTER", "NODES").decode())
 
 
-def redirects(error):
+def is_redirect(error):
     """Return whether an error is MOVED or ASK. Newer redis-py versions strip that prefix from the message."""
     return type(error).__name__ in ("MovedError", "AskError") or bool(re.search(r"\b(MOVED|ASK) \d+ ", str(error)))
 
 
-def answers(client, commands):
+def run_key_commands(client, commands):
     """Run single-key commands and return their replies, with None for keys on another node.
 
     READONLY allows reads on a replica, and ASKING allows access to an importing slot. Both are harmless on other nodes.
@@ -28,7 +28,7 @@ def answers(client, commands):
     for words in commands:
         pipeline.execute_command("ASKING")
         pipeline.execute_command(*words)
-    replies = [None if redirects(each) else each for each in pipeline.execute(raise_on_error=False)[2::2]]
+    replies = [None if is_redirect(each) else each for each in pipeline.execute(raise_on_error=False)[2::2]]
     for each in replies:
         if isinstance(each, redis.RedisError):
             raise each
@@ -45,11 +45,11 @@ class Node:
         self._client, self._slots = client, ownership.own | ownership.getting
 
     def exists(self, key):
-        return sum(each or 0 for each in answers(self._client, [("EXISTS", key)]))
+        return sum(each or 0 for each in run_key_commands(self._client, [("EXISTS", key)]))
 
     def scan(self, **options):
         cursor, keys = self._client.scan(**options)
-        return cursor, [key for key in keys if slots.of_key(key) in self._slots]
+        return cursor, [key for key in keys if slots.compute_key_slot(key) in self._slots]
 
     def unlink(self, *keys):
-        return sum(each or 0 for each in answers(self._client, [("UNLINK", key) for key in keys]))
+        return sum(each or 0 for each in run_key_commands(self._client, [("UNLINK", key) for key in keys]))

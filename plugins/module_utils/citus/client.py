@@ -30,7 +30,7 @@ class Busy(Exception):
 
 
 @contextlib.contextmanager
-def acting_as(name):
+def switch_user(name):
     """Temporarily switch the effective UID to an OS user, for peer authentication."""
     before = os.geteuid()
     try:
@@ -52,7 +52,7 @@ def acting_as(name):
         os.seteuid(before)
 
 
-def options():
+def build_session_options():
     """Return the libpq options for a superuser session.
 
     search_path is restricted because the database owner could define functions and operators that mask built-in ones.
@@ -60,7 +60,7 @@ def options():
     return f"{os.environ.get('PGOPTIONS', '')} -c search_path=pg_catalog".strip()
 
 
-def short(name):
+def strip_public_schema(name):
     """Return a table name without the `public` schema."""
     return name.removeprefix("public.")
 
@@ -78,7 +78,7 @@ def connect(params):
             f"[CITUS_SERVER_NOT_RUNNING] no server is listening on port {params['port']}: {socket} does not exist"
         )
     try:
-        with acting_as(params["user"]):
+        with switch_user(params["user"]):
             connection = psycopg2.connect(
                 host=params["socket_dir"],
                 port=params["port"],
@@ -86,11 +86,13 @@ def connect(params):
                 user=params["user"],
                 connect_timeout=10,
                 application_name="cistern",
-                options=f"{options()} -c {params['timeout']}" if "timeout" in params else options(),
+                options=f"{build_session_options()} -c {params['timeout']}"
+                if "timeout" in params
+                else build_session_options(),
                 cursor_factory=psycopg2.extras.RealDictCursor,
             )
     except Error as error:
-        text = sentence(error)
+        text = format_error(error)
         if f'database "{params["database"]}" does not exist' in text:
             raise Absent(f"[CITUS_DATABASE_MISSING] {text}") from error
         raise
@@ -99,7 +101,7 @@ def connect(params):
 
 
 @contextlib.contextmanager
-def connected(module):
+def connect_with_lock(module):
     """Yield a connection for a module. Except in check mode, it holds the advisory lock."""
     connection = connect({**module.params, **LOCK_TIMEOUT})
     try:
@@ -110,16 +112,16 @@ def connected(module):
         connection.close()
 
 
-def rows(connection, query, parameters=None):
+def fetch_rows(connection, query, parameters=None):
     """Run a query and return its rows as dictionaries."""
     with connection.cursor() as cursor:
         cursor.execute(query, parameters)
         return [dict(row) for row in cursor.fetchall()]
 
 
-def value(connection, query, parameters=None):
+def fetch_value(connection, query, parameters=None):
     """Return the first column of a query's first row, or None if there are no rows."""
-    found = rows(connection, query, parameters)
+    found = fetch_rows(connection, query, parameters)
     return next(iter(found[0].values())) if found else None
 
 
@@ -129,12 +131,12 @@ def run(connection, statement, parameters=None):
         cursor.execute(statement, parameters)
 
 
-def quoted(connection, name):
+def quote_identifier(connection, name):
     """Quote an SQL identifier."""
     return psycopg2.extensions.quote_ident(name, connection)
 
 
-def verifier(connection, role, password):
+def hash_password(connection, role, password):
     """Return the SCRAM hash of a password, so that no statement contains the plain text."""
     return psycopg2.extensions.encrypt_password(password, role, scope=connection, algorithm="scram-sha-256")
 
@@ -142,9 +144,9 @@ def verifier(connection, role, password):
 def take_lock(connection, seconds=60):
     """Hold the advisory lock until the connection closes. Raise Busy if it is not available within `seconds`."""
     until = time.monotonic() + seconds
-    while not value(connection, f"SELECT pg_catalog.pg_try_advisory_lock({LOCK})"):
+    while not fetch_value(connection, f"SELECT pg_catalog.pg_try_advisory_lock({LOCK})"):
         if time.monotonic() > until:
-            other = rows(
+            other = fetch_rows(
                 connection,
                 "SELECT a.pid, left(a.query, 200) AS query, date_trunc('second', now() - a.query_start)::text AS since"
                 " FROM pg_catalog.pg_locks l JOIN pg_catalog.pg_stat_activity a USING (pid)"
@@ -155,14 +157,14 @@ def take_lock(connection, seconds=60):
         time.sleep(1)
 
 
-def coded_message(error):
+def format_coded_error(error):
     """Return an exception as one line that starts with a code."""
     return with_default(
-        "[CITUS_SQL_ERROR]" if isinstance(error, Error) else "[CITUS_OPERATION_FAILED]", sentence(error)
+        "[CITUS_SQL_ERROR]" if isinstance(error, Error) else "[CITUS_OPERATION_FAILED]", format_error(error)
     )
 
 
-def sentence(error):
+def format_error(error):
     """Return a database error's message, detail and hint on one line."""
     diagnostics = getattr(error, "diag", None)
     parts = (

@@ -36,7 +36,7 @@ _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d
     AND d.objid = p.logicalrelid AND d.refclassid = 'pg_extension'::regclass AND d.deptype = 'e')"""
 
 
-def refusal(error):
+def format_refusal(error):
     """Format the reasons of a Refused exception as one message."""
     if len(error.args) == 1:
         return with_context("Nothing was changed", f"{error}.")
@@ -45,20 +45,22 @@ def refusal(error):
     )
 
 
-def endpoint_of(node: Node) -> str:
+def format_endpoint(node: Node) -> str:
     """Return "address port", spelled exactly as in pg_dist_node."""
     return f"{node['address']} {node['port']}"
 
 
-def parts(endpoint):
+def split_endpoint(endpoint):
     """Split an endpoint into (address, port)."""
     address, _space, port = endpoint.rpartition(" ")
     return address, int(port)
 
 
-def identity(connection) -> Server:
+def identify_server(connection) -> Server:
     """Return the server's Citus version, node group and port. Raise Absent if the extension is missing."""
-    version = citus_sql.value(connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
+    version = citus_sql.fetch_value(
+        connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'"
+    )
     if version is None:
         raise citus_sql.Absent(
             "[CITUS_EXTENSION_MISSING] the citus extension is not installed in the database; run CREATE EXTENSION "
@@ -66,32 +68,32 @@ def identity(connection) -> Server:
         )
     return {
         "extension": version,
-        "group": citus_sql.value(connection, "SELECT groupid FROM pg_catalog.pg_dist_local_group"),
-        "port": int(citus_sql.value(connection, "SELECT pg_catalog.current_setting('port')")),
+        "group": citus_sql.fetch_value(connection, "SELECT groupid FROM pg_catalog.pg_dist_local_group"),
+        "port": int(citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('port')")),
     }
 
 
 def observe(connection, endpoints) -> Cluster:
     """Return the cluster's state. `endpoints` are additional nodes to probe, which may not be registered yet."""
-    server, known = identity(connection), nodes(connection)
-    answered = answers(connection, [*known, *endpoints])
+    server, known = identify_server(connection), read_nodes(connection)
+    answered = probe_nodes(connection, [*known, *endpoints])
     metadata = collect_metadata(connection, known, answered)
     return {
         **server,
         "metadata": metadata,
         "nodes": known,
-        "job": job(connection),
+        "job": find_rebalance_job(connection),
         "answers": answered,
-        "shards": shards(connection, known, _is_all_reachable(known, answered) and not find_damage(metadata, {})),
-        "bare": bare(connection),
+        "shards": count_shards(connection, known, _is_all_reachable(known, answered) and not find_damage(metadata, {})),
+        "bare": find_tables_without_identity(connection),
         "local": _probe_local_hostname(connection),
     }
 
 
 def read_metadata(connection) -> Metadata:
     """Return the metadata of the connected node."""
-    has_citus = citus_sql.value(connection, "SELECT true FROM pg_catalog.pg_extension WHERE extname = 'citus'")
-    return citus_sql.value(connection, membership.METADATA_QUERY) if has_citus else membership.EMPTY
+    has_citus = citus_sql.fetch_value(connection, "SELECT true FROM pg_catalog.pg_extension WHERE extname = 'citus'")
+    return citus_sql.fetch_value(connection, membership.METADATA_QUERY) if has_citus else membership.EMPTY
 
 
 def collect_metadata(connection, known: dict[str, NodeState], answered: dict[str, Answer]) -> dict[str, Metadata]:
@@ -144,9 +146,9 @@ def _is_all_reachable(known, answered) -> bool:
     return all(answered[endpoint]["ok"] for endpoint in known)
 
 
-def nodes(connection) -> dict[str, NodeState]:
+def read_nodes(connection) -> dict[str, NodeState]:
     """Return {endpoint: state} from pg_dist_node. The coordinator has group 0."""
-    found = citus_sql.rows(
+    found = citus_sql.fetch_rows(
         connection,
         "SELECT nodename, nodeport, groupid, isactive, metadatasynced, shouldhaveshards FROM pg_catalog.pg_dist_node"
         " WHERE noderole = 'primary' ORDER BY groupid",
@@ -162,7 +164,7 @@ def nodes(connection) -> dict[str, NodeState]:
     }
 
 
-def answers(connection, endpoints) -> dict[str, Answer]:
+def probe_nodes(connection, endpoints) -> dict[str, Answer]:
     """Probe each endpoint. Return {endpoint: {ok, message, extension, wal_level, read_only}}."""
     return {endpoint: _parse_probe(*row) for endpoint, row in _query_nodes(connection, endpoints, _PROBE_QUERY).items()}
 
@@ -172,12 +174,12 @@ def _query_nodes(connection, endpoints, query) -> dict[str, tuple[bool, str]]:
     unique = list(dict.fromkeys(endpoints))
     if not unique:
         return {}
-    found = citus_sql.rows(
+    found = citus_sql.fetch_rows(
         connection,
         "SELECT node_name, node_port, success, result FROM pg_catalog.master_run_on_worker(%s, %s, %s, true)",
         (
-            [parts(endpoint)[0] for endpoint in unique],
-            [parts(endpoint)[1] for endpoint in unique],
+            [split_endpoint(endpoint)[0] for endpoint in unique],
+            [split_endpoint(endpoint)[1] for endpoint in unique],
             [query] * len(unique),
         ),
     )
@@ -197,9 +199,9 @@ def _parse_probe(success, result) -> Answer:
     }
 
 
-def shards(connection, known, sizes) -> dict[str, Shards]:
+def count_shards(connection, known, sizes) -> dict[str, Shards]:
     """Return {endpoint: {count, bytes}} of the movable shards. `bytes` is None unless `sizes` is true."""
-    found = citus_sql.rows(
+    found = citus_sql.fetch_rows(
         connection,
         "SELECT n.nodename || ' ' || n.nodeport AS place, count(*) AS count FROM pg_catalog.pg_dist_placement pl"
         " JOIN pg_catalog.pg_dist_shard s USING (shardid) JOIN pg_catalog.pg_dist_partition p USING (logicalrelid)"
@@ -209,7 +211,7 @@ def shards(connection, known, sizes) -> dict[str, Shards]:
     counts = {row["place"]: row["count"] for row in found}
     total = dict.fromkeys(known, None)
     if sizes:
-        found = citus_sql.rows(
+        found = citus_sql.fetch_rows(
             connection,
             "SELECT nodename || ' ' || nodeport AS place, sum(shard_size)::bigint AS bytes FROM pg_catalog.citus_shards"
             " WHERE citus_table_type NOT IN ('reference', 'local') GROUP BY 1",
@@ -218,25 +220,26 @@ def shards(connection, known, sizes) -> dict[str, Shards]:
     return {endpoint: {"count": counts.get(endpoint, 0), "bytes": total[endpoint]} for endpoint in known}
 
 
-def bare(connection) -> list[str]:
+def find_tables_without_identity(connection) -> list[str]:
     """Return the distributed and reference tables that lack the replica identity needed for logical replication."""
-    found = citus_sql.rows(
+    found = citus_sql.fetch_rows(
         connection,
         "SELECT c.oid::regclass::text AS name FROM pg_catalog.pg_dist_partition p"
         " JOIN pg_catalog.pg_class c ON c.oid = p.logicalrelid"
-        f" WHERE p.colocationid <> 0 AND c.relkind = 'r' AND {_NOT_OF_AN_EXTENSION} AND NOT {IDENTIFIED} ORDER BY 1",
+        f" WHERE p.colocationid <> 0 AND c.relkind = 'r' AND {_NOT_OF_AN_EXTENSION} AND NOT "
+        f"{HAS_REPLICA_IDENTITY} ORDER BY 1",
     )
-    return [citus_sql.short(row["name"]) for row in found]
+    return [citus_sql.strip_public_schema(row["name"]) for row in found]
 
 
 # SQL condition: the pg_class row `c` has a replica identity.
-IDENTIFIED = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalog.pg_index i WHERE i.indrelid = c.oid
+HAS_REPLICA_IDENTITY = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalog.pg_index i WHERE i.indrelid = c.oid
     AND CASE c.relreplident WHEN 'i' THEN i.indisreplident WHEN 'd' THEN i.indisprimary ELSE false END))"""
 
 
-def job(connection) -> Job | None:
+def find_rebalance_job(connection) -> Job | None:
     """Return {id, state} of the active rebalance job, or None."""
-    found = citus_sql.rows(
+    found = citus_sql.fetch_rows(
         connection,
         "SELECT job_id AS id, state::text FROM pg_catalog.pg_dist_background_job WHERE job_type = 'rebalance'"
         " AND state IN ('scheduled', 'running', 'cancelling', 'failing') ORDER BY job_id DESC LIMIT 1",
@@ -244,9 +247,9 @@ def job(connection) -> Job | None:
     return found[0] if found else None
 
 
-def planned(connection, strategy=None) -> list[Move]:
+def read_rebalance_plan(connection, strategy=None) -> list[Move]:
     """Return the moves that a rebalance would make. Colocated shards count as one move."""
-    found = citus_sql.rows(
+    found = citus_sql.fetch_rows(
         connection,
         "SELECT m.table_name::text AS name, m.shardid AS shard, p.colocationid AS colocation,"
         " s.shardminvalue AS low, m.sourcename || ' ' || m.sourceport AS source,"
@@ -260,7 +263,7 @@ def planned(connection, strategy=None) -> list[Move]:
     if found:  # The plan reports every size as 0.
         sizes = {
             row["shard"]: row["bytes"]
-            for row in citus_sql.rows(
+            for row in citus_sql.fetch_rows(
                 connection, "SELECT shardid AS shard, shard_size AS bytes FROM pg_catalog.citus_shards"
             )
         }
@@ -268,20 +271,20 @@ def planned(connection, strategy=None) -> list[Move]:
     for row in found:
         key = (row["colocation"], row["low"], row["source"], row["target"])
         move = moves.setdefault(key, {"tables": [], "bytes": 0, "from": row["source"], "to": row["target"]})
-        move["tables"].append(citus_sql.short(row["name"]))
+        move["tables"].append(citus_sql.strip_public_schema(row["name"]))
         move["bytes"] += sizes.get(row["shard"]) or 0
     return list(moves.values())
 
 
 def _probe_local_hostname(connection) -> Local:
     """Probe this server at citus.local_hostname, which its background workers connect to."""
-    name = citus_sql.value(connection, "SELECT pg_catalog.current_setting('citus.local_hostname')")
-    port = citus_sql.value(connection, "SELECT pg_catalog.current_setting('port')")
+    name = citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('citus.local_hostname')")
+    port = citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('port')")
     endpoint = f"{name} {port}"
-    return {"name": name, **answers(connection, [endpoint])[endpoint]}
+    return {"name": name, **probe_nodes(connection, [endpoint])[endpoint]}
 
 
-def unmovable(have: Cluster, mode, hosts) -> list[str]:
+def find_move_blockers(have: Cluster, mode, hosts) -> list[str]:
     """Return the problems that would make every shard move fail. Citus would retry each move for half an hour."""
     problems = []
     if not have["local"]["ok"]:

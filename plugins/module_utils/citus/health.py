@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import tex
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 
 
-def health(have: Cluster, hosts) -> list[str]:
+def evaluate_health(have: Cluster, hosts) -> list[str]:
     """Return a message for each problem in the observed state. `hosts` is {endpoint: inventory host}. Pure."""
     found = [str(risk) for risk in citus_cluster.find_damage(have["metadata"], hosts)]
     for endpoint, node in have["nodes"].items():
@@ -30,25 +30,25 @@ def health(have: Cluster, hosts) -> list[str]:
 
 def find_problems(params) -> list[str]:
     """Connect to the local node and return the cluster's problems. `params` are the options of citus_health."""
-    hosts = {citus_cluster.endpoint_of(node): node["host"] for node in params["nodes"]}
+    hosts = {citus_cluster.format_endpoint(node): node["host"] for node in params["nodes"]}
     try:
         with contextlib.closing(citus_sql.connect({**params, **citus_sql.OBSERVE_TIMEOUT})) as connection:
-            nodes = citus_cluster.nodes(connection)
-            answers = citus_cluster.answers(connection, nodes)
+            nodes = citus_cluster.read_nodes(connection)
+            answers = citus_cluster.probe_nodes(connection, nodes)
             metadata = citus_cluster.collect_metadata(connection, nodes, answers)
     except Failed as error:
         return [str(error)]
     except (citus_sql.Absent, citus_sql.Error) as error:
-        return [f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {text_of(citus_sql.sentence(error))}"]
-    return health(typing.cast("Cluster", {"nodes": nodes, "answers": answers, "metadata": metadata}), hosts)
+        return [f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {text_of(citus_sql.format_error(error))}"]
+    return evaluate_health(typing.cast("Cluster", {"nodes": nodes, "answers": answers, "metadata": metadata}), hosts)
 
 
-def refused(connection, hosts) -> list[str]:
+def find_failed_connections(connection, hosts) -> list[str]:
     """Test a connection from every node to every other. Return "from A to B" for each one that fails.
 
     citus_check_cluster_node_health() opens new connections, so it tests the current certificates and pg_hba.conf rules.
     """
-    rows = citus_sql.rows(
+    rows = citus_sql.fetch_rows(
         connection,
         "SELECT from_nodename || ' ' || from_nodeport AS source, to_nodename || ' ' || to_nodeport AS target, result"
         " FROM pg_catalog.citus_check_cluster_node_health()",

@@ -18,7 +18,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
 
 # PostgreSQL's maximum identifier length.
-LONGEST = 63
+MAX_NAME_LENGTH = 63
 CHANGES_PASSWORD = Hazard(
     Effect.BLOCKS_WRITES, safeguard="Open sessions continue, and the password in the inventory remains valid."
 )
@@ -46,26 +46,30 @@ class Step(typing.TypedDict):
     role: str
 
 
-def names(role: str) -> list[str]:
+def derive_role_names(role: str) -> list[str]:
     """Return the names of both application roles, the database owner first."""
-    return [role, f"{role[: LONGEST - 2]}_b"]
+    return [role, f"{role[: MAX_NAME_LENGTH - 2]}_b"]
 
 
 def observe(connection, roles: list[str], password: str) -> dict[str, Role]:
     """Return {name: state} for the roles that exist."""
-    found = citus_sql.rows(
+    found = citus_sql.fetch_rows(
         connection,
         "SELECT rolname AS name, rolcanlogin AS login, rolpassword AS hash FROM pg_catalog.pg_authid"
         " WHERE rolname = ANY (%s)",
         [roles],
     )
     return {
-        row["name"]: {"login": row["login"], "has": row["hash"] is not None, "fits": fits(password, row["hash"])}
+        row["name"]: {
+            "login": row["login"],
+            "has": row["hash"] is not None,
+            "fits": is_password_match(password, row["hash"]),
+        }
         for row in found
     }
 
 
-def state(roles: list[str], have: dict[str, Role]) -> State | None:
+def determine_state(roles: list[str], have: dict[str, Role]) -> State | None:
     """Determine the active role and the next one. Return None if the first role does not exist."""
     if roles[0] not in have:
         return None
@@ -88,10 +92,10 @@ def plan(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> lis
     return steps + [{"do": "take", "role": name} for name in others if alone]
 
 
-def give(connection, roles: list[str], role: str, password: str) -> None:
+def set_password(connection, roles: list[str], role: str, password: str) -> None:
     """Set the password on `role`, or on the active role if it is empty, and remove the other role's password."""
     have = observe(connection, roles, password)
-    in_use = state(roles, have)
+    in_use = determine_state(roles, have)
     for step in plan(roles, have, role or (in_use["name"] if in_use else roles[0]), alone=True):
         apply(connection, step, roles, password)
 
@@ -109,7 +113,7 @@ def describe(step: Step) -> str:
 
 def apply(connection, step: Step, roles: list[str], password: str) -> None:
     """Run one step. Statements contain only the password's hash."""
-    role, first = (citus_sql.quoted(connection, name) for name in (step["role"], roles[0]))
+    role, first = (citus_sql.quote_identifier(connection, name) for name in (step["role"], roles[0]))
     if step["do"] == "make":
         citus_sql.run(connection, f"CREATE ROLE {role} LOGIN" + ("" if role == first else f" IN ROLE {first}"))
     elif step["do"] == "let in":
@@ -120,13 +124,13 @@ def apply(connection, step: Step, roles: list[str], password: str) -> None:
         if role != first:
             _act_as(connection, role, first, _read_role_settings(connection, roles[0]))
         citus_sql.run(
-            connection, f"ALTER ROLE {role} PASSWORD %s", [citus_sql.verifier(connection, step["role"], password)]
+            connection, f"ALTER ROLE {role} PASSWORD %s", [citus_sql.hash_password(connection, step["role"], password)]
         )
 
 
 def _read_role_settings(connection, role):
     """Return the settings made with ALTER ROLE ... SET, globally or per database."""
-    return citus_sql.rows(
+    return citus_sql.fetch_rows(
         connection,
         "SELECT coalesce(' IN DATABASE ' || pg_catalog.quote_ident(datname), '') AS place,"
         " split_part(each, '=', 1) AS name, substr(each, strpos(each, '=') + 1) AS value"
@@ -148,9 +152,9 @@ def _act_as(connection, role, first, settings):
     citus_sql.run(connection, "COMMIT")
 
 
-def left(connection, roles: list[str], nodes: list[str]) -> list[str]:
+def list_client_sessions(connection, roles: list[str], nodes: list[str]) -> list[str]:
     """Describe each client session of these roles. Sessions with a certificate name in `nodes` are excluded."""
-    found = citus_sql.rows(
+    found = citus_sql.fetch_rows(
         connection,
         "SELECT usename || ' from ' || coalesce(host(client_addr), 'this machine') || ' ' || application_name AS text"
         " FROM pg_catalog.pg_stat_activity a LEFT JOIN pg_catalog.pg_stat_ssl s USING (pid)"
@@ -162,7 +166,7 @@ def left(connection, roles: list[str], nodes: list[str]) -> list[str]:
     return [row["text"].strip() for row in found]
 
 
-def fits(password, verifier):
+def is_password_match(password, verifier):
     """Whether a password matches a hash of the form SCRAM-SHA-256$<iterations>:<salt>$<stored>:<server> (RFC 5803)."""
     found = re.fullmatch(r"SCRAM-SHA-256\$(\d+):([^$]+)\$([^:]+):(.+)", verifier or "")
     if not found:

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
 
 # Give up after this many failures. Citus itself retries after 5 s, 20 s and then every 60 s for half an hour.
 TRIES = 3
@@ -19,7 +19,7 @@ ENDED = ("finished", "cancelled", "failed")
 
 def start(connection, mode, strategy=None, drain_only=False):
     """Start a rebalance and return its job ID, or None if there is nothing to move."""
-    return citus_sql.value(
+    return citus_sql.fetch_value(
         connection,
         "SELECT pg_catalog.citus_rebalance_start(rebalance_strategy := %s, drain_only := %s,"
         " shard_transfer_mode := %s::citus.shard_transfer_mode)",
@@ -27,12 +27,12 @@ def start(connection, mode, strategy=None, drain_only=False):
     )
 
 
-def progress(connection, job, hosts):
+def read_progress(connection, job, hosts):
     """Return a job's progress as {job, state, done, total, message, failed}."""
-    state = citus_sql.value(
+    state = citus_sql.fetch_value(
         connection, "SELECT state::text FROM pg_catalog.pg_dist_background_job WHERE job_id = %s", (job,)
     )
-    tasks = citus_sql.rows(
+    tasks = citus_sql.fetch_rows(
         connection,
         "SELECT status::text, coalesce(retry_count, 0) AS tries, message"
         " FROM pg_catalog.pg_dist_background_task WHERE job_id = %s ORDER BY task_id",
@@ -43,7 +43,7 @@ def progress(connection, job, hosts):
     failed = [task for task in failing if task["status"] == "error" or task["tries"] >= TRIES]
     message = f"[CITUS_MOVE_PROGRESS] {done} of {len(tasks)} shard moves done"
     if failing:
-        message += f"; failed {failing[0]['tries']} times: {reason(failing[0]['message'])}"
+        message += f"; failed {failing[0]['tries']} times: {format_task_error(failing[0]['message'])}"
     else:
         message += "".join(f"; {text}" for text in _describe_running_moves(connection, hosts))
     return {
@@ -52,13 +52,13 @@ def progress(connection, job, hosts):
         "done": done,
         "total": len(tasks),
         "message": message,
-        "failed": reason(failed[0]["message"]) if failed else "",
+        "failed": format_task_error(failed[0]["message"]) if failed else "",
     }
 
 
 def _describe_running_moves(connection, hosts):
     """Yield a description of each running copy. Colocated tables are listed together."""
-    for row in citus_sql.rows(
+    for row in citus_sql.fetch_rows(
         connection,
         "SELECT array_agg(DISTINCT table_name::text) AS tables, sourcename || ' ' || sourceport AS source,"
         " targetname || ' ' || targetport AS target, sum(source_shard_size)::bigint AS bytes,"
@@ -66,11 +66,11 @@ def _describe_running_moves(connection, hosts):
         " FROM pg_catalog.get_rebalance_progress() WHERE progress = 1 GROUP BY 2, 3 ORDER BY 1",
     ):
         source, target = (hosts.get(row[end], row[end]) for end in ("source", "target"))
-        copied = f"{pg_size(row['copied'] or 0)} of {pg_size(row['bytes'] or 0)}"
-        yield f"{', '.join(map(citus_sql.short, row['tables']))} from {source} to {target}, {copied}"
+        copied = f"{format_pg_size(row['copied'] or 0)} of {format_pg_size(row['bytes'] or 0)}"
+        yield f"{', '.join(map(citus_sql.strip_public_schema, row['tables']))} from {source} to {target}, {copied}"
 
 
-def reason(message):
+def format_task_error(message):
     """Return a task's error message on one line, without CONTEXT and STATEMENT."""
     text = " ".join(re.split(r"\n?(?:CONTEXT|STATEMENT):", message)[0].split())
     return re.sub(r"^(?:(?:ERROR|FATAL): *)+", "", text).rstrip(".")
@@ -82,7 +82,7 @@ def wait(connection, job, until, pause, hosts):
     Raises Failed if the job is cancelled, a move fails repeatedly, or the monotonic time `until` is reached.
     """
     while True:
-        now = progress(connection, job, hosts)
+        now = read_progress(connection, job, hosts)
         if now["state"] == "finished":
             return None
         if now["failed"]:
@@ -100,21 +100,21 @@ def wait(connection, job, until, pause, hosts):
 
 def stop(connection, seconds=60):
     """Cancel the running job. Completed moves remain, and a partial move is rolled back."""
-    active_job = citus_cluster.job(connection)
+    active_job = citus_cluster.find_rebalance_job(connection)
     if not active_job:
         return
     citus_sql.run(connection, "SELECT pg_catalog.citus_job_cancel(%s)", (active_job["id"],))
     until = time.monotonic() + seconds
-    while progress(connection, active_job["id"], {})["state"] not in ENDED:
+    while read_progress(connection, active_job["id"], {})["state"] not in ENDED:
         if time.monotonic() > until:
             raise Failed(f"[CITUS_MOVE_CANCEL_TIMEOUT] job {active_job['id']} did not stop within {seconds} s")
         time.sleep(0.2)
 
 
-def set_shards(connection, endpoint, takes):
+def set_should_have_shards(connection, endpoint, takes):
     """Set a node's shouldhaveshards property. This does not move any shards."""
     citus_sql.run(
         connection,
         "SELECT pg_catalog.citus_set_node_property(%s, %s, 'shouldhaveshards', %s)",
-        (*citus_cluster.parts(endpoint), takes),
+        (*citus_cluster.split_endpoint(endpoint), takes),
     )

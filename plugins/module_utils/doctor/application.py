@@ -8,7 +8,7 @@ from urllib.parse import unquote, urlsplit
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
-from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 
 # Only these values are reported. The others may be secret, so only a mismatch is reported.
@@ -59,7 +59,7 @@ def _is_expected_value(name, value, expected):
     """Accept either database role in DATABASE_URL, because password rotation alternates between them."""
     if value == expected or name != "DATABASE_URL":
         return value == expected
-    first, second = citus_roles.names(urlsplit(expected).username or "")
+    first, second = citus_roles.derive_role_names(urlsplit(expected).username or "")
     return value == expected.replace(f"//{first}:", f"//{second}:", 1)
 
 
@@ -123,21 +123,21 @@ def _parse_endpoint(end):
 
 def _probe_sentinel(end, password, name, shown):
     try:
-        with doctor_resp.Connection(end[0], end[1], shown=shown) as connection:
-            login, words = doctor_resp.login(connection, password)
+        with redis_queries.Connection(end[0], end[1], shown=shown) as connection:
+            login, words = redis_queries.try_login(connection, password)
             found = {"connects": True, "login": login, "words": words, "ms": round(connection.connect_ms, 2)}
             if login in ("accepted", "not needed"):
                 answer = connection.query("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)
                 found["names"] = " ".join(answer) if answer else ""
             return found
-    except (OSError, doctor_resp.Refused) as error:
-        return {"connects": False, "why": doctor_resp.why(error)}
+    except (OSError, redis_queries.ErrorReply) as error:
+        return {"connects": False, "why": redis_queries.describe_error(error)}
 
 
 def _probe_server(end, password, user, shown):
     try:
-        with doctor_resp.Connection(end[0], end[1], shown=shown) as connection:
-            login, words = doctor_resp.login(connection, password, [user])
+        with redis_queries.Connection(end[0], end[1], shown=shown) as connection:
+            login, words = redis_queries.try_login(connection, password, [user])
             return {
                 "connects": True,
                 "login": login,
@@ -145,11 +145,11 @@ def _probe_server(end, password, user, shown):
                 "ms": round(connection.connect_ms, 2),
                 "role": _query_role(connection) if login in ("accepted", "not needed") else "",
             }
-    except (OSError, doctor_resp.Refused) as error:
-        return {"connects": False, "why": doctor_resp.why(error)}
+    except (OSError, redis_queries.ErrorReply) as error:
+        return {"connects": False, "why": redis_queries.describe_error(error)}
 
 
 def _query_role(connection):
     """Return "master" or "slave", or "" if the user may run neither ROLE nor INFO."""
     role = connection.query("ROLE")
-    return role[0] if role else doctor_resp.info(connection.query("INFO", "replication")).get("role", "")
+    return role[0] if role else redis_queries.parse_info(connection.query("INFO", "replication")).get("role", "")

@@ -35,8 +35,8 @@ def observe(want, sockets):
             f"{address} {want['port']}": {"connects": bool(bound & {"*", "0.0.0.0", "::", *_resolve_address(address)})}
             for address in want["addresses"]
         },
-        "packages": facts.offered(want["packages"]),
-        "certificates": {path: doctor_unit.certificate(path) for path in want["certificates"]},
+        "packages": facts.query_package_versions(want["packages"]),
+        "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
     }
 
 

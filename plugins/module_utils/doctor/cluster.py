@@ -1,15 +1,15 @@
 """Inspect a Redis Cluster node: its view of the cluster, and its keys in slots that it does not own."""
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import nodes as redis_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import packed
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pack_command
 
 # Slots per pipeline. The server answers this many within a millisecond.
 CHUNK = 1024
 
 
-def observe(connection: doctor_resp.Connection):
+def observe(connection: redis_queries.Connection):
     """Return a NodeView (redis/cluster/contract.py) with two more keys, or {} if cluster mode is disabled.
 
     `unanswered` is {node ID: seconds since an unanswered bus ping}. `stray` lists the slot ranges, as strings, that
@@ -19,8 +19,8 @@ def observe(connection: doctor_resp.Connection):
     if not text:
         return {}
     lines = text.splitlines()
-    knows, own, marks = redis_nodes.parsed(lines)
-    state = doctor_resp.info(connection.call("CLUSTER", "INFO"))
+    knows, own, marks = redis_nodes.parse_cluster_nodes(lines)
+    state = redis_queries.parse_info(connection.call("CLUSTER", "INFO"))
     view = {
         "id": own,
         "ok": state["cluster_state"] == "ok",
@@ -33,8 +33,8 @@ def observe(connection: doctor_resp.Connection):
     }
     if not knows[own]["of"]:
         # Migrating and importing slots have their own finding.
-        known = {*redis_slots.expanded(knows[own]["slots"]), *(mark["slot"] for mark in marks)}
-        view["stray"] = redis_slots.ranges(_find_slots_with_keys(connection, set(range(redis_slots.COUNT)) - known))
+        known = {*redis_slots.expand_ranges(knows[own]["slots"]), *(mark["slot"] for mark in marks)}
+        view["stray"] = redis_slots.to_ranges(_find_slots_with_keys(connection, set(range(redis_slots.COUNT)) - known))
     return view
 
 
@@ -44,10 +44,10 @@ def _parse_pending_pings(lines, now):
     return {name: now - ping // 1000 for name, ping in sent.items() if ping}
 
 
-def _find_slots_with_keys(connection: doctor_resp.Connection, slots):
+def _find_slots_with_keys(connection: redis_queries.Connection, slots):
     """Yield the slots that contain keys."""
     left = sorted(slots)
     while left:
         chunk, left = left[:CHUNK], left[CHUNK:]
-        connection.send(b"".join(packed("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in chunk))
+        connection.send(b"".join(pack_command("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in chunk))
         yield from (slot for slot, count in zip(chunk, connection.read_replies(len(chunk))) if count != 0)

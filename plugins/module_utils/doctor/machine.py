@@ -16,10 +16,10 @@ STA_UNSYNC = 0x40
 OOM_KILL_PATTERN = r"oom-kill|Out of memory: Killed|killed by the OOM killer"
 
 
-def observe(folders):
-    """Return the machine's state, including the file system usage of each directory in `folders`."""
+def observe(directories):
+    """Return the machine's state, including the file system usage of each directory in `directories`."""
     return {
-        "container": kernel.in_container(),
+        "container": kernel.is_container(),
         "cores": len(os.sched_getaffinity(0)),
         "load": round(os.getloadavg()[0], 2),
         "memory": read_memory(),
@@ -27,7 +27,7 @@ def observe(folders):
         "killed": list_oom_kills(),
         "clock": read_clock(),
         "guarded": list_firewalled_ports(),
-        "disks": {folder: read_disk_usage(folder) for folder in folders},
+        "disks": {directory: read_disk_usage(directory) for directory in directories},
     }
 
 
@@ -36,7 +36,7 @@ def read_memory():
     with open("/proc/meminfo", encoding="utf-8") as file:
         meminfo = {name: int(size) * 1024 for name, size in re.findall(r"^(\w+):\s+(\d+)", file.read(), re.MULTILINE)}
     return {
-        "total": machine.memory_mb() << 20,
+        "total": machine.read_memory_mb() << 20,
         "available": meminfo.get("MemAvailable", 0),
         "swap_total": meminfo.get("SwapTotal", 0),
         "swap_free": meminfo.get("SwapFree", 0),
@@ -77,14 +77,14 @@ def list_firewalled_ports():
     return [int(port) for port in re.findall(r"tcp dport (\d+) counter reject", rules)]
 
 
-def read_disk_usage(folder):
+def read_disk_usage(directory):
     """Return the byte and inode usage of the file system of a directory, or of its nearest existing parent."""
-    path = folder
+    path = directory
     while path != "/" and not os.path.exists(path):
         path = os.path.dirname(path)
     state = os.statvfs(path)
     return {
-        "exists": path == folder,
+        "exists": path == directory,
         "total": state.f_blocks * state.f_frsize,
         # Blocks reserved for root are not available to the servers.
         "free": state.f_bavail * state.f_frsize,
@@ -94,7 +94,7 @@ def read_disk_usage(folder):
     }
 
 
-def swapped(pid):
+def read_swap_usage(pid):
     """Return the swap usage of a process in bytes, or 0 if unknown."""
     try:
         with open(f"/proc/{pid}/status", encoding="utf-8") as file:
@@ -104,13 +104,13 @@ def swapped(pid):
     return int(match.group(1)) * 1024 if match else 0
 
 
-def may_write(folder, user):
+def is_writable_by(directory, user):
     """Whether owner, group and mode allow a user to create files in a directory. None if either does not exist."""
     import grp
     import pwd
 
     try:
-        state, account = os.stat(folder), pwd.getpwnam(user)
+        state, account = os.stat(directory), pwd.getpwnam(user)
     except (OSError, KeyError):
         return None
     groups = {account.pw_gid, *[each.gr_gid for each in grp.getgrall() if user in each.gr_mem]}

@@ -9,7 +9,7 @@ import subprocess
 import time
 from urllib.parse import urlsplit
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor.resp import SECONDS, why
+from ansible_collections.cistern.core.plugins.module_utils.doctor.redis_queries import TIMEOUT_SECONDS, describe_error
 
 try:
     import psycopg2
@@ -36,9 +36,9 @@ def observe(url):
     result = {"endpoint": f"{host} {port}", "connects": False, "tls": "", "ends": None, "login": ""}
     started = time.monotonic()
     try:
-        socket.create_connection((host, port), timeout=SECONDS).close()
+        socket.create_connection((host, port), timeout=TIMEOUT_SECONDS).close()
     except (OSError, ValueError) as error:
-        return {**result, "why": why(error)}
+        return {**result, "why": describe_error(error)}
     result.update(connects=True, ms=round((time.monotonic() - started) * 1000, 2))
     if psycopg2 is None:
         return {**result, "missing_package": "python3-psycopg2"}
@@ -66,7 +66,9 @@ def _parse_url(url, host):
 
 def _log_in(options):
     try:
-        psycopg2.connect(**{**options, "connect_timeout": SECONDS, "application_name": "cistern doctor"}).close()
+        psycopg2.connect(
+            **{**options, "connect_timeout": TIMEOUT_SECONDS, "application_name": "cistern doctor"}
+        ).close()
     except psycopg2.Error as error:
         message = " ".join(str(error).split())
         if re.search(TLS_ERRORS, message):
@@ -82,7 +84,7 @@ def _fetch_certificate_expiry(host, port):
 
     def run_openssl(*arguments, stdin=b""):
         command = ["openssl", *arguments]
-        return subprocess.run(command, input=stdin, capture_output=True, timeout=SECONDS, check=False).stdout
+        return subprocess.run(command, input=stdin, capture_output=True, timeout=TIMEOUT_SECONDS, check=False).stdout
 
     address = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
     with contextlib.suppress(subprocess.TimeoutExpired, ValueError):

@@ -6,16 +6,16 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.doctor import cluster as doctor_cluster
 from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
-from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
 from ansible_collections.cistern.core.plugins.module_utils.doctor import startup
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
-from ansible_collections.cistern.core.plugins.module_utils.redis import shadow as redis_shadow
+from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
 
 SAMPLE_SECONDS = 1
 HOUR = 3600
@@ -69,20 +69,20 @@ _NOT_DRIFT = {
 def observe(want, sockets):
     """Return the state of an instance, without secrets. `sockets` lists the machine's listening TCP sockets."""
     unit = doctor_unit.observe(want["unit"], want["log"])
-    file = doctor_unit.conf(want["conf"])
+    file = doctor_unit.read_config_file(want["conf"])
     text = file.pop("text")
     meaning = _evaluate_config(text, file)
-    file["password"] = redis_conf.value(text, "requirepass", "") == want["password"]
+    file["password"] = redis_conf.get_value(text, "requirepass", "") == want["password"]
     found = {
         "unit": unit,
         "file": file,
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
         "installed": redis_server.installed_version(),
-        "package": doctor_unit.package("redis-server"),
-        "certificates": {path: doctor_unit.certificate(path) for path in want["certificates"]},
-        "may_write": doctor_machine.may_write(want["folder"], redis_server.USER),
-        "swapped": doctor_machine.swapped(unit["pid"]),
+        "package": doctor_unit.describe_package("redis-server"),
+        "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
+        "may_write": doctor_machine.is_writable_by(want["directory"], redis_server.USER),
+        "swapped": doctor_machine.read_swap_usage(unit["pid"]),
         "login": "",
         "answers": False,
         "why": "",
@@ -90,16 +90,16 @@ def observe(want, sockets):
     if unit["active"] != "active":
         found["blocked"] = startup.find_block(want["unit"])
         found["corruption"] = startup.find_corruption(want, meaning, unit.get("journal", []))
-    passwords = list(dict.fromkeys([want["password"], redis_conf.value(text, "requirepass", "")]))
+    passwords = list(dict.fromkeys([want["password"], redis_conf.get_value(text, "requirepass", "")]))
     read = functools.partial(_read_state, meaning=meaning)
     for address in want["addresses"]:
         endpoint = f"{address} {want['port']}"
-        found["endpoints"][endpoint] = doctor_resp.observe(found, address, want["port"], passwords, read)
-    configured_port = redis_conf.value(text, "port", str(want["port"]))
+        found["endpoints"][endpoint] = redis_queries.probe_endpoint(found, address, want["port"], passwords, read)
+    configured_port = redis_conf.get_value(text, "port", str(want["port"]))
     if not found["answers"] and found["login"] != "refused" and unit["active"] == "active":
         # The server may be listening on a different address or port than the inventory declares.
         for address, port in dict.fromkeys([("127.0.0.1", want["port"]), ("127.0.0.1", configured_port)]):
-            doctor_resp.observe(found, address, port, passwords, read)
+            redis_queries.probe_endpoint(found, address, port, passwords, read)
     return found
 
 
@@ -109,13 +109,13 @@ def _evaluate_config(text, file):
     if not text or not redis_server.is_installed():
         return {}
     try:
-        return redis_shadow.meaning(text)
-    except (Unusable, redis_include.Unreadable, redis_acl_file.Unusable, OSError, RuntimeError) as error:
-        file["problem"] = " ".join(logs.last(str(error)))
+        return redis_shadow.parse_settings(text)
+    except (ConfigRejected, redis_include.Unreadable, redis_acl_file.Unusable, OSError, RuntimeError) as error:
+        file["problem"] = " ".join(logs.extract_last_lines(str(error)))
     return {}
 
 
-def _read_state(connection: doctor_resp.Connection, meaning):
+def _read_state(connection: redis_queries.Connection, meaning):
     """Query the server. `info` and `later` are INFO samples taken SAMPLE_SECONDS apart."""
     pings = []
     for _number in range(5):
@@ -123,7 +123,7 @@ def _read_state(connection: doctor_resp.Connection, meaning):
         connection.query("PING")
         pings.append((time.monotonic() - started) * 1000)
     first, started = _read_info(connection), time.monotonic()
-    settings = doctor_resp.pairs(connection.query("CONFIG", "GET", "*"))
+    settings = redis_queries.parse_pairs(connection.query("CONFIG", "GET", "*"))
     state = {
         "info": first,
         "config": {name: settings[name] for name in CONFIG if name in settings},
@@ -143,8 +143,8 @@ def _read_state(connection: doctor_resp.Connection, meaning):
     return state
 
 
-def _read_info(connection: doctor_resp.Connection):
-    read = doctor_resp.info(connection.call("INFO", "all"))
+def _read_info(connection: redis_queries.Connection):
+    read = redis_queries.parse_info(connection.call("INFO", "all"))
     return {name: _parse_number(text) for name, text in read.items() if INFO.fullmatch(name)}
 
 
@@ -158,7 +158,7 @@ def _parse_number(text):
     return text
 
 
-def _read_slowlog(connection: doctor_resp.Connection):
+def _read_slowlog(connection: redis_queries.Connection):
     """Return the slow commands of the last hour, without their arguments."""
     [now, _micro] = connection.query("TIME") or [0, 0]
     entries = connection.query("SLOWLOG", "GET", "25") or []
@@ -169,7 +169,7 @@ def _read_slowlog(connection: doctor_resp.Connection):
     ]
 
 
-def _read_latency_events(connection: doctor_resp.Connection):
+def _read_latency_events(connection: redis_queries.Connection):
     """Return the events of the latency monitor of the last hour."""
     [now, _micro] = connection.query("TIME") or [0, 0]
     events = connection.query("LATENCY", "LATEST") or []

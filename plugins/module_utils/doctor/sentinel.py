@@ -1,6 +1,6 @@
 """Inspect a Sentinel: its unit, its sentinel.conf and its view of each monitored primary. Read-only."""
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
@@ -10,10 +10,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.topology import
 def observe(want, sockets):
     """Return the state of a Sentinel, without secrets. `sockets` lists the machine's listening TCP sockets."""
     unit = doctor_unit.observe(want["unit"], want["log"])
-    file = doctor_unit.conf(want["conf"])
+    file = doctor_unit.read_config_file(want["conf"])
     text = file.pop("text")
     file["problem"] = ""
-    if any(args is None for _name, args, _line in redis_conf.directives(text)):
+    if any(args is None for _name, args, _line in redis_conf.parse_directives(text)):
         file["problem"] = "unbalanced quotes"
     found = {
         "unit": unit,
@@ -21,29 +21,29 @@ def observe(want, sockets):
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
         "installed": redis_sentinel_state.installed_version(),
-        "package": doctor_unit.package("redis-sentinel"),
+        "package": doctor_unit.describe_package("redis-sentinel"),
         "login": "",
         "answers": False,
         "why": "",
         "monitors": {},
     }
-    passwords = list(dict.fromkeys([want["password"], redis_conf.value(text, "requirepass", "")]))
+    passwords = list(dict.fromkeys([want["password"], redis_conf.get_value(text, "requirepass", "")]))
     for address in want["addresses"]:
-        found["endpoints"][f"{address} {want['port']}"] = doctor_resp.observe(
+        found["endpoints"][f"{address} {want['port']}"] = redis_queries.probe_endpoint(
             found, address, want["port"], passwords, _read_state
         )
     return found
 
 
-def _read_state(connection: doctor_resp.Connection):
-    read = doctor_resp.info(connection.call("INFO"))
+def _read_state(connection: redis_queries.Connection):
+    read = redis_queries.parse_info(connection.call("INFO"))
     monitors = {}
     for entry in connection.call("SENTINEL", "MASTERS"):
-        master = doctor_resp.pairs(entry)
+        master = redis_queries.parse_pairs(entry)
         name = master["name"]
         try:
             quorum = [True, connection.call("SENTINEL", "CKQUORUM", name)]
-        except doctor_resp.Refused as error:
+        except redis_queries.ErrorReply as error:
             quorum = [False, str(error)]
         monitors[name] = {
             "primary": endpoint_key(master["ip"], master["port"]),
@@ -59,5 +59,5 @@ def _read_state(connection: doctor_resp.Connection):
 
 def _parse_member_flags(entries):
     """Return {endpoint: flags} for a reply to SENTINEL REPLICAS or SENTINEL SENTINELS."""
-    known = map(doctor_resp.pairs, entries)
+    known = map(redis_queries.parse_pairs, entries)
     return {endpoint_key(each["ip"], each["port"]): each["flags"].split(",") for each in known}

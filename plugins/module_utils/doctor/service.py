@@ -27,19 +27,19 @@ def observe(unit, log=""):
         log=[],
     )
     if state["active"] != "active" or state["restarts"]:
-        state["journal"] = logs.last(
+        state["journal"] = logs.extract_last_lines(
             logs.run("journalctl", "--no-pager", "--output=cat", f"--lines={logs.LINES}", f"--unit={unit}")
         )
-        state["log"] = logs.last(logs.tail(log))
+        state["log"] = logs.extract_last_lines(logs.tail(log))
     return state
 
 
-def package(name):
+def describe_package(name):
     """Return a package's {version, offered, security}, and as `closed` the CVE IDs in its installed changelog."""
-    return {**facts.offered([name])[name], "closed": changelog.closed([name])}
+    return {**facts.query_package_versions([name])[name], "closed": changelog.read_fixed_cves([name])}
 
 
-def listening():
+def list_listening_sockets():
     """Return [{address, port, pid, program}] of the machine's listening TCP sockets."""
     sockets = []
     for line in logs.run("ss", "--no-header", "--listening", "--tcp", "--numeric", "--processes").splitlines():
@@ -60,7 +60,7 @@ def listening():
     return sockets
 
 
-def conf(path):
+def read_config_file(path):
     """Return {exists, mode, text} for a file, with `why` if it is unreadable. `text` must not leave the host."""
     try:
         state = os.stat(path)
@@ -70,7 +70,7 @@ def conf(path):
         return {"exists": False, "mode": "", "text": "", "why": error.strerror}
 
 
-def certificate(path):
+def read_certificate_expiry(path):
     """Return {exists, ends}. `ends` is the expiry time in seconds since the epoch, or None without a certificate."""
     if not os.path.exists(path):
         return {"exists": False, "ends": None}

@@ -28,18 +28,18 @@ def find_corruption(want, settings, journal):
     """
     log = (logs.tail(want["log"], LOG_BYTES) or "\n".join(journal)).rpartition(STARTED)[2]
     errors = [line for line in log.splitlines() if re.search(f"{AOF_ERRORS}|{RDB_ERRORS}", line)]
-    settings = {**settings, "dir": want["folder"]}
+    settings = {**settings, "dir": want["directory"]}
     rdb, aof = data_files.list_files(settings)
     loaded = sorted(aof if settings.get("appendonly") == "yes" else rdb)
     if not errors or not loaded:
         return None
     is_aof = bool(re.search(AOF_ERRORS, errors[-1]))
     marker = ".manifest" if is_aof else ".base."
-    names = {os.path.relpath(path, want["folder"]).split(os.sep)[0] for path in (*rdb, *aof)}
+    names = {os.path.relpath(path, want["directory"]).split(os.sep)[0] for path in (*rdb, *aof)}
     return {
-        "error": logs.last(errors[-1])[0],
+        "error": logs.extract_last_lines(errors[-1])[0],
         "format": "aof" if is_aof else "rdb",
         "file": next((path for path in loaded if marker in os.path.basename(path)), loaded[0]),
-        "entries": [os.path.join(want["folder"], name) for name in sorted(names)],
+        "entries": [os.path.join(want["directory"], name) for name in sorted(names)],
         "has_guard": start_guard.read(want["unit"], "json") is not None,
     }

@@ -11,7 +11,7 @@ PROBE_DESTINATIONS = ((socket.AF_INET, "192.0.2.1"), (socket.AF_INET6, "2001:db8
 UNAVAILABLE_ERRNOS = (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT)
 
 
-def unusable(addresses):
+def find_unbindable(addresses):
     """Return the IP addresses that cannot be bound on this machine. Host names are ignored."""
     return [address for address in dict.fromkeys(addresses) if not _can_listen(address)]
 
@@ -31,7 +31,7 @@ def _can_listen(address):
     return True
 
 
-def own():
+def list_local_addresses():
     """Return the machine's non-loopback addresses, starting with the source addresses of the default routes."""
     found = [
         address for family, destination in PROBE_DESTINATIONS for address in _find_source_address(family, destination)

@@ -21,8 +21,8 @@ def replacing(path, mode, owner=None, modified=None, durable=False):
     `owner` is (uid, gid) and `modified` is the mtime to set. `durable` calls fsync before the rename. The temporary
     file is private and hidden, and has a random suffix so that globs such as *.prom do not match it.
     """
-    folder, name = os.path.split(path)
-    handle, temporary = tempfile.mkstemp(dir=folder or ".", prefix=f".{name}.")
+    directory, name = os.path.split(path)
+    handle, temporary = tempfile.mkstemp(dir=directory or ".", prefix=f".{name}.")
     try:
         with os.fdopen(handle, "wb") as file:
             yield file

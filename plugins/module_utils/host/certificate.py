@@ -14,15 +14,15 @@ from ansible_collections.cistern.core.plugins.module_utils.host import files
 DAY = 24 * 3600
 # OpenSSL's X509_V_FLAG_PARTIAL_CHAIN and X509_V_ERR_CERT_HAS_EXPIRED. Python defines the first only since 3.10.
 PARTIAL_CHAIN, HAS_EXPIRED = 0x80000, 10
-LOST = "[TLS_CA_MISSING] the CA is missing on the controller"
+CA_MISSING = "[TLS_CA_MISSING] the CA is missing on the controller"
 OTHER_CA = "[TLS_CERT_OTHER_CA] the certificate was issued by a different CA"
 # Clients that trust only the configured CAs, including Cistern, can no longer connect.
-LEFT = "[TLS_CERT_UNTRUSTED] the certificate was issued by a CA that is no longer trusted"
-ROTATED = "[TLS_CERT_ROTATION_REQUESTED] certificate rotation was requested"
-NONE = "[TLS_CERT_MISSING] no certificate is installed"
+UNTRUSTED = "[TLS_CERT_UNTRUSTED] the certificate was issued by a CA that is no longer trusted"
+ROTATION_REQUESTED = "[TLS_CERT_ROTATION_REQUESTED] certificate rotation was requested"
+CERTIFICATE_MISSING = "[TLS_CERT_MISSING] no certificate is installed"
 REISSUED = "[TLS_CERT_REISSUED] the controller has a different certificate"
 EXPIRED = "[TLS_CERT_EXPIRED] the certificate has expired"
-OTHER_KEY = "[TLS_CERT_KEY_MISMATCH] the certificate does not match the private key"
+KEY_MISMATCH = "[TLS_CERT_KEY_MISMATCH] the certificate does not match the private key"
 
 
 class Pair(typing.TypedDict):
@@ -59,23 +59,23 @@ class CertificateState(typing.TypedDict):
 
 def observe(tls: Certificate) -> CertificateState:
     """Return whether the CA bundle is up to date (`trusts`) and the reason to replace the certificate (`why`)."""
-    return {"trusts": _read(tls["ca"]) == tls["ca_content"], "why": due(tls)}
+    return {"trusts": _read(tls["ca"]) == tls["ca_content"], "why": find_renewal_reason(tls)}
 
 
-def due(tls: Certificate) -> str:
+def find_renewal_reason(tls: Certificate) -> str:
     """Return the coded reason why the server certificate must be replaced, or ""."""
     if not _exists(tls):
-        return NONE
+        return CERTIFICATE_MISSING
     if not tls["authority"]:
-        return LOST
+        return CA_MISSING
     reason = _find_renewal_reason(tls)
-    return LEFT if reason and not _is_trusted(tls["certificate"], tls["key"], tls["ca_content"]) else reason
+    return UNTRUSTED if reason and not _is_trusted(tls["certificate"], tls["key"], tls["ca_content"]) else reason
 
 
 def _find_renewal_reason(tls):
     if tls.get("issued"):
         if not _is_matching_pair(tls["certificate"], tls["key"], _stat_pair(tls)):
-            return OTHER_KEY
+            return KEY_MISMATCH
         if _read(tls["certificate"]) == tls["certificate_content"]:
             return ""
         has_same_ca = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
@@ -83,7 +83,7 @@ def _find_renewal_reason(tls):
     return _check_pair(tls, tls, tls["names"])
 
 
-def client_due(tls: Certificate, common_name="") -> str:
+def find_client_renewal_reason(tls: Certificate, common_name="") -> str:
     """Return the coded reason why the client certificate must be replaced, or "". Also "" without mTLS.
 
     If `common_name` is set, the certificate's subject must match it.
@@ -92,25 +92,29 @@ def client_due(tls: Certificate, common_name="") -> str:
     if not pair or (_exists(pair) and not tls["authority"]):
         return ""
     if not _exists(pair):
-        return NONE
+        return CERTIFICATE_MISSING
     return _check_pair(pair, tls, (), common_name)
 
 
-def client_needed(tls: Certificate | None) -> str:
+def find_urgent_client_renewal_reason(tls: Certificate | None) -> str:
     """Return the reason to replace the client certificate immediately, or "". A change of CA is deferred."""
-    reason = client_due(tls) if tls else ""
+    reason = find_client_renewal_reason(tls) if tls else ""
     return "" if reason == OTHER_CA else reason
 
 
-def client_moves(tls: Certificate | None) -> str:
+def find_client_ca_change(tls: Certificate | None) -> str:
     """Return a reason if the client certificate can now be replaced with one from the new CA, or "".
 
     The local servers must trust that CA first. Otherwise they would reject the run that updates their CA bundle.
     """
-    return OTHER_CA if tls and client_due(tls) == OTHER_CA and tls["authority"] in (_read(tls["ca"]) or "") else ""
+    return (
+        OTHER_CA
+        if tls and find_client_renewal_reason(tls) == OTHER_CA and tls["authority"] in (_read(tls["ca"]) or "")
+        else ""
+    )
 
 
-def without_connection(tls: Certificate | None) -> dict:
+def observe_offline(tls: Certificate | None) -> dict:
     """Return {certificate, client_certificate, trusts} from the files alone, or {} without TLS.
 
     An expired certificate or a damaged CA bundle prevents connections, so it must be detected without one.
@@ -118,7 +122,11 @@ def without_connection(tls: Certificate | None) -> dict:
     if not tls:
         return {}
     trusts = _read(tls["ca"]) == tls["ca_content"]
-    return {"certificate": due(tls), "client_certificate": client_due(tls), "trusts": trusts}
+    return {
+        "certificate": find_renewal_reason(tls),
+        "client_certificate": find_client_renewal_reason(tls),
+        "trusts": trusts,
+    }
 
 
 def _exists(pair):
@@ -133,7 +141,7 @@ def _stat_pair(pair):
 def _check_pair(pair, tls, names, common_name=""):
     identity = pair["certificate"], pair["key"], _stat_pair(pair)
     reason = _check_certificate(*identity, tls["authority"], tls["days_left"], tuple(names), common_name)
-    return reason or (ROTATED if tls.get("rotate") else "")
+    return reason or (ROTATION_REQUESTED if tls.get("rotate") else "")
 
 
 @functools.lru_cache(maxsize=8)
@@ -141,7 +149,7 @@ def _check_certificate(certificate, key, stamps, authority, days_left, names, co
     """Return the coded reason why a certificate must be replaced, or ""."""
     if not _is_matching_pair(certificate, key, stamps):
         # A run was killed between writing the key and writing the certificate.
-        return OTHER_KEY
+        return KEY_MISMATCH
     # Imported late, because it takes 20 ms.
     import ssl
 
@@ -215,17 +223,17 @@ def _normalize_name(name):
         return name.lower()
 
 
-def of_phase(tls, may_rotate):
+def restrict_to_phase(tls, may_rotate):
     """Return the certificate specification for one phase of a run. Only a phase with `may_rotate` rotates it."""
     return {**tls, "rotate": tls["rotate"] and may_rotate} if tls else None
 
 
-def unread(tls: Certificate | None, since: float) -> bool:
+def has_unloaded_changes(tls: Certificate | None, since: float) -> bool:
     """Return whether the certificate, key or CA bundle changed after the server loaded them at Unix time `since`.
 
     This happens if a run was killed before the reload, or if two instances share a CA bundle.
     """
-    return tls is not None and files.newer([tls["ca"], tls["certificate"], tls["key"]], since)
+    return tls is not None and files.is_any_modified_after([tls["ca"], tls["certificate"], tls["key"]], since)
 
 
 def _read(path):

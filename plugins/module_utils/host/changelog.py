@@ -8,33 +8,33 @@ import tempfile
 
 PATH = "/usr/share/doc/{}/changelog.Debian.gz"
 # Older CVEs are not tracked.
-HOLE = re.compile(r"CVE-20(?:2[4-9]|[3-9]\d)-\d+")
+CVE_ID = re.compile(r"CVE-20(?:2[4-9]|[3-9]\d)-\d+")
 # Download timeout in seconds.
-PATIENCE = 10
+TIMEOUT = 10
 
 
-def closed(names, root=""):
+def read_fixed_cves(names, root=""):
     """Return the sorted CVE IDs in the changelog of the first package that has one, or None if none has."""
     for name in names:
         try:
             with gzip.open(root + PATH.format(name), "rt", encoding="utf-8", errors="replace") as file:
-                return sorted(set(HOLE.findall(file.read())))
+                return sorted(set(CVE_ID.findall(file.read())))
         except OSError:
             continue
     return None
 
 
-def closed_by_offered(name):
+def read_candidate_fixed_cves(name):
     """Download the apt candidate of a package temporarily and return its CVE IDs, or None on failure."""
-    with tempfile.TemporaryDirectory() as folder:
-        options = [f"Acquire::http::Timeout={PATIENCE}", f"Acquire::https::Timeout={PATIENCE}", "Acquire::Retries=0"]
+    with tempfile.TemporaryDirectory() as directory:
+        options = [f"Acquire::http::Timeout={TIMEOUT}", f"Acquire::https::Timeout={TIMEOUT}", "Acquire::Retries=0"]
         command = ["apt-get", "download", *[word for option in options for word in ("-o", option)], name]
-        subprocess.run(command, cwd=folder, capture_output=True, check=False)
-        return next((closed_by(path, name) for path in glob.glob(f"{folder}/*.deb")), None)
+        subprocess.run(command, cwd=directory, capture_output=True, check=False)
+        return next((read_deb_fixed_cves(path, name) for path in glob.glob(f"{directory}/*.deb")), None)
 
 
-def closed_by(path, name):
+def read_deb_fixed_cves(path, name):
     """Return the CVE IDs in the changelog of a .deb file, or None if it has no changelog."""
-    with tempfile.TemporaryDirectory() as folder:
-        subprocess.run(["dpkg-deb", "--extract", path, folder], capture_output=True, check=False)
-        return closed([name], root=folder)
+    with tempfile.TemporaryDirectory() as directory:
+        subprocess.run(["dpkg-deb", "--extract", path, directory], capture_output=True, check=False)
+        return read_fixed_cves([name], root=directory)

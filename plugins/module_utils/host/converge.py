@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context, with_default
 
 
-def each(apply, describe, failures=(OSError, RuntimeError)):
+def make_step_runner(apply, describe, failures=(OSError, RuntimeError)):
     """Return a function that applies a list of steps in order and raises RuntimeError naming the step that failed."""
 
     def apply_all(steps):
@@ -24,10 +24,10 @@ def converge(module, steps, apply_all, replan, describe, result):
     """
     if steps and not module.check_mode:
         apply_all(steps)
-        settled(module, replan(), describe, result)
+        fail_unless_converged(module, replan(), describe, result)
 
 
-def settled(module, remaining, describe, result):
+def fail_unless_converged(module, remaining, describe, result):
     """Fail the module if steps remain after a run, which means that something else has reverted a change."""
     if remaining:
         pending = "; ".join(map(describe, remaining))

@@ -8,18 +8,18 @@ import typing
 
 LOOPBACK = ("127.0.0.1", "::1", "localhost")
 # The loopback address to connect to for each wildcard bind address.
-EVERYWHERE = {"*": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1", "::*": "::1"}
+WILDCARD_TO_LOOPBACK = {"*": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1", "::*": "::1"}
 
 
-def name_key(name):
+def normalize_host_name(name):
     """Normalize a host name for comparison: lowercase, without a trailing dot."""
     return str(name).lower().rstrip(".")
 
 
-def connectable(address):
+def to_connect_address(address):
     """Return the address to connect to for a Redis bind address, which may be a wildcard or have a `-` prefix."""
     address = str(address).lstrip("-")
-    return EVERYWHERE.get(address, address)
+    return WILDCARD_TO_LOOPBACK.get(address, address)
 
 
 def is_loopback(address):
@@ -27,7 +27,7 @@ def is_loopback(address):
     try:
         return ipaddress.ip_address(str(address).partition("%")[0]).is_loopback
     except ValueError:
-        return name_key(address) == "localhost"
+        return normalize_host_name(address) == "localhost"
 
 
 class Endpoint(typing.NamedTuple):
@@ -42,7 +42,7 @@ class Endpoint(typing.NamedTuple):
         try:
             address = str(ipaddress.ip_address(self.address))
         except ValueError:
-            address = name_key(self.address)
+            address = normalize_host_name(self.address)
         return f"{address} {self.port}"
 
     def __str__(self):

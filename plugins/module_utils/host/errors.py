@@ -16,5 +16,5 @@ class Failed(Exception):
     """The operation started but did not complete. The message gives the cause and the resulting state."""
 
 
-class Unusable(Exception):
+class ConfigRejected(Exception):
     """The server rejected a configuration. The message is the server's error."""

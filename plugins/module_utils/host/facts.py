@@ -37,18 +37,18 @@ def observe(names, paths, claims=None):
     * host: the current use of the resources in `claims`; see claims/observe.py.
     """
     release = _read_os_release()
-    installed = packages.installed(names)
+    installed = packages.query_installed(names)
     missing = [name for name in names if name not in installed]
     return {
         "distribution": release.get("ID", "").capitalize(),
         "release": release.get("VERSION_CODENAME", ""),
-        "memory_mb": memory_mb(),
+        "memory_mb": read_memory_mb(),
         "cores": len(os.sched_getaffinity(0)),
-        "container": kernel.in_container(),
+        "container": kernel.is_container(),
         "packages": installed,
-        "files": {path: files.marks(found) for path, found in files.observe(paths).items() if found},
+        "files": {path: files.compute_fingerprint(found) for path, found in files.observe(paths).items() if found},
         "programs": [path for pattern in PROGRAMS for path in glob.glob(pattern)],
-        "closed": changelog.closed([name for name in installed if name.startswith("redis-")]),
+        "closed": changelog.read_fixed_cves([name for name in installed if name.startswith("redis-")]),
         **_query_candidates(missing),
         "host": host_claims.observe(claims),
     }
@@ -59,7 +59,7 @@ def _read_os_release():
         return {key: text.strip('"') for key, _sep, text in (line.strip().partition("=") for line in file)}
 
 
-def memory_mb():
+def read_memory_mb():
     with open("/proc/meminfo", encoding="utf-8") as file:
         total = int(re.findall(r"MemTotal:\s+(\d+)", file.read())[0]) // 1024
     for path in ("/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"):
@@ -70,13 +70,13 @@ def memory_mb():
     return total
 
 
-def missing(names):
+def find_missing_packages(names):
     """Return the packages that are not installed."""
-    installed = packages.installed(names) if names else {}
+    installed = packages.query_installed(names) if names else {}
     return [name for name in names if name not in installed]
 
 
-def unseen(names):
+def explain_unknown_versions(names):
     """Return the reason why check mode cannot determine the versions of these packages, or "".
 
     A new machine may have no package lists, and Ansible's apt module cannot run in check mode without python3-apt.
@@ -84,13 +84,13 @@ def unseen(names):
     return _query_candidates(names)["unseen"]
 
 
-def offered(names):
+def query_package_versions(names):
     """Return {name: {version, offered, security}} for the given packages.
 
     These are the installed version, the apt candidate, and whether a security suite has a newer version.
     """
-    installed, found = packages.installed(names), {}
-    known = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _policy(names), re.MULTILINE))
+    installed, found = packages.query_installed(names), {}
+    known = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names), re.MULTILINE))
     for name in names:
         text = known.get(name, "")
         # Versions are listed newest first, and *** marks the installed one.
@@ -107,7 +107,7 @@ def _query_candidates(names):
     """Return {offered, unseen}, as described in `observe`."""
     if not names:
         return {"offered": "", "unseen": ""}
-    found = dict(re.findall(r"^(\S+):\n.*\n +Candidate: (\d\S*)", _policy(names), re.MULTILINE))
+    found = dict(re.findall(r"^(\S+):\n.*\n +Candidate: (\d\S*)", _run_apt_policy(names), re.MULTILINE))
     unlisted = [name for name in names if name not in found]
     reason = ""
     if unlisted:
@@ -117,7 +117,7 @@ def _query_candidates(names):
     return {"offered": found.get(names[0], ""), "unseen": reason}
 
 
-def _policy(names):
+def _run_apt_policy(names):
     command = ["apt-cache", "policy", *names]
     environment = {**os.environ, "LC_ALL": "C"}
     return subprocess.run(command, capture_output=True, text=True, check=False, env=environment).stdout

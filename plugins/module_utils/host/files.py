@@ -8,7 +8,7 @@ import pwd
 import subprocess
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic, folders, lock
+from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories, lock
 
 # Module options that describe a managed file.
 OPTIONS = {
@@ -36,7 +36,7 @@ ANY_OPTIONS = {
 }
 
 
-def revealed(wanted):
+def merge_secret_content(wanted):
     """Return (files with `secret_content` copied to `content`, the set of secret paths)."""
     secret = {file["path"] for file in wanted if file["secret_content"] is not None}
     merged = [
@@ -70,7 +70,7 @@ def _observe(path):
     }
 
 
-def newer(paths, than):
+def is_any_modified_after(paths, than):
     """Return whether any file was modified after the Unix time `than`. Future timestamps are ignored."""
     mtimes = [os.stat(path).st_mtime for path in paths if os.path.exists(path)]
     return any(than < each <= time.time() for each in mtimes)
@@ -83,7 +83,7 @@ def _lookup_name(lookup, number):
         return str(number)
 
 
-def differs(want, have):
+def list_differences(want, have):
     """Return the differences between a desired and an observed file.
 
     Each is one of missing, present (but must be absent), content, owner, group and mode.
@@ -98,23 +98,23 @@ def differs(want, have):
     return found
 
 
-def marks(have):
+def compute_fingerprint(have):
     """Return {owner, group, mode, sha256} of an observed file, so that it can be compared without its content."""
     digest = hashlib.sha256((have["text"] or "").encode(errors="surrogateescape")).hexdigest()
     return {**{name: have[name] for name in ("owner", "group", "mode")}, "sha256": digest}
 
 
-def differs_by_marks(want, have):
+def differs_from_fingerprint(want, have):
     """Return whether a desired file differs from a fingerprint. `have` is None if the file does not exist."""
     if want.get("absent") or have is None:
         return bool(want.get("absent")) == (have is not None)
-    wanted = marks({**want, "text": want.get("content")})
+    wanted = compute_fingerprint({**want, "text": want.get("content")})
     if want.get("content") is None:
         wanted.pop("sha256")
     return any(have[name] != value for name, value in wanted.items())
 
 
-def meaning(text):
+def strip_comments(text):
     """Return the lines that are neither blank nor comments."""
     return [line for line in (text or "").splitlines() if line.strip() and not line.lstrip().startswith("#")]
 
@@ -131,23 +131,23 @@ def write(want, modified=None):
     path, mode = want["path"], int(want["mode"], 8)
     uid, gid = pwd.getpwnam(want["owner"]).pw_uid, grp.getgrnam(want["group"]).gr_gid
     if want.get("content") is None:
-        folders.make(path)
+        directories.make(path)
         os.chown(path, uid, gid)
         os.chmod(path, mode)
         return
-    folders.make(os.path.dirname(path))
+    directories.make(os.path.dirname(path))
     attributes = {"mode": mode, "owner": (uid, gid), "modified": modified, "durable": True}
     atomic.write(path, want["content"], errors="surrogateescape", **attributes)
 
 
 def write_once(want, modified=None):
     """Write a shared file unless another instance on the machine already has. A second write would bump its mtime."""
-    with lock.alone("files"):
-        if differs(want, _observe(want["path"])):
+    with lock.hold_machine_lock("files"):
+        if list_differences(want, _observe(want["path"])):
             write(want, modified)
 
 
-def as_packaged(path, text):
+def is_package_default(path, text):
     """Return whether `text` is the unmodified conffile that a package installed at `path`."""
     conffiles = subprocess.run(
         ["dpkg-query", "--show", "--showformat", "${Conffiles}\n"], capture_output=True, text=True, check=False

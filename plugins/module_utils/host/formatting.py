@@ -5,14 +5,14 @@ UNITS = ("B", "KiB", "MiB", "GiB")
 PG_UNITS, PG_FULL = ("bytes", "kB", "MB", "GB", "TB"), 10240
 
 
-def size(number, narrow=False):
+def format_size(number, narrow=False):
     """Format bytes in binary units. `narrow` omits the decimal for values of 100 or more."""
     value, unit = _scale(number, UNITS, 1024)
     is_integer = unit == UNITS[0] or (narrow and value >= 100)
     return f"{value:.0f} {unit}" if is_integer else f"{value:.1f} {unit}"
 
 
-def pg_size(number):
+def format_pg_size(number):
     """Format bytes like pg_size_pretty()."""
     value, unit = _scale(number, PG_UNITS, PG_FULL)
     return f"{value:.0f} {unit}"
@@ -28,5 +28,5 @@ def _scale(number, units, limit):
     return value, units[-1]
 
 
-def count_text(number, word):
+def format_count(number, word):
     return f"{number} {word}{'' if number == 1 else 's'}"

@@ -24,12 +24,12 @@ def observe(names):
     return found
 
 
-def in_container():
+def is_container():
     """Return whether this is a container, according to the marker files of systemd and Podman."""
     return os.path.exists("/run/systemd/container") or os.path.exists("/run/.containerenv")
 
 
-def enough(name, have, want):
+def is_sufficient(name, have, want):
     """Return whether the current value is sufficient. A higher somaxconn is, and so is `never` for huge pages."""
     if name == _THP:
         return have in (want, "never")

@@ -8,7 +8,7 @@ import sys
 PACKAGED, SYSTEM = "/usr/lib/python3/dist-packages", "/usr/bin/python3"
 
 
-def lacking(names, packages):
+def check_libraries(names, packages):
     """Return [message] if libraries are missing and installing the apt `packages` would not help, otherwise []."""
     if _is_system_python():
         return []

@@ -5,16 +5,16 @@ import fcntl
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import folders, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import directories, systemd
 
 TIMEOUT_SECONDS = 600
 
 
 @contextlib.contextmanager
-def alone(lock_name):
+def hold_machine_lock(lock_name):
     """Hold the named machine-wide lock for the duration of the block. Raises TimeoutError."""
-    folders.make(systemd.STAMPS)
-    with open(os.path.join(systemd.STAMPS, f"{lock_name}.lock"), "w", encoding="ascii") as file:
+    directories.make(systemd.RUNTIME_DIRECTORY)
+    with open(os.path.join(systemd.RUNTIME_DIRECTORY, f"{lock_name}.lock"), "w", encoding="ascii") as file:
         deadline = time.monotonic() + TIMEOUT_SECONDS
         while True:
             with contextlib.suppress(BlockingIOError):

@@ -37,7 +37,7 @@ def tail(path, size=4096):
         return ""
 
 
-def last(text):
+def extract_last_lines(text):
     """Return the last non-blank lines, truncated and with secrets masked."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
-    return [secrets.masked(line)[:300] for line in lines[-LINES:]]
+    return [secrets.mask_log_line(line)[:300] for line in lines[-LINES:]]

@@ -4,11 +4,11 @@ import socket
 import threading
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import name_key
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
 
 HOSTS = "/etc/hosts"
 SECONDS = 3
-SLOW = f"no response within {SECONDS} s"
+TIMED_OUT = f"no response within {SECONDS} s"
 
 
 def resolve(names, seconds=SECONDS):
@@ -29,9 +29,9 @@ def resolve(names, seconds=SECONDS):
     deadline = time.monotonic() + seconds
     for thread in threads:
         thread.join(max(0, deadline - time.monotonic()))
-    listed = in_hosts() if names else set()
-    found = {name: answers.get(name, {"addresses": [], "why": SLOW}) for name in dict.fromkeys(names)}
-    return {name: {**answer, "in_hosts": name_key(name) in listed} for name, answer in found.items()}
+    listed = read_etc_hosts() if names else set()
+    found = {name: answers.get(name, {"addresses": [], "why": TIMED_OUT}) for name in dict.fromkeys(names)}
+    return {name: {**answer, "in_hosts": normalize_host_name(name) in listed} for name, answer in found.items()}
 
 
 def _resolve(name):
@@ -42,10 +42,10 @@ def _resolve(name):
     return {"addresses": list(dict.fromkeys(answer[4][0] for answer in answers)), "why": ""}
 
 
-def in_hosts():
+def read_etc_hosts():
     """Return the normalized host names in /etc/hosts."""
     try:
         with open(HOSTS, encoding="utf-8", errors="replace") as file:
-            return {name_key(word) for line in file for word in line.partition("#")[0].split()[1:]}
+            return {normalize_host_name(word) for line in file for word in line.partition("#")[0].split()[1:]}
     except OSError:
         return set()

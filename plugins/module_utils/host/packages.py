@@ -3,7 +3,7 @@
 import subprocess
 
 
-def installed(names):
+def query_installed(names):
     """Return {name: {version, hold}} for the given packages, omitting any that are not installed."""
     output = subprocess.run(
         [

@@ -11,12 +11,12 @@ from ansible_collections.cistern.core.plugins.module_utils.host import atomic, s
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
 # Bytes that must remain free after a copy.
-SPARE = 256 << 20
+MIN_FREE_BYTES = 256 << 20
 # Covers systemd's timeout for stopping a unit.
-ENDS_SECONDS = 100
+STOP_TIMEOUT_SECONDS = 100
 
 
-class Programs:
+class BackupJobRunner:
     """The backup jobs of one server.
 
     `unit` is the template unit's name before the @, `state` is the state directory, and `playbook` installs the jobs.
@@ -25,30 +25,30 @@ class Programs:
     def __init__(self, unit, state, playbook="redis_backup.yml"):
         self._unit, self.state, self._playbook = unit, state, playbook
 
-    def run(self, verb, request=None):
+    def run(self, operation, request=None):
         """Run an operation and return its JSON result. Raises Refused with the job's message if it fails."""
         if not os.path.isdir(self.state):
             raise Refused(f"[BACKUP_NOT_INSTALLED] {self.state} does not exist; run playbooks/{self._playbook} first")
         while True:
-            is_own_result, result = self._run_once(verb, request)
+            is_own_result, result = self._run_once(operation, request)
             if is_own_result:
                 return result
 
-    def _run_once(self, verb, request):
+    def _run_once(self, operation, request):
         """Return (whether the result is for this request, result). The unit may still be serving a killed module."""
-        self._remove(f"{verb}.json")  # The previous result.
+        self._remove(f"{operation}.json")  # The previous result.
         request_id = uuid.uuid4().hex
-        self.lay("request.json", json.dumps({**request, "id": request_id} if request else {}).encode())
-        unit, failure = f"{self._unit}@{verb}.service", ""
+        self.write_file("request.json", json.dumps({**request, "id": request_id} if request else {}).encode())
+        unit, failure = f"{self._unit}@{operation}.service", ""
         self._wait_until_stopped(unit)
         try:
-            systemd.do("start", unit, seconds=None)
+            systemd.run_systemctl("start", unit, seconds=None)
         except RuntimeError as error:
             failure = str(error)
         finally:
             # The request may contain secrets, and remains if the job did not start.
             self._remove("request.json")
-        result = self._read_result(verb)
+        result = self._read_result(operation)
         result_id = result.get("asked", request_id) if result and request else request_id
         # A job that failed before it read the request reports no request ID.
         if result_id != request_id and (result_id or result["ok"]):
@@ -61,12 +61,12 @@ class Programs:
 
     def _wait_until_stopped(self, unit):
         """Wait while the unit is stopping, because it cannot be started until then."""
-        deadline = time.monotonic() + ENDS_SECONDS
+        deadline = time.monotonic() + STOP_TIMEOUT_SECONDS
         while systemd.observe(unit)["active"] == "deactivating" and time.monotonic() < deadline:
             time.sleep(0.2)
 
-    def _read_result(self, verb):
-        path = os.path.join(self.state, f"{verb}.json")
+    def _read_result(self, operation):
+        path = os.path.join(self.state, f"{operation}.json")
         if not os.path.exists(path):
             return None
         with open(path, encoding="utf-8") as file:
@@ -76,14 +76,14 @@ class Programs:
         with contextlib.suppress(FileNotFoundError):
             os.unlink(os.path.join(self.state, name))
 
-    def lay(self, name, content):
+    def write_file(self, name, content):
         """Write bytes to a file in the state directory that only the job's user can read."""
         with self._open_for_job(name) as file:
             file.write(content)
 
     def copy(self, path, name):
         """Copy a file into the state directory. Raises Refused if there is not enough space."""
-        if shutil.disk_usage(self.state).free < os.path.getsize(path) + SPARE:
+        if shutil.disk_usage(self.state).free < os.path.getsize(path) + MIN_FREE_BYTES:
             raise Refused(f"[BACKUP_NO_SPACE] {self.state} does not have enough free space for a copy of {path}")
         with open(path, "rb") as source, self._open_for_job(name) as file:
             shutil.copyfileobj(source, file)

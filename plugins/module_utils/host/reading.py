@@ -1,7 +1,7 @@
 """Read files that may be missing or inaccessible."""
 
 
-def text_of(path):
+def read_text_or_empty(path):
     """Return a file's content, or "" if it cannot be read."""
     try:
         with open(path, encoding="utf-8", errors="replace") as file:

@@ -22,13 +22,13 @@ _WORDS = (*REDIS, *SENTINEL, "AUTH", r"PASSWORD(?=\s+')")
 _IN_LOG = re.compile(rf"\b({'|'.join(_WORDS)})(\s+).*", re.IGNORECASE)
 
 
-def shown(name, value):
+def mask_setting(name, value):
     """Return the value of a Redis or Sentinel setting for display, masked if it is secret."""
     if name in REDIS or name in SENTINEL:
         return HIDDEN
     return value if value not in (None, "") else '""'
 
 
-def masked(line):
+def mask_log_line(line):
     """Return a log line with possible secrets masked."""
     return _IN_LOG.sub(rf"\1\2{HIDDEN}", line)

@@ -5,13 +5,13 @@ import re
 import subprocess
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import folders, logs
+from ansible_collections.cistern.core.plugins.module_utils.host import directories, logs
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitOfAnyKind, UnitState
 
 # Holds a timestamp file for each reloaded unit. A reboot clears it, and also restarts the units.
-STAMPS = "/run/cistern"
+RUNTIME_DIRECTORY = "/run/cistern"
 # Seconds that a daemon-reload takes on a busy machine.
-RELOADED = 3
+DAEMON_RELOAD_SECONDS = 3
 QUERY_TIMEOUT_SECONDS = 120
 # Database units have no timeouts of their own, and loading or saving a large data set takes minutes.
 JOB_TIMEOUT_SECONDS = 3600
@@ -47,7 +47,7 @@ def observe_all(units) -> dict[str, UnitState]:
     return {unit: _parse_state(properties, boot) for unit, properties in _query_settled_properties(units).items()}
 
 
-def units_of_any_kind(names) -> dict[str, UnitOfAnyKind]:
+def observe_units(names) -> dict[str, UnitOfAnyKind]:
     """Return {name: state} for units of any type. `since` is the Unix time of activation, or 0."""
     boot = time.time() - time.clock_gettime(time.CLOCK_MONOTONIC)
     found: dict[str, UnitOfAnyKind] = {}
@@ -70,7 +70,7 @@ def _query_settled_properties(units):
     Enabling a unit sets NeedDaemonReload on all units until the next reload (unit_file_state_outdated in systemd's
     src/core/unit.c). Another instance on the machine may be doing so, so wait briefly for the flag to clear.
     """
-    deadline = time.monotonic() + RELOADED
+    deadline = time.monotonic() + DAEMON_RELOAD_SECONDS
     while True:
         found = _query_properties(list(dict.fromkeys(units)))
         if time.monotonic() > deadline or all(each.get("NeedDaemonReload") != "yes" for each in found.values()):
@@ -99,11 +99,11 @@ def _parse_state(properties, boot) -> UnitState:
         "reload": properties.get("NeedDaemonReload") == "yes",
         "pid": pid,
         "started": boot + started / 1e6 if started else 0,
-        "replaced": _replaced(pid),
+        "replaced": _find_replaced_binary(pid),
     }
 
 
-def _replaced(pid):
+def _find_replaced_binary(pid):
     try:
         if os.readlink(f"/proc/{pid}/exe").endswith(" (deleted)"):
             return "its program"
@@ -114,49 +114,49 @@ def _replaced(pid):
     return f"its library {library[1]}" if library else ""
 
 
-def last_read(unit) -> float:
+def read_reload_time(unit) -> float:
     """Return the Unix time at which Cistern last reloaded the unit, or 0."""
-    path = os.path.join(STAMPS, unit)
+    path = os.path.join(RUNTIME_DIRECTORY, unit)
     return os.stat(path).st_mtime if os.path.exists(path) else 0
 
 
-def keep_read(unit, at):
+def record_reload_time(unit, at):
     """Record that the unit was reloaded at the Unix time `at`."""
-    folders.make(STAMPS)
-    path = os.path.join(STAMPS, unit)
+    directories.make(RUNTIME_DIRECTORY)
+    path = os.path.join(RUNTIME_DIRECTORY, unit)
     with open(path, "w", encoding="utf-8"):
         pass
     os.utime(path, (at, at))
 
 
-def descriptors(pid):
+def read_open_files_limit(pid):
     """Return a process's hard limit on open files."""
     with open(f"/proc/{pid}/limits", encoding="utf-8") as limits:
         return int(next(line.split()[4] for line in limits if line.startswith("Max open files")))
 
 
-def last_words(unit):
+def read_journal_tail(unit):
     """Return the unit's last journal lines as one string."""
     command = ["journalctl", "--no-pager", "--output=cat", "--lines=15", f"--unit={unit}"]
     return logs.run(*command, seconds=QUERY_TIMEOUT_SECONDS).strip()
 
 
-def do(verb, *units, seconds=JOB_TIMEOUT_SECONDS):
+def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS):
     """Run a systemctl command. Raises RuntimeError with the unit's last journal lines if it fails.
 
     A unit that fails to start is stopped, because it would restart in a loop, possibly on another server's port or
     data. Raises Timeout after `seconds`. Pass None only for a unit that has its own TimeoutStartSec.
     """
-    was_stopped = verb == "start" and observe(units[0])["active"] in ("inactive", "failed")
-    if verb in ("start", "restart"):
+    was_stopped = operation == "start" and observe(units[0])["active"] in ("inactive", "failed")
+    if operation in ("start", "restart"):
         # Clear the start rate limit (five failures in ten seconds), which outlasts the cause of the failures.
         _systemctl("reset-failed", *units)
-    process = _systemctl(verb, *units, seconds=seconds)
+    process = _systemctl(operation, *units, seconds=seconds)
     if process.returncode == 0:
         return
     message = process.stderr.strip()
     if units:
-        message += "\n" + last_words(units[0])
+        message += "\n" + read_journal_tail(units[0])
     if was_stopped:
         _systemctl("stop", *units)
-    raise RuntimeError(f"[UNIT_SYSTEMCTL_FAILED] systemctl {verb} {' '.join(units)} failed: {message}")
+    raise RuntimeError(f"[UNIT_SYSTEMCTL_FAILED] systemctl {operation} {' '.join(units)} failed: {message}")

@@ -5,11 +5,11 @@ import os
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
 
 
-def run(verb, unit, log="", **timeout):
+def run(operation, unit, log="", **timeout):
     """Start or restart a unit. Raises RuntimeError with systemd's error and the new log lines, secrets masked."""
     before = _size(log)
     try:
-        systemd.do(verb, unit, **timeout)
+        systemd.run_systemctl(operation, unit, **timeout)
     except RuntimeError as error:
         raise type(error)("\n".join([str(error), *_read_new_lines(log, before)])) from error
 
@@ -26,4 +26,4 @@ def _read_new_lines(log, before):
     written = _size(log) - before
     if written < 0:
         written += before
-    return logs.last(logs.tail(log, min(written, 4096))) if written else []
+    return logs.extract_last_lines(logs.tail(log, min(written, 4096))) if written else []

@@ -8,7 +8,7 @@ import sys
 
 from ..host import atomic, textfile
 
-METRIC = "cistern_certificate_end_seconds"
+METRIC = "cistern_certificate_expiry_timestamp_seconds"
 DESCRIPTION = "Expiry time of a server or CA certificate, in seconds since the epoch."
 
 

@@ -8,7 +8,7 @@ import hashlib
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import folders
+from ansible_collections.cistern.core.plugins.module_utils.host import directories
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
@@ -17,8 +17,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import users as
 
 USER = redis_users.DEFAULT
 # The temporary server validates the rules of `default` under this name, so that `default` itself stays usable.
-STAND_IN = "cistern-default"
-NOBODY = {
+DEFAULT_USER_ALIAS = "cistern-default"
+DISABLED_USER = {
     "on": False,
     "nopass": False,
     "digests": set(),
@@ -28,18 +28,18 @@ NOBODY = {
     "channels": set(),
 }
 # The state of `default` if the file has no line for it.
-OPEN = {**NOBODY, "on": True, "nopass": True, "commands": True, "channels": {"*"}}
+UNRESTRICTED_USER = {**DISABLED_USER, "on": True, "nopass": True, "commands": True, "channels": {"*"}}
 # ACL categories that contain no command required by a deployment.
-DATA = ("bitmap", "geo", "hash", "hyperloglog", "list", "set", "sortedset", "stream", "string")
+DATA_CATEGORIES = ("bitmap", "geo", "hash", "hyperloglog", "list", "set", "sortedset", "stream", "string")
 # The channel on which Sentinels discover each other.
-HELLO = "__sentinel__:hello"
+HELLO_CHANNEL = "__sentinel__:hello"
 
 
 class Unusable(Refused):
     """An ACL file that is invalid, would lock Cistern out, or would allow access without a password."""
 
 
-def digest(password):
+def hash_password(password):
     return hashlib.sha256(password.encode()).hexdigest()
 
 
@@ -53,7 +53,7 @@ def read(path, user=None):
             f"[ACL_FILE_UNREADABLE] {_describe_file(path)} cannot be read ({error.strerror}), so the server would not "
             f"start. Create it with a line for the user {USER}, or remove aclfile"
         ) from error
-    reason = folders.unreadable(path, user) if user else ""
+    reason = directories.explain_unreadable(path, user) if user else ""
     if reason:
         raise Unusable(
             f"[ACL_FILE_PERMISSION_DENIED] {_describe_file(path)} cannot be read by the server: {reason}; set its "
@@ -66,7 +66,7 @@ def _describe_file(path):
     return f"{path} (aclfile in redis_config)"
 
 
-def of_default(text, channels=True):
+def parse_default_user(text, channels=True):
     """Return the state of the user `default` in an ACL file or redis.conf. If undefined, it is unrestricted.
 
     `channels` is whether new users may use all channels (acl-pubsub-default). The state has the keys:
@@ -79,12 +79,12 @@ def of_default(text, channels=True):
     * channels: the allowed channel patterns
     """
     found = [words[2:] for words in map(_split_line, text.split("\n")) if _is_default(words)]
-    return of_rules(found[-1], channels) if found else dict(OPEN)
+    return parse_rules(found[-1], channels) if found else dict(UNRESTRICTED_USER)
 
 
-def of_rules(words, channels=True):
+def parse_rules(words, channels=True):
     """Return the state of a user after applying ACL rules in order, as ACLSetUser in src/acl.c does."""
-    initial = {**NOBODY, "channels": {"*"} if channels else set()}
+    initial = {**DISABLED_USER, "channels": {"*"} if channels else set()}
     state, in_selector = initial, False
     for word in words:
         in_selector |= word.startswith("(")
@@ -110,9 +110,9 @@ def _apply_rule(word, state):
     elif word[:1] == "&":
         change = {"channels": state["channels"] | {rest}}
     elif word[:1] in (">", "#"):
-        change = {"nopass": False, "digests": state["digests"] | {digest(rest) if word[0] == ">" else rest}}
+        change = {"nopass": False, "digests": state["digests"] | {hash_password(rest) if word[0] == ">" else rest}}
     elif word[:1] in ("<", "!"):
-        change = {"digests": state["digests"] - {digest(rest) if word[0] == "<" else rest}}
+        change = {"digests": state["digests"] - {hash_password(rest) if word[0] == "<" else rest}}
     elif word[:1] in ("+", "-"):
         names, denied, granted = {lower[1:].split("|")[0]}, state["denied"], state["granted"]
         if word[0] == "+":
@@ -122,17 +122,19 @@ def _apply_rule(word, state):
     return change
 
 
-def judge(path, state, mode=""):
+def validate_default_user(path, state, mode=""):
     """Raise Unusable if `default` has no password, is disabled, or lacks a permission that this mode requires."""
     remedy = (
         f"add the line `user {USER} on #<sha256 of redis_password> ~* &* +@all` (without &* before Redis 6.2), or "
         "remove aclfile from redis_config"
     )
     missing = [
-        f"the command {name.upper()}" for name in redis_commands.needed(mode) if not _is_command_allowed(state, name)
+        f"the command {name.upper()}"
+        for name in redis_commands.list_required(mode)
+        if not _is_command_allowed(state, name)
     ]
-    if modes.of(mode).has_sentinels and not state["channels"] & {"*", HELLO, "__sentinel__:*"}:
-        missing.append(f"the channel {HELLO}")
+    if modes.get_mode(mode).has_sentinels and not state["channels"] & {"*", HELLO_CHANNEL, "__sentinel__:*"}:
+        missing.append(f"the channel {HELLO_CHANNEL}")
     if state["nopass"] and state["on"]:
         problem = (
             f"[ACL_FILE_DEFAULT_NOPASS] {_describe_file(path)} allows logins as the user {USER} without a password, "
@@ -155,13 +157,13 @@ def judge(path, state, mode=""):
 
 def _is_command_allowed(state, name):
     categories = {each[1:] for each in state["denied"] if each[:1] == "@"}
-    is_denied = name in state["denied"] or categories - set(DATA) and name not in state["granted"]
+    is_denied = name in state["denied"] or categories - set(DATA_CATEGORIES) and name not in state["granted"]
     return state["commands"] and not is_denied
 
 
-def refuse_other_password(path, state, password):
+def validate_password(path, state, password):
     """Raise Unusable if the file, which the server is about to load, does not accept the password for `default`."""
-    if digest(password) not in state["digests"]:
+    if hash_password(password) not in state["digests"]:
         raise Unusable(
             f"[ACL_FILE_PASSWORD_MISMATCH] The password of the user {USER} in {_describe_file(path)} differs from "
             "redis_password, and no running server uses the file, so it cannot be changed. Add #<sha256 of "
@@ -169,19 +171,19 @@ def refuse_other_password(path, state, password):
         )
 
 
-def contradicts(text, password, default_user=True):
+def has_conflicting_default_user(text, password, default_user=True):
     """Whether a `user default` line in redis.conf would conflict with the password or `default_user` at the next start.
 
     CONFIG REWRITE adds such a line, and it takes precedence over requirepass. Disabling `default` requires such a line.
     """
-    state = of_default(text)
+    state = parse_default_user(text)
     if not default_user:
         return state["on"]
-    matches_password = state["on"] and not state["nopass"] and state["digests"] == {digest(password)}
+    matches_password = state["on"] and not state["nopass"] and state["digests"] == {hash_password(password)}
     return any(_is_default(_split_line(line)) for line in text.split("\n")) and not matches_password
 
 
-def refuse_lost_users(conf, users, path):
+def validate_no_users_lost(conf, users, path):
     """Raise Unusable if the ACL file lacks users from redis.conf. The server would load only the ACL file."""
     defined = {words[1] for words in map(_split_line, read(path).split("\n")) if _is_user(words)}
     lost = sorted(set(users) - defined - {USER})
@@ -193,7 +195,7 @@ def refuse_lost_users(conf, users, path):
         )
 
 
-def refuse_wrong_rules(wanted, version):
+def validate_rules(wanted, version):
     """Raise Unusable if the installed server rejected the ACL rules of a user in the `wanted` settings."""
     for key, text in wanted.items():
         if key.startswith(redis_users.KEY) and text.startswith(redis_users.REFUSED):
@@ -201,10 +203,10 @@ def refuse_wrong_rules(wanted, version):
             raise Unusable(f"[ACL_RULES_REJECTED] redis_users: Redis {version} rejects the rules of {name}: {problem}")
 
 
-def with_users(text, previous_path, path):
+def migrate_user_lines(text, previous_path, path):
     """Return redis.conf without users if there is an ACL file (`path`), or else with those of the previous ACL file."""
     if path:
-        return redis_conf.without(text, ("user",))
+        return redis_conf.remove_directives(text, ("user",))
     if previous_path and os.path.exists(previous_path):
         text += "".join(
             line.strip() + "\n" for line in read(previous_path).split("\n") if _split_line(line)[0] == "user"
@@ -212,23 +214,23 @@ def with_users(text, previous_path, path):
     return text
 
 
-def with_ours(text, users, former=()):
+def replace_managed_users(text, users, former=()):
     """Return the text of an ACL file with the managed users replaced by `users`.
 
     Only for a file that no server uses yet. A running server writes the file itself with ACL SAVE.
     """
-    managed = redis_users.ours(
+    managed = redis_users.list_managed(
         [words[1] for words in map(_split_line, text.split("\n")) if _is_user(words)], users, former
     )
     kept = [
         line
-        for line in redis_conf.lines_of(text)
+        for line in redis_conf.split_lines(text)
         if not (_is_user(_split_line(line)) and _split_line(line)[1] in managed)
     ]
-    return "".join(line + "\n" for line in [*kept, *map(redis_users.line, users)])
+    return "".join(line + "\n" for line in [*kept, *map(redis_users.format_line, users)])
 
 
-def risks(path):
+def check_file_mode(path):
     """Return a warning if the file is world-readable: its hashes allow offline password guessing."""
     mode = os.stat(path).st_mode
     return (
@@ -238,20 +240,20 @@ def risks(path):
     )
 
 
-def for_shadow(text):
+def adapt_for_temporary_server(text):
     """Return the ACL file with an unrestricted `default` user for the temporary server. Line numbers are preserved."""
     lines = []
     for line in text.split("\n"):
         words = _split_line(line)
-        lines.append(" ".join(["user", STAND_IN, *words[2:]]) if _is_default(words) else line)
+        lines.append(" ".join(["user", DEFAULT_USER_ALIAS, *words[2:]]) if _is_default(words) else line)
     return "\n".join([*lines, f"user {USER} on nopass ~* +@all", ""])
 
 
-def refuse_complaint(output, temporary_path, path):
+def raise_acl_errors(output, temporary_path, path):
     """Raise Unusable if the temporary server's output reports ACL errors. It read the file as `temporary_path`."""
     found = re.search(r"because of ACL errors: (.*?)( WARNING: ACL errors detected.*)?$", output, re.MULTILINE)
     if found:
-        words = found[1].replace(temporary_path, path).replace(STAND_IN, USER).strip(" .")
+        words = found[1].replace(temporary_path, path).replace(DEFAULT_USER_ALIAS, USER).strip(" .")
         raise Unusable(f"[ACL_FILE_REJECTED] Redis rejects {_describe_file(path)} and would not start: {words}")
 
 

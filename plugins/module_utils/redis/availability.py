@@ -5,14 +5,14 @@ import typing
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, tls, topology, writes
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state, slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as cluster_observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import shape, slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import quorum
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import check_quorum
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 
@@ -31,9 +31,9 @@ def find_problems(params, states=None) -> list[str]:
 
     If `states` is a dictionary, it receives {host: NodeState}.
     """
-    local = {"host": params["host"], "address": connectable(params["addresses"][0]), "port": params["port"]}
+    local = {"host": params["host"], "address": to_connect_address(params["addresses"][0]), "port": params["port"]}
     deployment: typing.Any = params["deployment"] or {"mode": modes.STANDALONE.name, "nodes": [local], "sentinels": []}
-    mode = modes.of_deployment(deployment)
+    mode = modes.get_deployment_mode(deployment)
 
     def query(node):
         return _query_instance(local if node["host"] == local["host"] else node, params["password"], mode.has_slots)
@@ -41,7 +41,7 @@ def find_problems(params, states=None) -> list[str]:
     with ThreadPoolExecutor(max_workers=16) as pool:
         replies = pool.map(query, deployment["nodes"])
         sentinels = list(pool.map(lambda node: _query_sentinel(node, deployment, params), deployment["sentinels"]))
-        members = dict(zip(map(topology.endpoint_of, deployment["nodes"]), replies))
+        members = dict(zip(map(topology.get_endpoint, deployment["nodes"]), replies))
     if states is not None:
         states.update({member.host: member.state for member in members.values()})
     if mode.has_slots:
@@ -52,25 +52,27 @@ def find_problems(params, states=None) -> list[str]:
 
 def _query_instance(node, password, has_slots) -> Member:
     try:
-        client = redis_server.reach(node["address"], node["port"], [password], topology.TIMEOUT)
+        client = redis_server.connect_remote(node["address"], node["port"], [password], topology.TIMEOUT)
         with contextlib.closing(client):
             info = client.info()
-            state = topology.node_state(info)
+            state = topology.parse_node_state(info)
             if state["loading"]:
                 return Member(node["host"], {"answers": False, "why": "loading its data"})
             errors = tuple(_find_write_errors(node["host"], client, info)) if state["role"] == "primary" else ()
-            return Member(node["host"], state, cluster_observe.view(client, info) if has_slots else None, errors)
+            return Member(
+                node["host"], state, cluster_observe.observe_view(client, info) if has_slots else None, errors
+            )
     except ERRORS as error:
         return Member(node["host"], {"answers": False, "why": str(error)})
 
 
 def _find_write_errors(host, client, info):
-    settings = pairs([word for name in writes.SETTINGS for word in client.execute_command("CONFIG", "GET", name)])
+    settings = parse_pairs([word for name in writes.SETTINGS for word in client.execute_command("CONFIG", "GET", name)])
     databases = [value for name, value in info.items() if name.startswith("db") and name[2:].isdigit()]
     if writes.is_out_of_memory(info, *(sum(each[kind] for each in databases) for kind in ("keys", "expires"))):
         yield (
-            f"[REDIS_OUT_OF_MEMORY] {host} rejects writes: it uses {size(info['used_memory'])}, maxmemory is "
-            f"{size(info['maxmemory'])}, and {info['maxmemory_policy']} cannot evict a key. Raise maxmemory."
+            f"[REDIS_OUT_OF_MEMORY] {host} rejects writes: it uses {format_size(info['used_memory'])}, maxmemory is "
+            f"{format_size(info['maxmemory'])}, and {info['maxmemory_policy']} cannot evict a key. Raise maxmemory."
         )
     if writes.is_blocked_by_snapshot(info, settings) or writes.is_blocked_by_aof(info):
         yield (
@@ -86,14 +88,14 @@ def _find_write_errors(host, client, info):
 
 def _query_sentinel(node, deployment, params):
     """Return a SentinelState whose `quorum` is empty if this Sentinel could lead a failover."""
-    name, passwords = topology.monitor_name(deployment), [params["sentinel_password"]]
+    name, passwords = topology.get_monitor_name(deployment), [params["sentinel_password"]]
     state = topology.observe_sentinel(node, name, passwords)
     if not state["primary"]:
         return {**state, "quorum": state.get("why", f"does not monitor {name}")}
     try:
-        client = redis_server.reach(node["address"], node["port"], passwords, topology.TIMEOUT, sentinel=True)
+        client = redis_server.connect_remote(node["address"], node["port"], passwords, topology.TIMEOUT, sentinel=True)
         with contextlib.closing(client):
-            return {**state, "quorum": quorum(client, name)}
+            return {**state, "quorum": check_quorum(client, name)}
     except ERRORS as error:
         return {**state, "quorum": str(error)}
 
@@ -117,7 +119,9 @@ def _check_sentinels(deployment, members, states):
         reasons = "; ".join(f"{host}: {state['quorum']}" for host, state in sentinels.items() if state["quorum"])
         return [f"[SENTINEL_NO_QUORUM] the Sentinels have no quorum, so failover is impossible ({reasons})"]
     nodes = {endpoint: member.state for endpoint, member in members.items()}
-    decision = topology.decide(deployment, tls.by_one_door({"nodes": nodes, "sentinels": quorate}, deployment))
+    decision = topology.determine_primary(
+        deployment, tls.normalize_endpoints({"nodes": nodes, "sentinels": quorate}, deployment)
+    )
     if decision.primary and not all("s_down" in state["flags"] for state in quorate.values()):
         return []
     reason = f"they consider {members[decision.primary].host} down" if decision.primary else text_of(decision.why)
@@ -127,7 +131,7 @@ def _check_sentinels(deployment, members, states):
 def _check_cluster(members):
     running = {member.view["id"]: member for member in members.values() if member.view}
     views = [member.view for member in running.values()]
-    owners = shape.owners(views)
+    owners = cluster_state.compute_slot_owners(views)
     # A node that is not in the inventory counts as available until its peers suspect it.
     lost = {
         node_id
@@ -135,10 +139,10 @@ def _check_cluster(members):
         for node_id, peer in view["knows"].items()
         if node_id not in running and (peer["endpoint"] in members or {"fail", "fail?", "noaddr"} & set(peer["flags"]))
     }
-    uncovered = slots.ranges(slot for slot, owner in enumerate(owners) if owner is None or owner in lost)
+    uncovered = slots.to_ranges(slot for slot, owner in enumerate(owners) if owner is None or owner in lost)
     if uncovered:
         down = "".join(f"; {member.host}: {member.state['why']}" for member in members.values() if not member.view)
-        yield f"[CLUSTER_SLOTS_UNCOVERED] no available primary serves {slots.shown(uncovered)}{down}"
+        yield f"[CLUSTER_SLOTS_UNCOVERED] no available primary serves {slots.format_ranges(uncovered)}{down}"
     for node_id, member in running.items():
         if not uncovered and not member.view["ok"] and len(member.view["knows"]) > 1:
             yield f"[CLUSTER_STATE_FAIL] {member.host} rejects all clients (CLUSTERDOWN)"

@@ -9,8 +9,8 @@ import subprocess
 import time
 import typing
 
-from ..host.endpoint import connectable
-from .connection import Client, RedisError, pairs
+from ..host.endpoint import to_connect_address
+from .connection import Client, RedisError, parse_pairs
 
 # Error prefixes that show a successful login to a server that is temporarily unable to serve requests.
 LOGGED_IN_ERRORS = ("MISCONF", "MASTERDOWN", "BUSY", "LOADING", "Redis is loading")
@@ -45,18 +45,18 @@ def is_installed():
 
 def installed_version():
     """Return the version of the installed server, or "" if there is none."""
-    return version_of(BINARY) if is_installed() else ""
+    return read_version(BINARY) if is_installed() else ""
 
 
 @functools.cache
-def version_of(binary):
+def read_version(binary):
     """Return the version of a server or Sentinel binary. Caching is safe because no module installs packages."""
     output = subprocess.run([binary, "--version"], capture_output=True, text=True, check=True).stdout
     match = re.search(r"v=(\S+)", output)
     return match[1] if match else ""
 
 
-def series(version):
+def parse_series(version):
     """Return [major, minor] of a version, for comparisons."""
     return [int(part) for part in version.split(".")[:2]]
 
@@ -69,7 +69,7 @@ def _user_exists(user):
     return True
 
 
-def reach(host, port, passwords, seconds, sentinel=False):
+def connect_remote(host, port, passwords, seconds, sentinel=False):
     """Return a client of a remote server or Sentinel, with a timeout of `seconds` for each command.
 
     Raises WrongPassword if it rejects all passwords, and ConnectionError if it does not respond.
@@ -89,7 +89,7 @@ def connect(addresses, ports, passwords, seconds=10, sentinel=False):
 
     Raises WrongPassword if a server rejects all passwords, and ConnectionError if none responds.
     """
-    endpoints = list(dict.fromkeys(itertools.product(map(connectable, addresses), map(int, ports))))
+    endpoints = list(dict.fromkeys(itertools.product(map(to_connect_address, addresses), map(int, ports))))
     deadline = time.monotonic() + seconds
     while True:
         client = _connect_first(endpoints, list(dict.fromkeys(passwords)), username=SENTINEL_USER if sentinel else None)
@@ -108,7 +108,7 @@ def _connect_first(endpoints, passwords, **options):
             client.execute_command("PING")
             return client
         except RedisError as error:
-            if serves(error):
+            if is_logged_in_error(error):
                 return client
             login_error = error
         except OSError:
@@ -118,26 +118,26 @@ def _connect_first(endpoints, passwords, **options):
     return None
 
 
-def serves(error):
+def is_logged_in_error(error):
     """Whether an error reply shows that the login succeeded, although the server cannot serve requests now."""
     return str(error).startswith(LOGGED_IN_ERRORS)
 
 
-def ports(settings):
+def list_ports(settings):
     """Return the ports that are enabled in a server's settings, the plaintext port first."""
     return [int(settings[name]) for name in ("port", "tls-port") if settings.get(name, "0") != "0"]
 
 
-def open_to_everybody(addresses, port_numbers):
+def find_unprotected_addresses(addresses, port_numbers):
     """Return the addresses at which a server accepts commands without a password on one of `port_numbers`."""
     open_addresses = []
-    for address, port in itertools.product(dict.fromkeys(map(connectable, addresses)), port_numbers):
+    for address, port in itertools.product(dict.fromkeys(map(to_connect_address, addresses)), port_numbers):
         client = Client(address, port, connect_seconds=2, seconds=2)
         try:
             client.execute_command("PING")
             open_addresses.append(address)
         except RedisError as error:
-            if serves(error):
+            if is_logged_in_error(error):
                 open_addresses.append(address)
         except OSError:
             continue
@@ -146,10 +146,10 @@ def open_to_everybody(addresses, port_numbers):
     return open_addresses
 
 
-def running(client):
+def read_running_settings(client):
     """Return the settings of a running server as {directive: string}."""
-    reply = pairs(client.execute_command("CONFIG", "GET", "*"))
-    reply.update(pairs(client.execute_command("CONFIG", "GET", _HIDDEN_DIRECTIVE)))
+    reply = parse_pairs(client.execute_command("CONFIG", "GET", "*"))
+    reply.update(parse_pairs(client.execute_command("CONFIG", "GET", _HIDDEN_DIRECTIVE)))
     settings = {name: "" if text is None else str(text) for name, text in reply.items() if name not in _NOT_SETTINGS}
     # CONFIG GET omits these two directives, so they are compared by their effect: the names of commands and modules.
     settings["rename-command"] = " ".join(sorted(_list_commands(client)))
@@ -179,7 +179,7 @@ def wait_loaded(client, seconds=3600):
 
 def set_live(client, values, version):
     """Apply {directive: value} with CONFIG SET: atomically since Redis 7.0, and one directive at a time before."""
-    if series(version) >= [7, 0]:
+    if parse_series(version) >= [7, 0]:
         client.execute_command("CONFIG", "SET", *[word for pair in values.items() for word in pair])
         return
     for name, text in values.items():
@@ -220,7 +220,7 @@ def _start_child(client, command, seconds):
     """Start a background save or rewrite. The server allows one child process, and may start its own at any time."""
     deadline = time.monotonic() + seconds
     while True:
-        let_stop(client, seconds)
+        wait_until_stoppable(client, seconds)
         _wait_saved(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
         try:
             client.execute_command(command)
@@ -231,7 +231,7 @@ def _start_child(client, command, seconds):
         time.sleep(0.1)
 
 
-def let_stop(client, seconds=3600):
+def wait_until_stoppable(client, seconds=3600):
     """Wait for any AOF rewrite. A server refuses to shut down while it writes its first AOF, as a new replica does.
 
     See "Writing initial AOF, can't exit" in prepareForShutdown() in src/server.c.

@@ -6,11 +6,11 @@ failure at the next reconnect.
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 
-TOOLKIT = ("acl", "auth", "bgsave", "command", "config", "info", "module", "ping")
-LINKS = ("client", "psync", "replconf", "role", "sync", "wait")
-REPLICATION = (*LINKS, "failover", "replicaof")
+MANAGEMENT = ("acl", "auth", "bgsave", "command", "config", "info", "module", "ping")
+REPLICATION_LINK = ("client", "psync", "replconf", "role", "sync", "wait")
+REPLICATION = (*REPLICATION_LINK, "failover", "replicaof")
 # Slot migration sends keys from one node to another.
-CLUSTER = (*LINKS, "asking", "cluster", "migrate", "restore-asking")
+CLUSTER = (*REPLICATION_LINK, "asking", "cluster", "migrate", "restore-asking")
 SENTINEL = ("exec", "hello", "multi", "publish", "script", "slaveof", "subscribe")
 
 # Commands that applications do not use.
@@ -24,13 +24,13 @@ CLIENTS = "+@connection +@transaction -@dangerous"
 CLIENTS_OF_CLUSTER = "+readonly +asking +command +cluster|slots +cluster|shards +cluster|nodes"
 
 
-def needed(mode):
+def list_required(mode):
     """Return {command: the component that requires it} for a deployment mode."""
-    found = dict.fromkeys(TOOLKIT, "Cistern")
-    if modes.of(mode).replicated:
+    found = dict.fromkeys(MANAGEMENT, "Cistern")
+    if modes.get_mode(mode).replicated:
         found.update(dict.fromkeys(REPLICATION, "replication"))
-    if modes.of(mode).has_sentinels:
+    if modes.get_mode(mode).has_sentinels:
         found.update(dict.fromkeys(SENTINEL, "Sentinel"))
-    if modes.of(mode).has_slots:
+    if modes.get_mode(mode).has_slots:
         found.update(dict.fromkeys(CLUSTER, "the cluster"))
     return found

@@ -9,7 +9,7 @@ from ..host import secrets
 SERVER_OWNED = ("replicaof", "slaveof", "user")
 
 # The header of a generated file; a file without it was made by the package or by the operator.
-MARK = "Written by Cistern"
+HEADER_MARKER = "Written by Cistern"
 
 _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", "b": "\b", "a": "\a"}
 _HEX = re.compile(r"\\x([0-9a-fA-F]{2})")
@@ -17,7 +17,7 @@ _HEX = re.compile(r"\\x([0-9a-fA-F]{2})")
 SPACES, _ENDS = " \t\n\r\v\f", " \t\n\r"
 
 
-def lines_of(text):
+def split_lines(text):
     """Split a file into lines as the server does, at line feeds only."""
     found = text.split("\n")
     return found if found[-1] else found[:-1]
@@ -67,9 +67,9 @@ def _read_argument(raw, index):
     return word, index
 
 
-def directives(text):
+def parse_directives(text):
     """Yield (name, arguments, line) of each directive; a line that cannot be split has None for arguments."""
-    for line in lines_of(text):
+    for line in split_lines(text):
         if line.strip(SPACES) and not line.lstrip(SPACES).startswith("#"):
             try:
                 words = split_arguments(line)
@@ -79,30 +79,30 @@ def directives(text):
                 yield words[0].lower(), words[1:], line
 
 
-def value(text, name, default=None):
+def get_value(text, name, default=None):
     """Return the arguments of the last occurrence of a directive, joined with spaces."""
-    found = [args for key, args, _line in directives(text) if key == name and args]
+    found = [args for key, args, _line in parse_directives(text) if key == name and args]
     return " ".join(found[-1]) if found else default
 
 
-def without(text, names):
+def remove_directives(text, names):
     """Return the text without the lines of these directives."""
-    drop = {line for name, _args, line in directives(text) if name in names}
-    return "".join(line + "\n" for line in lines_of(text) if line not in drop)
+    drop = {line for name, _args, line in parse_directives(text) if name in names}
+    return "".join(line + "\n" for line in split_lines(text) if line not in drop)
 
 
-def only(text, names):
+def select_directives(text, names):
     """Return the lines of these directives."""
-    return "".join(line + "\n" for name, _args, line in directives(text) if name in names)
+    return "".join(line + "\n" for name, _args, line in parse_directives(text) if name in names)
 
 
-def replicaof(text):
+def get_replicaof(text):
     """Return the configured primary as "address port", or "" if the server starts as a primary."""
-    found = value(text, "replicaof", value(text, "slaveof", ""))
+    found = get_value(text, "replicaof", get_value(text, "slaveof", ""))
     return "" if found.lower() == "no one" else found.lower().replace(". ", " ")
 
 
-def with_server_lines(text, on_disk, follow=None, ours=()):
+def merge_server_lines(text, on_disk, follow=None, ours=()):
     """Return the generated `text` plus the server-owned lines of the file `on_disk`.
 
     The line for `default` is dropped: CONFIG REWRITE adds it, and its old password hash would override a new
@@ -111,28 +111,28 @@ def with_server_lines(text, on_disk, follow=None, ours=()):
     """
     if follow is not None:
         text += f"replicaof {follow}\n" if follow else ""
-        on_disk = without(on_disk, ("replicaof", "slaveof"))
+        on_disk = remove_directives(on_disk, ("replicaof", "slaveof"))
     kept = [
         line
-        for name, args, line in directives(on_disk)
+        for name, args, line in parse_directives(on_disk)
         if name in SERVER_OWNED and not (name == "user" and args and args[0] in ("default", *ours))
     ]
     return text + "".join(line + "\n" for line in kept)
 
 
-def paths(text):
+def resolve_written_paths(text):
     """Return {path: path with symlinks resolved} for the files and directories that the server writes."""
-    found = {name: value(text, name) for name in ("dir", "logfile", "unixsocket", "aclfile")}
-    files = [value(text, name) for name in ("dbfilename", "appenddirname", "appendfilename")]
+    found = {name: get_value(text, name) for name in ("dir", "logfile", "unixsocket", "aclfile")}
+    files = [get_value(text, name) for name in ("dbfilename", "appenddirname", "appendfilename")]
     written = [path for path in found.values() if path]
     written += [os.path.join(found["dir"], name) for name in files if found["dir"] and name]
     return {os.path.normpath(path): os.path.realpath(path) for path in written}
 
 
-def masked(text):
+def mask_secrets(text):
     """Return the text with the arguments of secret directives hidden."""
     lines = []
-    for line in lines_of(text):
+    for line in split_lines(text):
         words = line.split(None, 1)
         lines.append(f"{words[0]} {secrets.HIDDEN}" if len(words) > 1 and words[0].lower() in secrets.REDIS else line)
     return "".join(line + "\n" for line in lines)

@@ -19,7 +19,7 @@ import time
 import typing
 
 from ..host import libraries
-from ..host.endpoint import connectable
+from ..host.endpoint import to_connect_address
 from . import trust
 
 # A command may have to wait for a fork or a slow disk.
@@ -38,7 +38,7 @@ READ_ONLY_COMMANDS = {
     *(f"SENTINEL {name}" for name in ("CKQUORUM", "MASTER", "MASTERS", "REPLICAS", "SENTINELS")),
     *(f"CLUSTER {name}" for name in ("COUNTKEYSINSLOT", "GETKEYSINSLOT", "INFO", "MYID", "NODES")),
 }
-MISSING = (
+LIBRARY_MISSING_MESSAGE = (
     f"[HOST_PYTHON_LIBRARY_MISSING] Cannot connect to Redis, because {sys.executable} cannot import redis-py. "
     "Run playbooks/redis.yml, or install the package python3-redis."
 )
@@ -57,7 +57,7 @@ class LibraryMissing(Exception):
     """
 
 
-class Refused(Exception):
+class ErrorReply(Exception):
     """An error reply to a Connection. The text is complete, including prefixes such as ERR, NOAUTH and MOVED."""
 
 
@@ -78,7 +78,7 @@ def import_redis():
         try:
             import redis.connection
         except Exception as error:  # A damaged installation can raise anything, including OSError.
-            raise LibraryMissing(f"{MISSING} Import error: {error}.") from error
+            raise LibraryMissing(f"{LIBRARY_MISSING_MESSAGE} Import error: {error}.") from error
         finally:
             if not is_searched:
                 sys.path.remove(libraries.PACKAGED)
@@ -119,8 +119,8 @@ def _open_tcp_socket(host, port, connect_seconds, seconds, certificate=(), allow
     redis-py's SSLConnection is unsuitable: it trusts the system's CAs in addition to the deployment's.
     """
     sock = socket.create_connection((host, port), timeout=connect_seconds)
-    if ca_file := trust.authorities(host, port):
-        sock = trust.encrypted(sock, host, ca_file, certificate, allow_expired)
+    if ca_file := trust.find_ca_file(host, port):
+        sock = trust.wrap_socket(sock, host, ca_file, certificate, allow_expired)
     sock.settimeout(seconds)
     sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     return sock
@@ -150,7 +150,7 @@ def _define_classes(redis):
     class Parser(redis.connection.DefaultParser):
         def parse_error(self, response):
             """Keep the prefix. redis-py would strip some, and treat LOADING and NOAUTH as connection failures."""
-            return Refused(response)
+            return ErrorReply(response)
 
     class SocketConnection(PooledConnection):
         """Uses a socket that the caller opens and closes, so redis-py can never reconnect."""
@@ -231,7 +231,7 @@ class Connection:
             try:
                 self.call("AUTH", *filter(None, [user]), password)
                 return
-            except Refused as error:
+            except ErrorReply as error:
                 if user == users[-1] or not str(error).startswith("WRONGPASS"):
                     raise
 
@@ -254,11 +254,11 @@ class Connection:
         """Whether the connection has been idle long enough for a server to close it."""
         return time.monotonic() - self._last_reply >= IDLE_SECONDS
 
-    def revived(self):
+    def reconnect_if_closed(self):
         """Reconnect if PING finds the connection closed, and return whether it was. No reply may be outstanding."""
         try:
             self.call("PING")
-        except Refused:  # For example MISCONF. The connection works.
+        except ErrorReply:  # For example MISCONF. The connection works.
             return False
         except OSError:
             self._connect()
@@ -296,9 +296,9 @@ class Connection:
 
     def call(self, *words):
         """Run one command and return its reply: bytes, an integer, None or a list."""
-        self.send(packed(*words))
+        self.send(pack_command(*words))
         [reply] = self.read_replies(1)
-        if isinstance(reply, Refused):
+        if isinstance(reply, ErrorReply):
             raise reply
         return reply
 
@@ -316,12 +316,12 @@ class Connection:
 
         redis-py cannot read the reply to SYNC: newlines precede it, it has no terminator, and it may exceed the memory.
         """
-        self.send(packed("SYNC"))
+        self.send(pack_command("SYNC"))
         with self._closing_on_failure(), self._socket.makefile("rb") as stream:
             while (header := stream.readline()) == b"\n":
                 yield b""
             if header.startswith(b"-"):
-                raise Refused(header[1:].decode(errors="replace").strip())
+                raise ErrorReply(header[1:].decode(errors="replace").strip())
             if not re.fullmatch(rb"\$\d+\r\n", header):
                 raise ConnectionError("the server did not send a snapshot")
             remaining = int(header[1:])
@@ -389,7 +389,7 @@ class Client:
         """
         with self._translating_errors():
             connection = self._open()
-            connection.send(b"".join(packed(*words) for words in commands))
+            connection.send(b"".join(pack_command(*words) for words in commands))
             replies = connection.read_replies(len(commands))
         _raise_first_error(replies)
         return ["" if reply is None else str(reply) for reply in decode_reply(replies)]
@@ -409,7 +409,7 @@ class Client:
     def _translating_errors(self):
         try:
             yield
-        except Refused as error:
+        except ErrorReply as error:
             raise RedisError(str(error).removeprefix("ERR ")) from error
         except BaseException:  # After a signal, too, a reply may be outstanding.
             self.close()
@@ -423,7 +423,7 @@ class Client:
         if self._connection is None:
             self._connection = Connection(**self._options)
         elif self._connection.idle():
-            self._connection.revived()
+            self._connection.reconnect_if_closed()
         return self._connection
 
 
@@ -438,7 +438,7 @@ def connect(addresses, port, password, username=None, db=0, seconds=10):
     options = {"port": port, "db": db, "password": password or None, **_select_resp2(redis)}
     options |= {"socket_connect_timeout": min(CONNECT_TIMEOUT_SECONDS, seconds), "socket_timeout": seconds}
     users, last_error = [username] if username or not password else list_login_users(port), None
-    for address in map(connectable, addresses):
+    for address in map(to_connect_address, addresses):
         for user in users:
             pool = redis.ConnectionPool(connection_class, host=address, username=user or None, **options)
             client = redis.Redis(connection_pool=pool)
@@ -455,7 +455,7 @@ def connect(addresses, port, password, username=None, db=0, seconds=10):
     raise redis.ConnectionError(f"cannot connect to {' or '.join(addresses)} port {port}: {last_error}")
 
 
-def packed(*words):
+def pack_command(*words):
     """Return a command in wire format. Strings may contain surrogate escapes, as file names do.
 
     Unlike redis-py's pack_command(), this needs no connection. Cache warming calls it for every key.
@@ -471,14 +471,14 @@ def decode_reply(reply, errors="replace"):
     return reply.decode(errors=errors) if isinstance(reply, bytes) else reply
 
 
-def pairs(reply):
+def parse_pairs(reply):
     """Return a reply of alternating names and values as a dictionary."""
     return dict(zip(reply[::2], reply[1::2]))
 
 
 def _raise_first_error(replies):
     for reply in replies:
-        if isinstance(reply, Refused):
+        if isinstance(reply, ErrorReply):
             raise RedisError(str(reply).removeprefix("ERR "))
 
 

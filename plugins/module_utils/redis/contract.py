@@ -74,7 +74,7 @@ class NodeState(_Answers, total=False):
     settings: dict[str, int]
 
 
-class ReplicaSeen(typing.TypedDict):
+class SentinelReplica(typing.TypedDict):
     priority: int
     age: int
     flags: list[str]
@@ -91,7 +91,7 @@ class SentinelState(_MonitorState, total=False):
     # only observed for a switchover; `quorum` is the error of SENTINEL CKQUORUM, or "" on success
     quorum: str
     tilt: bool
-    knows: dict[str, ReplicaSeen]
+    knows: dict[str, SentinelReplica]
 
 
 class View(typing.TypedDict):

@@ -12,7 +12,7 @@ from . import connection
 from .cluster import nodes as cluster_nodes
 from .connection import redis
 
-SECONDS = 2
+TIMEOUT_SECONDS = 2
 
 
 class Election(typing.NamedTuple):
@@ -27,10 +27,10 @@ def observe_shard(client):
     """Return the server's cluster_nodes.Shard, or None outside a cluster. `client` is a redis-py client."""
     if not int(client.info("cluster").get("cluster_enabled", 0)):
         return None
-    return cluster_nodes.shard(client.execute_command("CLUSTER", "NODES").decode())
+    return cluster_nodes.parse_shard(client.execute_command("CLUSTER", "NODES").decode())
 
 
-def with_its_keys(nodes, shard):
+def select_shard_nodes(nodes, shard):
     """Return the nodes that belong to the shard, or all nodes if `shard` is None."""
     return [node for node in nodes if _get_endpoint(node) in shard.members] if shard else nodes
 
@@ -43,10 +43,10 @@ def elect(replication, me, nodes, in_sync=None, is_up=None):
     others = sorted((node for node in nodes if node["host"] != me), key=lambda each: each["host"])
     if replication["role"] == "master":
         return _elect_on_primary(replication, me, others, in_sync)
-    if not loaded(replication):
+    if not is_synchronized(replication):
         return Election(False, "replica", f"{me} is disconnected from its primary or still loading its data")
     primary = endpoint_key(replication["master_host"], replication["master_port"])
-    comes_before = in_sync or is_up or answers
+    comes_before = in_sync or is_up or is_reachable
     for node in others:
         if node["host"] < me and _get_endpoint(node) != primary and comes_before(node):
             return Election(False, "replica", f"the replica {node['host']} is scanned because it sorts before {me}")
@@ -80,7 +80,7 @@ def _list_online_replicas(replication):
     }
 
 
-def loaded(replication):
+def is_synchronized(replication):
     """Whether a replica's link is up and its synchronization has finished."""
     return replication.get("master_link_status") == "up" and not int(replication.get("master_sync_in_progress", 0))
 
@@ -94,29 +94,29 @@ def _get_endpoint(node):
     return endpoint_key(node["address"], node["port"])
 
 
-def sync_probe(password, user=None):
+def make_sync_probe(password, user=None):
     """Return a function that logs in to a node and returns whether it is a synchronized replica."""
 
     def in_sync(node):
         # Fail fast if the node is down: redis-py may retry several times.
-        if not answers(node):
+        if not is_reachable(node):
             return False
         try:
-            client = connection.connect([node["address"]], node["port"], password, user, seconds=SECONDS)
+            client = connection.connect([node["address"]], node["port"], password, user, seconds=TIMEOUT_SECONDS)
             state = client.info("replication")
         except (redis.RedisError, OSError):
             return False
-        return state["role"] != "master" and loaded(state)
+        return state["role"] != "master" and is_synchronized(state)
 
     return in_sync
 
 
-def answers(node):
+def is_reachable(node):
     """Whether the node responds to PING, even if only with NOAUTH."""
     try:
-        with connection.Connection(node["address"], node["port"], seconds=SECONDS, allow_expired=False) as link:
+        with connection.Connection(node["address"], node["port"], seconds=TIMEOUT_SECONDS, allow_expired=False) as link:
             return link.call("PING") == b"PONG"
-    except connection.Refused as error:
+    except connection.ErrorReply as error:
         return str(error).startswith("NOAUTH")
     except OSError:
         return False

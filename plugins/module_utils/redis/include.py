@@ -4,14 +4,14 @@ import contextlib
 import glob
 import os
 
-from ..host import folders
+from ..host import directories
 from . import conf as redis_conf
 
 # The maximum nesting depth, which stops include cycles.
-DEPTH = 16
+MAX_DEPTH = 16
 # {directive: remedy} for directives that are forbidden in included files. They determine the instance's role, need
 # inventory validation, or would be duplicated in the main file by CONFIG REWRITE.
-NOT_THERE = {
+FORBIDDEN_DIRECTIVES = {
     "replicaof": "remove it, because Cistern manages replication",
     "slaveof": "remove it, because Cistern manages replication",
     "cluster-enabled": "remove it and set redis_mode",
@@ -29,7 +29,7 @@ class Unreadable(Exception):
     """An included file that the server could not read, or that contains a forbidden directive."""
 
 
-def expanded(text, user=None, parents=()):
+def expand_includes(text, user=None, parents=()):
     """Return the text with each include line replaced by the file's content. `user` is the server's OS account.
 
     A glob pattern expands to all matching files in sorted order, and may match none (since Redis 7.0; loadServerConfig
@@ -37,12 +37,12 @@ def expanded(text, user=None, parents=()):
     """
     current_file = parents[-1] if parents else ""
     lines = []
-    for number, line in enumerate(redis_conf.lines_of(text), 1):
-        name, words = next(((name, args or []) for name, args, _line in redis_conf.directives(line)), ("", []))
-        if parents and name in NOT_THERE:
+    for number, line in enumerate(redis_conf.split_lines(text), 1):
+        name, words = next(((name, args or []) for name, args, _line in redis_conf.parse_directives(line)), ("", []))
+        if parents and name in FORBIDDEN_DIRECTIVES:
             raise Unreadable(
                 f"[REDIS_INCLUDE_FORBIDDEN_DIRECTIVE] {current_file} line {number} must not set {name}: "
-                f"{NOT_THERE[name]}"
+                f"{FORBIDDEN_DIRECTIVES[name]}"
             )
         if name == "include" and len(words) == 1:
             if parents and not os.path.isabs(words[0]):
@@ -58,9 +58,9 @@ def expanded(text, user=None, parents=()):
 
 def locate_lines(path, text, parents=()):
     """Yield (path, line number, line) for a configuration and its readable includes, without validating them."""
-    for number, line in enumerate(redis_conf.lines_of(text), 1):
+    for number, line in enumerate(redis_conf.split_lines(text), 1):
         yield path, number, line
-        pattern = redis_conf.value(line, "include") if "include" in line.lower() else None
+        pattern = redis_conf.get_value(line, "include") if "include" in line.lower() else None
         for included in _expand_pattern(pattern) if pattern and path not in parents else ():
             with contextlib.suppress(OSError), open(included, encoding="utf-8", errors="surrogateescape") as file:
                 yield from locate_lines(included, file.read(), (*parents, path))
@@ -72,7 +72,7 @@ def _expand_pattern(pattern):
 
 def _read_included(path, user, parents):
     path = os.path.normpath(path)
-    if path in parents or len(parents) >= DEPTH:
+    if path in parents or len(parents) >= MAX_DEPTH:
         raise Unreadable(f"[REDIS_INCLUDE_CYCLE] {path} includes itself through {' and '.join(parents)}")
     origin = f"{path} ({f'included by {parents[-1]}' if parents else 'include in redis_config'})"
     try:
@@ -83,10 +83,10 @@ def _read_included(path, user, parents):
             f"[REDIS_INCLUDE_UNREADABLE] {origin} cannot be read ({error.strerror}); create the file or remove the "
             "include"
         ) from error
-    reason = folders.unreadable(path, user) if user else ""
+    reason = directories.explain_unreadable(path, user) if user else ""
     if reason:
         raise Unreadable(
             f"[REDIS_INCLUDE_PERMISSION_DENIED] {origin} cannot be read by the server: {reason}; make it readable for "
             f"{user}"
         )
-    return expanded(text, user, (*parents, path))
+    return expand_includes(text, user, (*parents, path))

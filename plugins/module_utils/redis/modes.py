@@ -31,15 +31,15 @@ _MODES = (
 )
 NAMES = tuple(mode.name for mode in _MODES)
 LINKED = tuple(mode.name for mode in _MODES if mode.linked)
-DIVIDED = tuple(mode.name for mode in _MODES if mode.has_slots)
+SHARDED = tuple(mode.name for mode in _MODES if mode.has_slots)
 # Stands for an invalid redis_mode until validation rejects it.
 UNKNOWN = Mode("", False, False, False, False, "", False)
 
 
-def of(name):
+def get_mode(name):
     """Return the mode with this name, or UNKNOWN."""
     return next((mode for mode in _MODES if mode.name == name), UNKNOWN)
 
 
-def of_deployment(deployment):
-    return of(deployment["mode"])
+def get_deployment_mode(deployment):
+    return get_mode(deployment["mode"])

@@ -19,31 +19,31 @@ LINKED = "linked"
 LEVELS = ("off", "both", LINKED, "required")
 # After failover-timeout (in milliseconds), Sentinel reconfigures a replica that uses a different port of the primary
 # than Sentinel does. This value allows one day between the move of the replicas and that of the Sentinels.
-PATIENT = ("failover-timeout", "86400000")
+MIGRATION_FAILOVER_TIMEOUT = ("failover-timeout", "86400000")
 
 
-def level(settings):
+def detect_level(settings):
     """Return a server's level from its CONFIG GET settings, or "" if there are no settings.
 
     A server whose certificate Cistern does not manage has the level `off`.
     """
     if not settings:
         return ""
-    if settings.get("tls-port", "0") == "0" or not settings.get("tls-cert-file", "").startswith(trust.FOLDER):
+    if settings.get("tls-port", "0") == "0" or not settings.get("tls-cert-file", "").startswith(trust.DIRECTORY):
         return LEVELS[0]
     if settings.get("port") == "0":
         return LEVELS[3]
     return LINKED if "yes" in (settings.get("tls-replication"), settings.get("tls-cluster")) else LEVELS[1]
 
 
-def doors_of(nodes) -> dict[str, str]:
+def map_alternative_endpoints(nodes) -> dict[str, str]:
     """Return {alternative endpoint: declared endpoint} for the instances that have a plaintext and a TLS port."""
     return {node["other"]: Endpoint(node["address"], node["port"]).key() for node in nodes if "other" in node}
 
 
-def node_by_one_door(view: NodeView, nodes) -> NodeView:
+def normalize_node_endpoints(view: NodeView, nodes) -> NodeView:
     """Return a cluster node's view with each of `nodes` identified by its declared endpoint."""
-    declared = doors_of(nodes)
+    declared = map_alternative_endpoints(nodes)
     if not declared or "knows" not in view:
         return view
     known = {
@@ -53,9 +53,9 @@ def node_by_one_door(view: NodeView, nodes) -> NodeView:
     return typing.cast("NodeView", {**view, "knows": known})
 
 
-def by_one_door(view: View, deployment: Deployment) -> View:
+def normalize_endpoints(view: View, deployment: Deployment) -> View:
     """Return a deployment's view with each instance identified by its declared endpoint."""
-    declared = doors_of(deployment["nodes"])
+    declared = map_alternative_endpoints(deployment["nodes"])
     if not declared:
         return view
 

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import 
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import (
     Deployment,
     Node,
@@ -28,7 +28,7 @@ HAS_REPLICAS = "it has replicas"
 PROMOTED = "it was promoted"
 AWAITED_BY_REPLICAS = "the replicas are waiting for an unreachable primary"
 ONLY_ONE_WITH_KEYS = "it is the only instance with keys"
-FIRST_DAY = "no primary exists yet"
+NEW_DEPLOYMENT = "no primary exists yet"
 
 
 class Decision(typing.NamedTuple):
@@ -48,54 +48,54 @@ def endpoint_key(address, port) -> str:
     return Endpoint(address, port).key()
 
 
-def endpoint_of(each: Node) -> str:
+def get_endpoint(each: Node) -> str:
     return endpoint_key(each["address"], each["port"])
 
 
-def monitor_name(deployment) -> str:
+def get_monitor_name(deployment) -> str:
     """Return the name under which Sentinels monitor a deployment."""
     return deployment.get("monitor") or deployment["name"]
 
 
-def names(deployment: Deployment) -> dict[str, str]:
+def map_endpoints_to_hosts(deployment: Deployment) -> dict[str, str]:
     """Return {endpoint: inventory host} of the instances."""
-    return {endpoint_of(node): node["host"] for node in deployment["nodes"]}
+    return {get_endpoint(node): node["host"] for node in deployment["nodes"]}
 
 
 # -- Observation
 
 
-def view(deployment: Deployment, passwords, sentinel_password, own=None) -> View:
+def observe_deployment(deployment: Deployment, passwords, sentinel_password, own=None) -> View:
     """Query all instances and Sentinels in parallel.
 
     `own` is the NodeState of the local instance, which is not queried, or None if it is stopped.
     """
-    nodes = [node for node in deployment["nodes"] if endpoint_of(node) != deployment["me"]]
+    nodes = [node for node in deployment["nodes"] if get_endpoint(node) != deployment["me"]]
     with ThreadPoolExecutor(max_workers=16) as pool:
         states = pool.map(lambda node: observe_node(node, passwords), nodes)
         sentinels = pool.map(
             # During a password change, a Sentinel may still use the instances' password.
-            lambda each: observe_sentinel(each, monitor_name(deployment), [sentinel_password, *passwords]),
+            lambda each: observe_sentinel(each, get_monitor_name(deployment), [sentinel_password, *passwords]),
             deployment["sentinels"],
         )
-        found = {endpoint_of(node): state for node, state in zip(nodes, states)}
-        found_sentinels = {endpoint_of(each): state for each, state in zip(deployment["sentinels"], sentinels)}
+        found = {get_endpoint(node): state for node, state in zip(nodes, states)}
+        found_sentinels = {get_endpoint(each): state for each, state in zip(deployment["sentinels"], sentinels)}
     if deployment["me"]:
         stopped: NodeState = {"answers": False, "why": "it is not running"}
         found[deployment["me"]] = own or stopped
-    return redis_tls.by_one_door({"nodes": found, "sentinels": found_sentinels}, deployment)
+    return redis_tls.normalize_endpoints({"nodes": found, "sentinels": found_sentinels}, deployment)
 
 
 def observe_node(node: Node, passwords) -> NodeState:
     """Return the state of an instance, or {answers: False, why} if it is unreachable."""
     try:
-        client = redis_server.reach(node["address"], node["port"], passwords, TIMEOUT)
-        return node_state(client.info())
+        client = redis_server.connect_remote(node["address"], node["port"], passwords, TIMEOUT)
+        return parse_node_state(client.info())
     except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:
         return {"answers": False, "why": str(error)}
 
 
-def node_state(info) -> NodeState:
+def parse_node_state(info) -> NodeState:
     """Convert the reply to INFO into a NodeState."""
     replica = info["role"] == "slave"
     attached = [info[key] for key in info if key.startswith("slave") and key[5:].isdigit()]
@@ -118,12 +118,12 @@ def node_state(info) -> NodeState:
 def observe_sentinel(sentinel: Node, name, passwords) -> SentinelState:
     """Return a Sentinel's state for the monitor `name`. `primary` is None if it has no such monitor."""
     try:
-        client = redis_server.reach(sentinel["address"], sentinel["port"], passwords, TIMEOUT, sentinel=True)
+        client = redis_server.connect_remote(sentinel["address"], sentinel["port"], passwords, TIMEOUT, sentinel=True)
         try:
-            state = pairs(client.execute_command("SENTINEL", "MASTER", name))
+            state = parse_pairs(client.execute_command("SENTINEL", "MASTER", name))
         except redis_server.RedisError:
             return {"answers": True, "primary": None, "flags": [], "replicas": []}
-        replicas = [pairs(each) for each in client.execute_command("SENTINEL", "REPLICAS", name)]
+        replicas = [parse_pairs(each) for each in client.execute_command("SENTINEL", "REPLICAS", name)]
         return {
             "answers": True,
             "primary": endpoint_key(state["ip"], state["port"]),
@@ -137,7 +137,7 @@ def observe_sentinel(sentinel: Node, name, passwords) -> SentinelState:
 # -- Evaluation
 
 
-def decide(deployment: Deployment, seen: View) -> Decision:
+def determine_primary(deployment: Deployment, seen: View) -> Decision:
     """Determine the primary from the Sentinels, else from the instances. Only a new deployment uses the inventory."""
     monitoring = {endpoint: state for endpoint, state in seen["sentinels"].items() if state["primary"]}
     if monitoring:
@@ -146,7 +146,7 @@ def decide(deployment: Deployment, seen: View) -> Decision:
 
 
 def _determine_from_sentinels(deployment: Deployment, seen: View, monitoring) -> Decision:
-    hosts = names(deployment)
+    hosts = map_endpoints_to_hosts(deployment)
     primaries = sorted({state["primary"] for state in monitoring.values()})
     names_text = ", ".join(hosts.get(each, each) for each in primaries)
     if any("failover_in_progress" in state["flags"] for state in monitoring.values()):
@@ -195,7 +195,7 @@ def _determine_from_servers(deployment: Deployment, seen: View) -> Decision:
     primaries = [endpoint for endpoint, state in nodes.items() if state["role"] == "primary"]
     followed = [endpoint for endpoint in primaries if endpoint in upstreams or nodes[endpoint]["replicas"]]
     if len(followed) > 1:
-        hosts = names(deployment)
+        hosts = map_endpoints_to_hosts(deployment)
         both = " and ".join(hosts[endpoint] for endpoint in sorted(followed))
         why = (
             f"[REDIS_MULTIPLE_PRIMARIES] {deployment['name']} has more than one primary with replicas, "
@@ -215,15 +215,15 @@ def _determine_from_servers(deployment: Deployment, seen: View) -> Decision:
     with_keys = [endpoint for endpoint in primaries if nodes[endpoint]["keys"]]
     if len(with_keys) == 1:
         return Decision(with_keys[0], True, ONLY_ONE_WITH_KEYS)
-    return Decision(deployment["initial"], True, FIRST_DAY)
+    return Decision(deployment["initial"], True, NEW_DEPLOYMENT)
 
 
-def out_of_sync(deployment: Deployment, seen: View, primary, behind=1 << 20) -> list[str]:
+def find_sync_problems(deployment: Deployment, seen: View, primary, behind=1 << 20) -> list[str]:
     """Return the replication problems that make a restart or switchover unsafe, as coded messages.
 
     A replica is in sync if it has loaded its data, its link is up, and it lags by at most `behind` bytes.
     """
-    hosts, problems = names(deployment), []
+    hosts, problems = map_endpoints_to_hosts(deployment), []
     primary_state = seen["nodes"].get(primary, {"answers": False, "why": "the primary is unknown"})
     if not primary_state["answers"] or primary_state["role"] != "primary":
         return [
@@ -251,12 +251,12 @@ def out_of_sync(deployment: Deployment, seen: View, primary, behind=1 << 20) -> 
     return problems
 
 
-def settle(observe_view, deployment: Deployment, seconds=30) -> tuple[View, Decision]:
+def wait_for_primary(observe_view, deployment: Deployment, seconds=30) -> tuple[View, Decision]:
     """Poll `observe_view()` until the primary is settled, for up to `seconds`. Return the last view and decision."""
     deadline = time.monotonic() + seconds
     while True:
         seen = observe_view()
-        decision = decide(deployment, seen)
+        decision = determine_primary(deployment, seen)
         if decision.settled or time.monotonic() > deadline:
             return seen, decision
         time.sleep(0.5)
@@ -266,7 +266,7 @@ def wait_in_sync(observe_view, deployment: Deployment, primary, seconds):
     """Poll `observe_view()` until all replicas are in sync. Raises TimeoutError with the remaining problems."""
     deadline = time.monotonic() + seconds
     while True:
-        problems = out_of_sync(deployment, observe_view(), primary)
+        problems = find_sync_problems(deployment, observe_view(), primary)
         if not problems:
             return
         if time.monotonic() > deadline:

@@ -15,30 +15,30 @@ import socket
 
 from ..host.endpoint import Endpoint
 
-FOLDER = "/etc/ssl/cistern-redis"
+DIRECTORY = "/etc/ssl/cistern-redis"
 # The base name of the machine's client certificate, and the systemd credential that passes its root-owned key to units.
 CLIENT, KEY_CREDENTIAL = "client", "redis.key"
 # OpenSSL's X509_V_FLAG_NO_CHECK_TIME, which Python does not define.
 VERIFY_NO_CHECK_TIME = 0x200000
-ENDPOINTS, AUTHORITIES = "endpoints", "ca.crt"
+ENDPOINTS, CA_FILE = "endpoints", "ca.crt"
 
 
-def authorities(host, port):
+def find_ca_file(host, port):
     """Return the path of the CA file for an endpoint, or "" if the endpoint does not use TLS."""
     try:
-        folders = sorted(os.listdir(FOLDER))
+        directories = sorted(os.listdir(DIRECTORY))
     except OSError:
         return ""
     key = Endpoint(str(host), int(port)).key().split()
     matches = [
         (name, machine)
-        for name in folders
-        for address, listed_port, *machine in _read_endpoints(os.path.join(FOLDER, name, ENDPOINTS))
+        for name in directories
+        for address, listed_port, *machine in _read_endpoints(os.path.join(DIRECTORY, name, ENDPOINTS))
         if [address, listed_port] == key
     ]
     if len({name for name, _machine in matches}) > 1:
         matches = [(name, machine) for name, machine in matches if all(map(_is_local_address, machine))] or matches
-    return os.path.join(FOLDER, matches[0][0], AUTHORITIES) if matches else ""
+    return os.path.join(DIRECTORY, matches[0][0], CA_FILE) if matches else ""
 
 
 def _read_endpoints(path):
@@ -61,14 +61,17 @@ def _is_local_address(address):
     return True
 
 
-def own(path):
+def find_client_certificate(path):
     """Return the paths (certificate, key) to present to servers that use this CA file, or None if none are readable.
 
     A Sentinel-only machine has a client certificate for only one of its deployments, which share a CA.
     """
-    own_folder, credentials = os.path.dirname(path), os.environ.get("CREDENTIALS_DIRECTORY")
+    own_directory, credentials = os.path.dirname(path), os.environ.get("CREDENTIALS_DIRECTORY")
     credential_keys = [os.path.join(credentials, KEY_CREDENTIAL)] if credentials else []
-    for certificate in [os.path.join(own_folder, f"{CLIENT}.crt"), *sorted(glob.glob(f"{FOLDER}/*/{CLIENT}.crt"))]:
+    for certificate in [
+        os.path.join(own_directory, f"{CLIENT}.crt"),
+        *sorted(glob.glob(f"{DIRECTORY}/*/{CLIENT}.crt")),
+    ]:
         for key in [*credential_keys, certificate[:-3] + "key"]:
             if os.path.exists(certificate) and os.access(key, os.R_OK):
                 return certificate, key
@@ -80,13 +83,13 @@ def _needs_name_check(host):
     return not str(host).startswith("127.") and str(host) not in ("::1", "localhost")
 
 
-def encrypted(sock, host, path, client_certificate=(), allow_expired=False):
+def wrap_socket(sock, host, path, client_certificate=(), allow_expired=False):
     """Wrap a connected socket in TLS. Raises OSError if the server's certificate is not trusted.
 
     Only the CAs in the file `path` are trusted, not the system's. `client_certificate` is (certificate, key), and
     defaults to the machine's. `allow_expired` lets a run connect in order to renew an expired certificate.
     """
-    client_certificate = client_certificate or own(path) or ()
+    client_certificate = client_certificate or find_client_certificate(path) or ()
     file_versions = tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (path, *client_certificate)))
     context = _create_context(path, _needs_name_check(host), client_certificate, allow_expired, file_versions)
     return context.wrap_socket(sock, server_hostname=str(host))

@@ -10,7 +10,7 @@ import os
 import secrets
 import shutil
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, folders
+from ansible_collections.cistern.core.plugins.module_utils.host import directories, files
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import ADMIN_USER
@@ -34,37 +34,38 @@ ALL = "*"
 DEFAULT = "default"
 # The rules of a disabled `default` user. Redis 6.0 checks its permissions when a client logs in with HELLO, as recent
 # versions of redis-py do (ACLCheckCommandPerm in src/acl.c).
-CLOSED = "off +hello"
+DISABLED_RULES = "off +hello"
 # In a settings dictionary, a user's key is this prefix plus its name.
 KEY = "user "
 # Prefixes the server's error message in place of the normalized rules.
 REFUSED = "(refused)"
 # Appended to the rules of a user whose password is not generated yet, so that they always compare as different.
-NOBODY = " (without a password)"
+NO_PASSWORD_SUFFIX = " (without a password)"
 FILE = {"owner": "root", "group": "root", "mode": "0600"}
 
 
-def password(path):
+def read_password(path):
     """Return the password in a file, or "" if the file does not exist."""
     found = files.observe([path])[path]
     return found["text"].strip() if found else ""
 
 
-def missing(users):
+def list_missing_passwords(users):
     """Return the names of service users whose password file is missing or has the wrong owner or mode."""
     programs = [user for user in users if user["path"]]
     found = files.observe([user["path"] for user in programs])
     return [
         user["name"]
         for user in programs
-        if not password(user["path"]) or files.differs({**FILE, "path": user["path"]}, found[user["path"]])
+        if not read_password(user["path"])
+        or files.list_differences({**FILE, "path": user["path"]}, found[user["path"]])
     ]
 
 
-def make(path):
+def generate_password(path):
     """Generate a password file if it is missing. If two instances on a host race, the first password wins."""
-    folders.make(os.path.dirname(path))
-    if os.path.exists(path) and not password(path):
+    directories.make(os.path.dirname(path))
+    if os.path.exists(path) and not read_password(path):
         os.unlink(path)
     if not os.path.exists(path):
         new = f"{path}.{os.getpid()}"
@@ -79,16 +80,16 @@ def make(path):
     os.chmod(path, int(FILE["mode"], 8))
 
 
-def rules(user):
+def build_rules(user):
     """Return a user's rules and password hashes as a list, for ACL SETUSER or a configuration line."""
-    text = password(user["path"]) if user["path"] else ""
+    text = read_password(user["path"]) if user["path"] else ""
     digests = [hashlib.sha256(text.encode()).hexdigest()] if text else user.get("digests", [])
     return ["on", *[f"#{digest}" for digest in digests], *user["rules"].split()]
 
 
-def of_version(users, version):
+def adapt_to_version(users, version):
     """Return the users with rules that this version supports. Channel rules require Redis 6.2."""
-    if not version or redis_server.series(version) >= [6, 2]:
+    if not version or redis_server.parse_series(version) >= [6, 2]:
         return users
     return [
         {**user, "rules": " ".join(word for word in user["rules"].split() if word[:1] != "&" and word != "allchannels")}
@@ -96,23 +97,23 @@ def of_version(users, version):
     ]
 
 
-def line(user):
+def format_line(user):
     """Return the user's line for redis.conf or an ACL file."""
-    return " ".join(["user", user["name"], *rules(user)])
+    return " ".join(["user", user["name"], *build_rules(user)])
 
 
-def ours(names, users, former=()):
+def list_managed(names, users, former=()):
     """Return the names of the managed users: all of `users`, and the existing `names` that must be removed."""
     removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
     return sorted((removable | {user["name"] for user in users}) - {DEFAULT})
 
 
-def in_file(text):
+def parse_users(text):
     """Return {name: list of rules} for the user lines in a configuration."""
-    return {args[0]: args[1:] for key, args, _line in redis_conf.directives(text) if key == "user" and args}
+    return {args[0]: args[1:] for key, args, _line in redis_conf.parse_directives(text) if key == "user" and args}
 
 
-def of_server(client):
+def read_users(client):
     """Return {name: normalized rules} for a server's users."""
     found = {}
     for entry in client.execute_command("ACL", "LIST"):
@@ -121,13 +122,13 @@ def of_server(client):
     return found
 
 
-def meanings(client, rules_of):
+def normalize_on_server(client, rules_of):
     """Return {key: normalized rules} for {key: rules}. Use only on a temporary server: this creates a user."""
     found = {}
     for key, words in rules_of.items():
         try:
             client.execute_command("ACL", "SETUSER", "shadow", "reset", *words)
-            found[key] = of_server(client)["shadow"]
+            found[key] = read_users(client)["shadow"]
         except redis_server.RedisError as error:
             found[key] = f"{REFUSED} {error}"
     return found
@@ -138,7 +139,7 @@ def _normalize(words):
     return " ".join(sorted(word for word in words if word != "sanitize-payload"))
 
 
-def differ(wanted, running):
+def plan_changes(wanted, running):
     """Return the steps that turn the users in the `running` settings into those in `wanted`. See KEY."""
     return [
         {"do": "user" if text else "remove user", "name": key[len(KEY) :]}
@@ -151,8 +152,8 @@ def apply(step, users, client):
     """Apply a step that creates, changes or removes a user, or generates its password."""
     user: dict = next((each for each in users if each["name"] == step["name"]), {})
     if step["do"] == "make password":
-        make(user["path"])
+        generate_password(user["path"])
     elif step["do"] == "user":
-        client.execute_command("ACL", "SETUSER", step["name"], "reset", *rules(user))
+        client.execute_command("ACL", "SETUSER", step["name"], "reset", *build_rules(user))
     else:
         client.execute_command("ACL", "DELUSER", step["name"])

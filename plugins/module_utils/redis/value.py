@@ -8,7 +8,7 @@ This module is installed on hosts, so it imports nothing else from the collectio
 
 import hashlib
 
-READS = {
+READ_COMMANDS = {
     "string": ("GET",),
     "list": ("LRANGE", "0", "-1"),
     "set": ("SMEMBERS",),
@@ -18,16 +18,16 @@ READS = {
 }
 
 
-def digest(call, key):
+def hash_value(call, key):
     """Return a hash of a key's value, or "" if the key is missing, has a module type, or changes its type meanwhile.
 
     `call(*words)` runs a command on one server. Only hashes obtained with the same client library are comparable.
     """
     kind = call("TYPE", key)
     kind = kind.decode() if isinstance(kind, bytes) else kind
-    if kind not in READS:
+    if kind not in READ_COMMANDS:
         return ""
-    command, *more = READS[kind]
+    command, *more = READ_COMMANDS[kind]
     try:
         value = call(command, key, *more)
     except Exception as error:  # The exception class depends on the client library.

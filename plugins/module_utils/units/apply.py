@@ -29,14 +29,14 @@ def _apply(step: Step):
             ["systemd-sysusers"], check=True, capture_output=True, text=True, timeout=COMMAND_TIMEOUT_SECONDS
         )
     elif step["do"] == "reload":
-        systemd.do("daemon-reload")
+        systemd.run_systemctl("daemon-reload")
     elif step["do"] == "stop":
-        systemd.do("disable", "--now", step["unit"])
+        systemd.run_systemctl("disable", "--now", step["unit"])
     elif step["do"] == "reload unit":
         began = time.time()
-        systemd.do("reload", step["unit"])
-        systemd.keep_read(step["unit"], began)
+        systemd.run_systemctl("reload", step["unit"])
+        systemd.record_reload_time(step["unit"], began)
     elif step["do"] == "wait":
         readiness.wait(step["unit"], step["for"])
     else:
-        systemd.do(step["do"], step["unit"])
+        systemd.run_systemctl(step["do"], step["unit"])

@@ -6,11 +6,11 @@ from ansible_collections.cistern.core.plugins.module_utils.units.contract import
 LINES = 3
 
 
-def sentences(want: Want) -> list[str]:
+def describe_failed_units(want: Want) -> list[str]:
     """Return a message with the last journal lines for each failed unit."""
     names = [name for unit in want["units"] if not unit["absent"] for name in _expand_timer(unit["name"])]
     return [
-        f"[UNIT_FAILED] {name} has failed; journal: {' | '.join(systemd.last_words(name).splitlines()[-LINES:])}"
+        f"[UNIT_FAILED] {name} has failed; journal: {' | '.join(systemd.read_journal_tail(name).splitlines()[-LINES:])}"
         for name, state in systemd.observe_all(names).items()
         if state["active"] == "failed"
     ]

@@ -9,11 +9,11 @@ import subprocess
 from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd
 from ansible_collections.cistern.core.plugins.module_utils.units import readiness
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import KEPT
+from ansible_collections.cistern.core.plugins.module_utils.units.plan import BACKUP_SUFFIX
 
 
 def observe(want: Want) -> Have:
-    swept = [path for pattern in want["sweep"] for path in sorted(glob.glob(pattern)) if KEPT not in path]
+    swept = [path for pattern in want["sweep"] for path in sorted(glob.glob(pattern)) if BACKUP_SUFFIX not in path]
     names = [unit["name"] for unit in want["units"]] + [os.path.basename(path) for path in swept]
     paths = [file["path"] for file in want["files"]]
     named = [path for unit in want["units"] for path in unit["files"] + unit["reloads"]]
@@ -29,11 +29,11 @@ def observe(want: Want) -> Have:
         "units": {
             name: {
                 **state,
-                "reloaded": systemd.last_read(name),
+                "reloaded": systemd.read_reload_time(name),
                 "intact": intact.get(name, True),
                 "ends": _is_crash_looping(state, ready.get(name)),
             }
-            for name, state in systemd.units_of_any_kind(names).items()
+            for name, state in systemd.observe_units(names).items()
         },
         "swept": swept,
         "aside": {}
@@ -53,16 +53,18 @@ def _is_intact(unit):
 
 
 def _is_crash_looping(state, address):
-    return bool(state["restarts"] and address and not readiness.answers(address))
+    return bool(state["restarts"] and address and not readiness.is_responding(address))
 
 
 def _is_unmanaged(path, file):
-    return bool(file) and file["kind"] == "file" and not files.as_packaged(path, file["text"])
+    return bool(file) and file["kind"] == "file" and not files.is_package_default(path, file["text"])
 
 
 def _choose_backup_path(path):
     """Return an unused backup path for a file."""
-    names = itertools.chain([path + KEPT], (f"{path}{KEPT}-{number}" for number in itertools.count(2)))
+    names = itertools.chain(
+        [path + BACKUP_SUFFIX], (f"{path}{BACKUP_SUFFIX}-{number}" for number in itertools.count(2))
+    )
     return next(name for name in names if not os.path.lexists(name))
 
 

@@ -31,7 +31,7 @@ UNITS = {
 }
 
 
-def wanted(params) -> tuple[Want, set[str]]:
+def parse_desired_state(params) -> tuple[Want, set[str]]:
     """Return (desired state, paths with secret content)."""
-    merged, secret = files.revealed(params["files"])
+    merged, secret = files.merge_secret_content(params["files"])
     return typing.cast("Want", {**params, "files": merged}), secret

@@ -9,8 +9,8 @@ from ansible_collections.cistern.core.plugins.module_utils.units.contract import
 
 UNITS, USERS = "/etc/systemd/system/", "/etc/sysusers.d/"
 # Suffix for backups of unmanaged files that existed before the first run.
-KEPT = ".before-cistern"
-SHOWN = 4
+BACKUP_SUFFIX = ".before-cistern"
+MAX_LISTED_WRITES = 4
 # This planner manages auxiliary services and generated files, never a Redis or PostgreSQL server or its data.
 STEP_HAZARDS = dict.fromkeys(
     ("keep", "stop", "write", "remove", "users", "reload", "start", "restart", "reload unit", "wait", "enable"),
@@ -21,7 +21,7 @@ STEP_HAZARDS = dict.fromkeys(
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps in order. Each has its type in "do"."""
     obsolete = [path for path in have["swept"] if path not in {file["path"] for file in want["files"]}]
-    changed = [file for file in want["files"] if files.differs(file, have["files"][file["path"]])]
+    changed = [file for file in want["files"] if files.list_differences(file, have["files"][file["path"]])]
     backup_paths = have["aside"]
     unmanaged = [path for path in [file["path"] for file in changed] + obsolete if path in backup_paths]
     # Back up all unmanaged files before writing any file, because one of those marks the first run as done.
@@ -86,16 +86,16 @@ def _find_modified_since(paths, have: Have, since):
     return [path for path, _mtime in files if any(fnmatch.fnmatchcase(path, pattern) for pattern in paths)]
 
 
-def reported(steps: list[Step]) -> list[str]:
+def summarize_steps(steps: list[Step]) -> list[str]:
     """Return a message for each step. Many writes to one directory are summarized in one message."""
-    folders: dict = {}
+    directories: dict = {}
     for step in steps:
         if step["do"] == "write" and not step["file"].get("absent"):
-            folders.setdefault(os.path.dirname(step["path"]), []).append(step)
+            directories.setdefault(os.path.dirname(step["path"]), []).append(step)
     lines = []
     for step in steps:
-        siblings = folders.get(os.path.dirname(step.get("path", "")), [])
-        if len(siblings) <= SHOWN or step not in siblings:
+        siblings = directories.get(os.path.dirname(step.get("path", "")), [])
+        if len(siblings) <= MAX_LISTED_WRITES or step not in siblings:
             lines.append(describe(step))
         elif step is siblings[0]:
             lines.append(f"[FILE_WRITE] write {len(siblings)} files in {os.path.dirname(step['path'])}")

@@ -12,7 +12,7 @@ SECONDS = 60
 STABLE_SECONDS = 0.5
 
 
-def answers(address):
+def is_responding(address):
     """Return whether an HTTP request to the URL succeeds."""
     try:
         _read(address)
@@ -40,7 +40,7 @@ def wait(unit, address):
         except (OSError, http.client.HTTPException) as error:
             message = f"[UNIT_NOT_READY] the request to {address} failed: {error}"
         if systemd.observe(unit)["active"] == "failed" or time.monotonic() > deadline:
-            raise RuntimeError(f"{message}\n{systemd.last_words(unit)}")
+            raise RuntimeError(f"{message}\n{systemd.read_journal_tail(unit)}")
         time.sleep(0.1)
 
 

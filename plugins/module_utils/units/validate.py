@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.contract import
 ROOT = "{root}"
 
 
-def due(want: Want, steps: list[Step]):
+def select_checks(want: Want, steps: list[Step]):
     """Return the checks that cover a file that the steps write, or that an affected unit reads."""
     read_by = {unit["name"]: unit["files"] + unit["reloads"] for unit in want["units"]}
     paths = [path for step in steps for path in [step.get("path", ""), *read_by.get(step.get("unit", ""), [])]]

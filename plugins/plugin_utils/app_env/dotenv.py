@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import kind_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import describe_type
 
 # A shell expands these characters in double quotes, and python-dotenv has no escape for them, so they are inserted
 # through single-quoted helper variables. The empty helper separates a trailing backslash from the closing quote.
@@ -15,9 +15,9 @@ SHELL_VARIABLES = re.compile(
 PLAIN = re.compile(r"[A-Za-z0-9_.:/@%+,=-]+")
 
 
-def lines(values):
+def format_lines(values):
     """Return the lines of an .env file, starting with the helper variables that the values need."""
-    quoted = {key: quote_value(as_text(value)) for key, value in values.items()}
+    quoted = {key: quote_value(format_value(value)) for key, value in values.items()}
     used = [char for char in HELPERS if any(_reference_helper(char) in text for text in quoted.values())]
     return [f"{HELPERS[char]}='{char}'" for char in used] + [f"{key}={text}" for key, text in quoted.items()]
 
@@ -45,12 +45,12 @@ def _reference_helper(char):
     return f"${{{HELPERS[char]}}}"
 
 
-def as_text(value):
+def format_value(value):
     """Convert an inventory scalar to a string. Raises ValueError with a message that omits the value."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if not isinstance(value, (str, int, float)):
-        raise ValueError(f"[VAR_WRONG_TYPE] must be a string, number or boolean, not {kind_of(value)}; quote it")
+        raise ValueError(f"[VAR_WRONG_TYPE] must be a string, number or boolean, not {describe_type(value)}; quote it")
     text = str(value)
     if re.search(r"[\n\r\0]", text):
         raise ValueError(
@@ -63,16 +63,16 @@ def as_text(value):
     return text
 
 
-def wrong_value(value):
+def validate_value(value):
     """Return the reason why a value cannot be written to an .env file, or None."""
     try:
-        as_text(value)
+        format_value(value)
     except ValueError as error:
         return str(error)
     return None
 
 
-def wrong_name(key):
+def validate_name(key):
     """Return the reason why a variable name is invalid, or None."""
     if not isinstance(key, str) or not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", key):
         return "[APP_ENV_NAME_INVALID] is not a valid name; use letters, digits and _, and do not start with a digit"

@@ -8,34 +8,34 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import monitor_name
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import get_monitor_name
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import transport
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.database import database
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.database import build_database_url
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
-    Wrong,
-    endpoint,
+    InvalidVariables,
     find_unknown,
-    label_of,
-    password,
+    format_endpoint,
+    format_label,
     read,
-    read_own,
+    read_password,
+    read_role_variables,
     read_settings,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.login import login
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.login import select_credentials
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal
-from ansible_collections.cistern.core.plugins.plugin_utils.common.spelling import misread
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
+from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_yaml_misreadings
 
 BASELINE = role_files.load(Path(__file__).with_name("data") / "baseline.yml")
-DEFAULT_PATH = role_files.options("app_env")["app_env_path"]["default"]
+DEFAULT_PATH = role_files.load_options("app_env")["app_env_path"]["default"]
 # Keys that app_env must not set, each with the remedy for its error message.
 _DEPLOYMENT_KEYS = ("URL", "REPLICAS", "SENTINELS", "SENTINEL_MASTER", "CLUSTER_NODES", "TLS_CA", "TLS_CERT", "TLS_KEY")
 COMPUTED = {
     **dict.fromkeys([f"REDIS_{name}" for name in _DEPLOYMENT_KEYS], "set app_env_deployment"),
     "CACHE_POLICY": "set the deployment's cache_families",
-    "DATABASE_URL": "set the cluster's citus_database, citus_role and citus_password",
+    "DATABASE_URL": "set the cluster's citus_database, citus_user and citus_password",
     "REDIS_USERNAME": "set app_env_redis_user",
     "REDIS_PASSWORD": "set the deployment's redis_password",
     "REDIS_SENTINEL_PASSWORD": "set the deployment's redis_sentinel_password",
@@ -47,13 +47,13 @@ LOCATION = {
 }
 
 
-def errors(hosts, inventory, deployments, baseline, cluster=None, policies=None):
+def find_errors(hosts, inventory, deployments, baseline, cluster=None, policies=None):
     """Return the errors of all application hosts. Each message appears once and ends with the affected hosts."""
     hosts_by_error: dict = {}
     for host in hosts:
         try:
-            file(host, inventory, deployments, baseline, cluster, policies)
-        except Wrong as error:
+            build_env_file(host, inventory, deployments, baseline, cluster, policies)
+        except InvalidVariables as error:
             for text in error.args:
                 hosts_by_error.setdefault(text, []).append(host)
     for (address, path), names in _group_by_file(hosts, inventory).items():
@@ -72,38 +72,38 @@ def _group_by_file(hosts, inventory):
     for host in hosts:
         try:
             path = str(read(inventory, host, "app_env_path", DEFAULT_PATH))
-        except Wrong:
+        except InvalidVariables:
             continue
         # Invalid paths are reported separately.
         if path.startswith("/"):
-            hosts_by_file.setdefault((inventory.machine(host), normal(path)), []).append(host)
+            hosts_by_file.setdefault((inventory.machine(host), normalize_path(path)), []).append(host)
     return hosts_by_file
 
 
-def file(host, inventory, deployments, baseline, cluster=None, policies=None):
+def build_env_file(host, inventory, deployments, baseline, cluster=None, policies=None):
     """Return {path, owner, group, values, notes, ca, policy} for a host's .env file. Raises InvalidVariables.
 
     `deployments`, `cluster` and `policies` come from redis_check, citus_check and cache_check, and may be empty. `ca`
     is the path for the Citus CA certificate, or "" if the application does not verify the server. `policy` is {path,
     content} for the cache policy file, or {} without key families.
     """
-    variables = read_own(inventory, host)
+    variables = read_role_variables(inventory, host)
     messages, results = list(find_unknown(inventory[host], "app_env")), []
-    policy = cache_policy.used(variables, deployments, policies or {})
+    policy = cache_policy.select_policy(variables, deployments, policies or {})
     for part in (
         lambda: _validate_location(variables),
         lambda: _build_redis_values(host, variables, inventory, deployments) if deployments else ({}, []),
-        lambda: database(host, variables, inventory, cluster) if cluster else ({}, ""),
+        lambda: build_database_url(host, variables, inventory, cluster) if cluster else ({}, ""),
         lambda: _merge_settings(*read_settings(inventory, host), baseline, policy.get("ttls", {})),
     ):
         try:
             results.append(part())
-        except Wrong as error:
+        except InvalidVariables as error:
             messages += error.args
     if messages:
-        raise Wrong(*messages)
+        raise InvalidVariables(*messages)
     location, (values, notes), (database_values, ca), settings = results
-    cache_values, policy_file = cache_policy.file(variables, policy)
+    cache_values, policy_file = cache_policy.build_policy_file(variables, policy)
     values = {**values, **database_values, **settings, **cache_values}
     return {**location, "values": values, "notes": notes, "ca": ca, "policy": policy_file}
 
@@ -116,9 +116,9 @@ def _validate_location(variables):
     for part, (pattern, rule) in LOCATION.items():
         value = variables[f"app_env_{part}"]
         if not isinstance(value, str) or not re.fullmatch(pattern, value):
-            messages.append(f"[VAR_INVALID_FORMAT] {label_of(f'app_env_{part}', value)}: must be {rule}")
+            messages.append(f"[VAR_INVALID_FORMAT] {format_label(f'app_env_{part}', value)}: must be {rule}")
     if messages:
-        raise Wrong(*messages)
+        raise InvalidVariables(*messages)
     return {part: variables[f"app_env_{part}"] for part in LOCATION}
 
 
@@ -126,17 +126,19 @@ def _merge_settings(declared, broken, baseline, ttls):
     """Merge app_env into the baseline and add the cache TTLs. A null value removes a key."""
     computed = {**COMPUTED, **dict.fromkeys(ttls, "set the deployment's cache_ttls")}
     if not isinstance(declared, dict):
-        raise Wrong(f"[VAR_WRONG_TYPE] {label_of('app_env', declared)}: must be a mapping of keys and values")
+        raise InvalidVariables(
+            f"[VAR_WRONG_TYPE] {format_label('app_env', declared)}: must be a mapping of keys and values"
+        )
     merged, messages = {**baseline, **declared}, []
     for key, value in declared.items():
-        problem = f"[APP_ENV_KEY_COMPUTED] is generated; {computed[key]}" if key in computed else env.wrong_name(key)
+        problem = f"[APP_ENV_KEY_COMPUTED] is generated; {computed[key]}" if key in computed else env.validate_name(key)
         problem = broken.get(key) or problem
         if not problem and value is not None:
-            problem = next(misread(value), None) or env.wrong_value(value)
+            problem = next(find_yaml_misreadings(value), None) or env.validate_value(value)
         if problem:
-            messages.append(with_context(label_of(f"{key} in app_env", value, key), problem))
+            messages.append(with_context(format_label(f"{key} in app_env", value, key), problem))
     if messages:
-        raise Wrong(*messages)
+        raise InvalidVariables(*messages)
     return {**{key: value for key, value in merged.items() if value is not None}, **ttls}
 
 
@@ -145,17 +147,20 @@ def _merge_settings(declared, broken, baseline, ttls):
 
 def _build_redis_values(host, variables, inventory, deployments):
     name = _select_deployment(variables["app_env_deployment"], deployments)
-    deployment, uses_tls = transport.reached(deployments[name])
+    deployment, uses_tls = transport.select_transport(deployments[name])
     builders = {
         modes.SERVER: _build_standalone_values,
         modes.PRIMARY: _build_replication_values,
         modes.SENTINELS: _build_sentinel_values,
         modes.NODES: _build_cluster_values,
     }
-    build = builders[modes.of_deployment(deployment).client]
+    build = builders[modes.get_deployment_mode(deployment).client]
     values, notes = build(name, deployment, host, variables["app_env_primary"], inventory)
-    values = transport.encrypted(values, deployment) if uses_tls else values
-    values = {**values, **login(variables["app_env_redis_user"], deployment["nodes"][0], inventory, values)}
+    values = transport.add_tls_values(values, deployment) if uses_tls else values
+    values = {
+        **values,
+        **select_credentials(variables["app_env_redis_user"], deployment["nodes"][0], inventory, values),
+    }
     if values["REDIS_PASSWORD"] is None:
         notes = [
             *notes,
@@ -169,16 +174,20 @@ def _select_deployment(name, deployments):
     if name in deployments or (not name and len(deployments) == 1):
         return name or known
     if not name:
-        raise Wrong(f"[VAR_MISSING] app_env_deployment: is required with several deployments; set it to one of {known}")
-    label, hint = label_of("app_env_deployment", name), did_you_mean(name, deployments) or "."
-    raise Wrong(f"[APP_DEPLOYMENT_UNKNOWN] {label}: there is no deployment {name}{hint} The inventory has {known}")
+        raise InvalidVariables(
+            f"[VAR_MISSING] app_env_deployment: is required with several deployments; set it to one of {known}"
+        )
+    label, hint = format_label("app_env_deployment", name), did_you_mean(name, deployments) or "."
+    raise InvalidVariables(
+        f"[APP_DEPLOYMENT_UNKNOWN] {label}: there is no deployment {name}{hint} The inventory has {known}"
+    )
 
 
 def _build_standalone_values(name, deployment, host, chosen, inventory):
     nodes = deployment["nodes"]
     if not chosen and len(nodes) > 1:
         hosts = ", ".join(node["host"] for node in nodes)
-        raise Wrong(
+        raise InvalidVariables(
             f"[VAR_MISSING] app_env_primary: is required because {name} has several standalone servers; "
             f"set it to one of {hosts}"
         )
@@ -190,7 +199,7 @@ def _build_replication_values(name, deployment, _host, chosen, inventory):
     nodes = deployment["nodes"]
     node = _select_node(name, nodes, chosen or deployment["initial_primary"])
     others = [other for other in nodes if other != node]
-    values = {**_build_server_values(node, inventory), "REDIS_REPLICAS": ",".join(map(endpoint, others))}
+    values = {**_build_server_values(node, inventory), "REDIS_REPLICAS": ",".join(map(format_endpoint, others))}
     notes = [
         f"REDIS_URL points to {node['host']}, the primary according to the inventory. After a switchover, regenerate",
         "this file with app_env_primary. With redis_mode: sentinel, the application finds the primary automatically.",
@@ -200,22 +209,22 @@ def _build_replication_values(name, deployment, _host, chosen, inventory):
 
 def _build_sentinel_values(name, deployment, _host, chosen, inventory):
     if chosen:
-        raise Wrong(
-            f"[APP_PRIMARY_NOT_APPLICABLE] {label_of('app_env_primary', chosen)}: "
+        raise InvalidVariables(
+            f"[APP_PRIMARY_NOT_APPLICABLE] {format_label('app_env_primary', chosen)}: "
             f"the application finds the primary of {name} through Sentinel; remove this variable"
         )
     nodes, sentinels = deployment["nodes"], deployment["sentinels"]
-    endpoints = ",".join(map(endpoint, sentinels))
-    secret = password(inventory, nodes[0], "redis_password")
+    endpoints = ",".join(map(format_endpoint, sentinels))
+    secret = read_password(inventory, nodes[0], "redis_password")
     # The default of redis_sentinel_password cannot be evaluated on a host without redis_password.
-    sentinel_secret = password(inventory, sentinels[0], "redis_password", secret)
+    sentinel_secret = read_password(inventory, sentinels[0], "redis_password", secret)
     if inventory[sentinels[0]["host"]].select_defined("redis_sentinel_password"):
-        sentinel_secret = password(inventory, sentinels[0], "redis_sentinel_password", sentinel_secret)
+        sentinel_secret = read_password(inventory, sentinels[0], "redis_sentinel_password", sentinel_secret)
     values = {
-        "REDIS_URL": f"redis+sentinel://{endpoints}/{quote(monitor_name(deployment), safe='')}/0",
+        "REDIS_URL": f"redis+sentinel://{endpoints}/{quote(get_monitor_name(deployment), safe='')}/0",
         "REDIS_PASSWORD": secret,
         "REDIS_SENTINELS": endpoints,
-        "REDIS_SENTINEL_MASTER": monitor_name(deployment),
+        "REDIS_SENTINEL_MASTER": get_monitor_name(deployment),
         "REDIS_SENTINEL_PASSWORD": sentinel_secret,
     }
     return values, []
@@ -223,14 +232,14 @@ def _build_sentinel_values(name, deployment, _host, chosen, inventory):
 
 def _build_cluster_values(name, deployment, _host, chosen, inventory):
     if chosen:
-        raise Wrong(
-            f"[APP_PRIMARY_NOT_APPLICABLE] {label_of('app_env_primary', chosen)}: "
+        raise InvalidVariables(
+            f"[APP_PRIMARY_NOT_APPLICABLE] {format_label('app_env_primary', chosen)}: "
             f"the application finds the primaries of {name} through the cluster nodes; remove this variable"
         )
     nodes = deployment["nodes"]
     values = {
-        "REDIS_CLUSTER_NODES": ",".join(map(endpoint, nodes)),
-        "REDIS_PASSWORD": password(inventory, nodes[0], "redis_password"),
+        "REDIS_CLUSTER_NODES": ",".join(map(format_endpoint, nodes)),
+        "REDIS_PASSWORD": read_password(inventory, nodes[0], "redis_password"),
     }
     notes = [
         "A Redis Cluster client connects to any of REDIS_CLUSTER_NODES and discovers the other nodes. All keys of a",
@@ -240,15 +249,18 @@ def _build_cluster_values(name, deployment, _host, chosen, inventory):
 
 
 def _build_server_values(node, inventory):
-    return {"REDIS_URL": f"redis://{endpoint(node)}/0", "REDIS_PASSWORD": password(inventory, node, "redis_password")}
+    return {
+        "REDIS_URL": f"redis://{format_endpoint(node)}/0",
+        "REDIS_PASSWORD": read_password(inventory, node, "redis_password"),
+    }
 
 
 def _select_node(name, nodes, host):
     hosts = [node["host"] for node in nodes]
     if host in hosts:
         return nodes[hosts.index(host)]
-    label = label_of("app_env_primary", host)
-    raise Wrong(
+    label = format_label("app_env_primary", host)
+    raise InvalidVariables(
         f"[APP_PRIMARY_UNKNOWN] {label}: {host} is not in the deployment {name}; set it to one of {', '.join(hosts)}"
     )
 
@@ -261,8 +273,8 @@ def _resolve_reachable_address(host, node, inventory):
         return node
     if inventory.machine(host) == inventory.machine(node["host"]):
         return {**node, "address": local[0]}
-    label = f"{label_of('redis_bind', bind)} of {node['host']}"
-    raise Wrong(
+    label = f"{format_label('redis_bind', bind)} of {node['host']}"
+    raise InvalidVariables(
         f"[APP_REDIS_LOOPBACK_ONLY] {label}: has only loopback addresses, which {host} cannot reach; "
         f"add {node['address']}"
     )

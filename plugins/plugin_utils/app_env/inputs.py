@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
 
-class Wrong(ValueError):
+class InvalidVariables(ValueError):
     """`args` contains one or more error messages for the operator."""
 
 
@@ -18,13 +18,13 @@ def read(inventory, host, name, default=None):
     try:
         value = inventory[host].get(name)
     except AnsibleError as error:
-        raise Wrong(with_context(f"{name} of {host}", describe_template_error(error))) from error
+        raise InvalidVariables(with_context(f"{name} of {host}", describe_template_error(error))) from error
     return default if value is None else value
 
 
-def read_own(inventory, host):
+def read_role_variables(inventory, host):
     """Return the app_env_* variables of a host. app_env is read separately, to report errors per key."""
-    options = role_files.options("app_env")
+    options = role_files.load_options("app_env")
     return {name: read(inventory, host, name, options[name]["default"]) for name in options if name != "app_env"}
 
 
@@ -45,29 +45,29 @@ def read_settings(inventory, host) -> tuple[dict, dict]:
 
 def find_unknown(variables, role):
     """Yield an error for each variable that starts with the role's name and is not one of its options."""
-    known = role_files.options(role)
+    known = role_files.load_options(role)
     for name in variables.select_defined(role):
         if name not in known:
-            yield f"[VAR_UNKNOWN] {label_of(name, name)}: there is no such variable{did_you_mean(name, known)}"
+            yield f"[VAR_UNKNOWN] {format_label(name, name)}: there is no such variable{did_you_mean(name, known)}"
 
 
 def describe_template_error(error):
     return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {str(error).splitlines()[0]}"
 
 
-def password(inventory, server, name, default=None):
+def read_password(inventory, server, name, default=None):
     value = read(inventory, server["host"], name, default)
-    problem = env.wrong_value(value)
+    problem = env.validate_value(value)
     if problem:
-        raise Wrong(with_context(f"{label_of(name, value)} of {server['host']}", problem))
+        raise InvalidVariables(with_context(f"{format_label(name, value)} of {server['host']}", problem))
     return value
 
 
-def endpoint(server):
+def format_endpoint(server):
     return str(Endpoint(server["address"], server["port"]))
 
 
-def label_of(name, *values):
+def format_label(name, *values):
     """Return the name of a variable, with its file and line if they are known."""
     location = origin(*values)
     return f"{name} ({location})" if ":" in location else name

@@ -4,13 +4,13 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import Wrong, label_of, read
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import InvalidVariables, format_label, read
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
 
 CREDENTIAL_KEYS = ("REDIS_USERNAME", "REDIS_PASSWORD")
 
 
-def login(name, node, inventory, values):
+def select_credentials(name, node, inventory, values):
     """Return {REDIS_USERNAME, REDIS_PASSWORD} for a user in the node's redis_users, or {} if `name` is empty.
 
     `values` are the .env values so far. For a user who authenticates by certificate, both results are None, because a
@@ -19,28 +19,32 @@ def login(name, node, inventory, values):
     if not name and boolean(read(inventory, node["host"], "redis_default_user", True), strict=False):
         return {}
     if not name:
-        raise Wrong(
+        raise InvalidVariables(
             f"[VAR_MISSING] app_env_redis_user: is required because redis_default_user of {node['host']} is false; "
             "set it to a user in redis_users"
         )
-    users = {user["name"]: user for user in redis_users.present(read(inventory, node["host"], "redis_users", []))}
-    label = label_of("app_env_redis_user", name)
+    users = {
+        user["name"]: user for user in redis_users.select_present(read(inventory, node["host"], "redis_users", []))
+    }
+    label = format_label("app_env_redis_user", name)
     if name not in users:
         hint = did_you_mean(name, users) or "; add the user there, or choose an existing user"
-        raise Wrong(f"[APP_REDIS_USER_UNKNOWN] {label}: {name} is not in redis_users of {node['host']}{hint}")
+        raise InvalidVariables(
+            f"[APP_REDIS_USER_UNKNOWN] {label}: {name} is not in redis_users of {node['host']}{hint}"
+        )
     secret = users[name].get("password")
     by_certificate = not secret
     if by_certificate and "REDIS_TLS_CERT" not in values:
-        raise Wrong(
+        raise InvalidVariables(
             f"[APP_REDIS_USER_NO_CREDENTIALS] {label}: {name} has no password, "
             "and the deployment does not accept client certificates yet; "
             "run playbooks/redis.yml again, or set a password for the user"
         )
-    problem = "" if by_certificate else env.wrong_value(secret)
+    problem = "" if by_certificate else env.validate_value(secret)
     if problem:
-        raise Wrong(with_context(f"{label}: the password of {name} in redis_users", problem))
+        raise InvalidVariables(with_context(f"{label}: the password of {name} in redis_users", problem))
     if values.get("REDIS_SENTINEL_PASSWORD") == values["REDIS_PASSWORD"]:
-        raise Wrong(
+        raise InvalidVariables(
             f"[APP_SENTINEL_PASSWORD_SHARED] {label}: the Sentinels use redis_password, "
             "so the .env file would reveal it to the application; set a separate redis_sentinel_password"
         )

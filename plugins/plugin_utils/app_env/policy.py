@@ -7,13 +7,13 @@ _EXPORTED_FIELDS = ("description", "key", "type", "ttl", "jitter", "invalidated_
 _HEADER = "Written by Cistern. To change it, edit cache_families and run playbooks/app_env.yml."
 
 
-def used(variables, deployments, policies):
+def select_policy(variables, deployments, policies):
     """Return the cache policy of the application's deployment, or {} if it has none."""
     name = variables["app_env_deployment"] or (list(deployments)[0] if len(deployments) == 1 else None)
     return policies.get(name, {})
 
 
-def file(variables, policy):
+def build_policy_file(variables, policy):
     """Return ({CACHE_POLICY}, {path, content}) for the policy file. Both are empty without key families."""
     if not policy.get("families"):
         return {}, {}

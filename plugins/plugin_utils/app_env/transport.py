@@ -12,12 +12,12 @@ DIRECT_CLIENTS = (modes.SERVER, modes.PRIMARY)
 APPLICATION = "application"
 
 
-def reached(deployment):
+def select_transport(deployment):
     """Return (the deployment with the ports that the application uses, whether these ports use TLS)."""
     level = deployment.get("tls", tls.OFF)
-    if tls.links(level):
+    if tls.has_tls_links(level):
         return deployment, True
-    if level == tls.OFF or modes.of_deployment(deployment).client not in DIRECT_CLIENTS:
+    if level == tls.OFF or modes.get_deployment_mode(deployment).client not in DIRECT_CLIENTS:
         return deployment, False
     return {**deployment, "nodes": [_use_tls_port(node) for node in deployment["nodes"]]}, True
 
@@ -28,13 +28,17 @@ def _use_tls_port(node):
 
 def format_ca_path(deployment):
     """Return the path of the CA bundle that the application trusts."""
-    return f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"
+    return f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"
 
 
-def encrypted(values, deployment):
+def add_tls_values(values, deployment):
     """Return the .env values with a rediss URL, the CA bundle and, if the servers accept one, a client certificate."""
     url = {"REDIS_URL": values["REDIS_URL"].replace("redis", "rediss", 1)} if "REDIS_URL" in values else {}
-    client = certificates.client(deployment["name"], APPLICATION) if deployment.get("clients", "no") != "no" else {}
+    client = (
+        certificates.get_client_paths(deployment["name"], APPLICATION)
+        if deployment.get("clients", "no") != "no"
+        else {}
+    )
     client_values = {
         f"REDIS_TLS_{name}": client[kind] for name, kind in (("CERT", "certificate"), ("KEY", "key")) if client
     }

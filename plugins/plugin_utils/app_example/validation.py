@@ -1,22 +1,22 @@
 """Validate the hosts that run the example application. The app_env role validates their other variables."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
-    Wrong,
+    InvalidVariables,
     find_unknown,
-    label_of,
+    format_label,
     read,
-    read_own,
+    read_role_variables,
     read_settings,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
 
 MIN_KEY_LENGTH = 16  # As required by examples/chat/app/settings.py.
 # ProtectHome and PrivateTmp in templates/sandbox.j2 hide these directories from the service.
 HIDDEN_DIRECTORIES = ("/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/")
 
 
-def errors(hosts, inventory):
+def find_errors(hosts, inventory):
     """Return the errors of the hosts that run the example. Identical errors are merged."""
     hosts_by_error: dict = {}
     for group, purpose in (("redis", "its cache"), ("citus_coordinator", "its database")):
@@ -27,7 +27,7 @@ def errors(hosts, inventory):
     for host in hosts:
         try:
             messages = list(_validate_host(host, inventory))
-        except Wrong as error:
+        except InvalidVariables as error:
             messages = [*error.args]
         for text in messages:
             hosts_by_error.setdefault(text, []).append(host)
@@ -43,18 +43,18 @@ def errors(hosts, inventory):
 
 
 def _validate_host(host, inventory):
-    variables = read_own(inventory, host)
+    variables = read_role_variables(inventory, host)
     if variables["app_env_owner"] in ("root", 0):
-        label = label_of("app_env_owner", variables["app_env_owner"])
+        label = format_label("app_env_owner", variables["app_env_owner"])
         yield (
             f"[APP_EXAMPLE_ROOT_OWNER] {label}: the example must not run as root; set a dedicated user such as chat, "
             "which the role creates"
         )
     if not str(variables["app_env_path"]).endswith("/.env"):
-        label = label_of("app_env_path", variables["app_env_path"])
+        label = format_label("app_env_path", variables["app_env_path"])
         yield f"[APP_EXAMPLE_ENV_MISNAMED] {label}: must end with /.env, because the example reads only that file name"
-    if normal(str(variables["app_env_path"])).startswith(HIDDEN_DIRECTORIES):
-        label = label_of("app_env_path", variables["app_env_path"])
+    if normalize_path(str(variables["app_env_path"])).startswith(HIDDEN_DIRECTORIES):
+        label = format_label("app_env_path", variables["app_env_path"])
         yield (
             f"[APP_EXAMPLE_ENV_OUTSIDE_SANDBOX] {label}: the example's service cannot read home or temporary "
             "directories; use a path such as /srv/app/.env"
@@ -62,12 +62,14 @@ def _validate_host(host, inventory):
     settings, template_errors = read_settings(inventory, host)
     settings = settings if isinstance(settings, dict) else {}
     if "SESSION_KEY" not in template_errors and len(str(settings.get("SESSION_KEY") or "")) < MIN_KEY_LENGTH:
-        label = label_of("SESSION_KEY in app_env", settings.get("SESSION_KEY"))
+        label = format_label("SESSION_KEY in app_env", settings.get("SESSION_KEY"))
         yield (
             f"[APP_SESSION_KEY_TOO_SHORT] {label}: must have at least {MIN_KEY_LENGTH} characters. "
             "It signs session tokens, so use the same value on all hosts and store it in Ansible Vault"
         )
     yield from find_unknown(inventory[host], "app_example")
     port = read(inventory, host, "app_example_port")
-    if validation.integer(port, 0) not in range(1, 65536):
-        yield f"[VAR_OUT_OF_RANGE] {label_of('app_example_port', port)}: must be a port from 1 to 65535, not {port!r}"
+    if validation.to_integer(port, 0) not in range(1, 65536):
+        yield (
+            f"[VAR_OUT_OF_RANGE] {format_label('app_example_port', port)}: must be a port from 1 to 65535, not {port!r}"
+        )

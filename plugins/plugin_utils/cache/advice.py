@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import advice_k
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import count, plural, share, size, usec
 
 THRESHOLDS = {
-    "memory_share": 0.9,  # of maxmemory
+    "memory_ratio": 0.9,  # of maxmemory
     "hit_rate": 0.8,
     "lookups": 1000,  # minimum for evaluating the hit rate
     "fragmentation": 1.5,
@@ -16,7 +16,7 @@ THRESHOLDS = {
     "ping_usec": 1000,
     "cpu_share": 0.8,
     "clients_share": 0.8,  # of maxclients
-    "connections_share": 0.1,  # new connections per command
+    "connections_ratio": 0.1,  # new connections per command
     "connections": 100,
     "clients_memory_share": 0.2,  # of the memory in use
     "drops_share": 0.5,  # deletions per write
@@ -30,22 +30,30 @@ ORDER = ("high", "medium", "low")
 def advise(report, thresholds=None):
     """Return the findings, most severe first."""
     limits = {**THRESHOLDS, **(thresholds or {})}
-    found = [*cache_advice_keys.findings(report, limits)]
+    found = [*cache_advice_keys.check_keys(report, limits)]
     for host, facts in report["instances"].items():
         if facts.get("version"):
-            for check in (memory, fragmentation, slow, misses, invalidation, connections, persistence):
+            for check in (
+                check_memory,
+                check_fragmentation,
+                check_latency,
+                check_hit_rate,
+                check_invalidation,
+                check_connections,
+                check_persistence,
+            ):
                 found += [{**finding, "host": host} for finding in check(host, facts, limits)]
     return sorted(found, key=lambda finding: ORDER.index(finding["severity"]))
 
 
-def finding(name, severity, title, evidence, do):
+def make_finding(name, severity, title, evidence, do):
     return {"id": name, "severity": severity, "title": title, "evidence": evidence, "do": do}
 
 
-def memory(host, facts, limits):
+def check_memory(host, facts, limits):
     limit, used = facts["maxmemory"], facts["used_memory"]
     if not limit:
-        yield finding(
+        yield make_finding(
             "memory_unlimited",
             "high",
             f"{host} has no memory limit",
@@ -59,7 +67,7 @@ def memory(host, facts, limits):
         recent_evictions = f", {count(evicted)} of them in the last {facts['interval']['seconds']} s"
         evidence.append(f"{plural(facts['evicted'], 'key')} evicted since startup{recent_evictions}")
     rejects_writes = facts["policy"] == "noeviction"
-    if used >= limits["memory_share"] * limit:
+    if used >= limits["memory_ratio"] * limit:
         do = [
             "Raise maxmemory in redis_config, if the machine has enough memory.",
             "Shorten the TTLs of the families that use the most memory (cache_ttls).",
@@ -68,13 +76,13 @@ def memory(host, facts, limits):
         if rejects_writes:
             do.insert(0, "Set maxmemory-policy to allkeys-lru. With noeviction, writes fail at the limit.")
         title = f"{host} is near its memory limit" + (", and writes will fail" if rejects_writes else "")
-        yield finding("memory_near_limit", "high" if rejects_writes or evicted else "medium", title, evidence, do)
+        yield make_finding("memory_near_limit", "high" if rejects_writes or evicted else "medium", title, evidence, do)
     elif rejects_writes:
         do = ["Set maxmemory-policy to allkeys-lru in redis_group_config, so that old keys are evicted."]
-        yield finding("memory_policy", "medium", f"{host} rejects writes when its memory is full", evidence, do)
+        yield make_finding("memory_policy", "medium", f"{host} rejects writes when its memory is full", evidence, do)
 
 
-def fragmentation(host, facts, limits):
+def check_fragmentation(host, facts, limits):
     ratio, used, rss = float(facts["fragmentation"] or 0), facts["used_memory"], facts["rss"]
     if used < limits["fragmentation_bytes"]:
         return
@@ -84,13 +92,13 @@ def fragmentation(host, facts, limits):
             "Set activedefrag: true in redis_config, if the server was built with jemalloc.",
             "A past memory peak has the same effect. A rolling restart (playbooks/redis_restart.yml) frees the memory.",
         ]
-        yield finding("fragmentation", "low", f"Memory on {host} is fragmented", evidence, do)
+        yield make_finding("fragmentation", "low", f"Memory on {host} is fragmented", evidence, do)
     elif 0 < ratio < 0.9:
         do = ["Free memory on the machine, or lower maxmemory. Swapping makes Redis slow."]
-        yield finding("swapped", "high", f"Memory on {host} is swapped out", evidence, do)
+        yield make_finding("swapped", "high", f"Memory on {host} is swapped out", evidence, do)
 
 
-def slow(host, facts, limits):
+def check_latency(host, facts, limits):
     log, latency = facts["slow_log"], facts["latency"]
     recent = [each for each in log["newest"] if facts["at"] - each["at"] <= limits["slow_seconds"]]
     evidence, do = [], []
@@ -110,10 +118,10 @@ def slow(host, facts, limits):
             do.append("For the causes, see the LATENCY DOCTOR output in the JSON version of this report.")
     if evidence:
         do.append("Measure the network latency from a client: redis-cli --latency -h ADDRESS.")
-        yield finding("slow", "medium", f"Operations on {host} are slow", evidence, list(dict.fromkeys(do)))
+        yield make_finding("slow", "medium", f"Operations on {host} are slow", evidence, list(dict.fromkeys(do)))
 
 
-def misses(host, facts, limits):
+def check_hit_rate(host, facts, limits):
     interval = facts["interval"]
     has_recent_lookups = interval["hits"] + interval["misses"] >= limits["lookups"]
     sample = interval if has_recent_lookups else facts
@@ -135,15 +143,15 @@ def misses(host, facts, limits):
         "Check whether the application reads keys that it never writes.",
         "Configure cache warming (docs/cache.md), so that the cache is not cold after a restart.",
     ]
-    yield finding("misses", "medium", f"The hit rate on {host} is low", evidence, do)
+    yield make_finding("misses", "medium", f"The hit rate on {host} is low", evidence, do)
 
 
-def invalidation(host, facts, limits):
+def check_invalidation(host, facts, limits):
     calls = {name: each["calls"] for name, each in facts["by_command"].items()}
     by_keys = calls.get("keys", 0)
     if by_keys:
         mean_usec = facts["by_command"]["keys"]["usec"] / by_keys
-        yield finding(
+        yield make_finding(
             "keys_command",
             "high",
             f"Clients run KEYS on {host}",
@@ -152,7 +160,7 @@ def invalidation(host, facts, limits):
         )
     flushes = calls.get("flushdb", 0) + calls.get("flushall", 0)
     if flushes and facts["role"] == "primary":
-        yield finding(
+        yield make_finding(
             "flushes",
             "low",
             f"{host} was flushed",
@@ -167,10 +175,10 @@ def invalidation(host, facts, limits):
             "Check whether the invalidated_by rules in cache_families delete more keys than necessary.",
             "If the new value is known, write it instead of deleting the old one.",
         ]
-        yield finding("invalidation", "medium", f"Many keys written to {host} are soon deleted", evidence, do)
+        yield make_finding("invalidation", "medium", f"Many keys written to {host} are soon deleted", evidence, do)
 
 
-def connections(host, facts, limits):
+def check_connections(host, facts, limits):
     interval, clients, max_clients = facts["interval"], facts["clients"], facts["maxclients"] or 0
     evidence, do, severity = [], [], "medium"
     if interval["rejected"]:
@@ -185,7 +193,7 @@ def connections(host, facts, limits):
     new_connections = interval["connections"]
     if (
         new_connections >= limits["connections"]
-        and new_connections > limits["connections_share"] * interval["commands"]
+        and new_connections > limits["connections_ratio"] * interval["commands"]
     ):
         used = f"{count(interval['commands'])} commands in {interval['seconds']} s"
         evidence.append(f"{count(new_connections)} new connections for {used}")
@@ -195,13 +203,13 @@ def connections(host, facts, limits):
         evidence.append(f"{size(buffers)} are buffered for clients that do not read their replies")
         do.append("Find the clients with large output buffers (omem in CLIENT LIST).")
     if evidence:
-        yield finding("connections", severity, f"Connections to {host} are not pooled well", evidence, do)
+        yield make_finding("connections", severity, f"Connections to {host} are not pooled well", evidence, do)
 
 
-def persistence(host, facts, limits):
+def check_persistence(host, facts, limits):
     snapshots = bool(facts["snapshots"])
     if facts["snapshot_status"] != "ok" or (facts["aof"] and facts["aof_status"] != "ok"):
-        yield finding(
+        yield make_finding(
             "persistence_fails",
             "high",
             f"{host} cannot write its data",
@@ -218,4 +226,4 @@ def persistence(host, facts, limits):
             "If the cache can be rebuilt, set save to '' and appendonly to false in redis_group_config.",
             "If a cold start would overload the database, keep only the snapshots.",
         ]
-        yield finding("persistence", "low", f"Persistence slows down the cache on {host}", evidence, do)
+        yield make_finding("persistence", "low", f"Persistence slows down the cache on {host}", evidence, do)

@@ -12,7 +12,7 @@ THRESHOLDS = {
 }
 
 
-def findings(report, limits):
+def check_keys(report, limits):
     for database in report["databases"]:
         where = f" in database {database['db']}" if len(report["databases"]) > 1 else ""
         yield from _check_families(database, where, limits)

@@ -4,7 +4,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.spelling import 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed
 
 
-def request(variable, name, policies):
+def select_deployment(variable, name, policies):
     """Return (deployment, errors) for the named deployment, or for the only one with key families."""
     if name in policies:
         return name, []
@@ -56,6 +56,6 @@ def resolve_warm_request(policies, deployment, names):
     return {"deployment": deployment, "families": chosen, "errors": errors}
 
 
-def nodes(deployment, instances):
+def list_nodes(deployment, instances):
     """Return [{host, address, port}] for a deployment's instances, with the endpoints that their peers use."""
     return [{"host": host, **each["at"]} for host, each in instances.items() if each["deployment"] == deployment]

@@ -9,7 +9,7 @@ def count(number):
 
 def size(number):
     """Format bytes compactly, for table columns."""
-    return formatting.size(number, narrow=True)
+    return formatting.format_size(number, narrow=True)
 
 
 def share(part, total):

@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 
 
-def scattered(policy):
+def find_cross_slot_events(policy):
     """Return the events whose keys can be in different slots."""
     found = []
     for event in policy["events"]:
@@ -16,9 +16,9 @@ def scattered(policy):
     return found
 
 
-def warning(policy):
+def describe_cross_slot_events(policy):
     """Return a warning about cross-slot events, or None."""
-    events = scattered(policy)
+    events = find_cross_slot_events(policy)
     if not events:
         return None
     return (

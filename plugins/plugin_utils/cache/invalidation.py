@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.spelling import 
 VARIABLES = ("cache_invalidate", "event", "family", "flush")
 
 
-def deployment(variable, value, policies):
+def select_deployment(variable, value, policies):
     """Return (deployment, error) for the named deployment, or for the only one with key families."""
     known = ", ".join(policies) or "none has key families"
     if not value and len(policies) == 1:
@@ -20,7 +20,7 @@ def deployment(variable, value, policies):
     return None, f"{code} {variable}: {problem}; specify a deployment with key families ({known})"
 
 
-def request(variables, policies):
+def resolve_request(variables, policies):
     """Return ({deployment, targets, flush}, errors) for the run's `variables`, {name: value}."""
     selectors = [name for name in ("event", "family", "flush") if variables.get(name)]
     if len(selectors) != 1:
@@ -31,7 +31,9 @@ def request(variables, policies):
             "[CACHE_TARGET_MISSING] specify the keys to delete: -e 'event=message_sent user1=7 user2=42', "
             "-e family=message, or -e flush=<deployment>"
         ]
-    name, error = deployment("cache_invalidate", variables.get("cache_invalidate") or variables.get("flush"), policies)
+    name, error = select_deployment(
+        "cache_invalidate", variables.get("cache_invalidate") or variables.get("flush"), policies
+    )
     if variables.get("flush") and (error or variables["flush"] != name):
         return None, [
             "[CACHE_FLUSH_UNCONFIRMED] flush: deletes every key; "

@@ -8,14 +8,14 @@ import re
 import typing
 from pathlib import Path
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern, overlap
+from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern, find_common_key
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label
 
 # Variables that override the default policy. They must be identical on all hosts of a deployment.
 LAYERS = ("cache_families", "cache_ttls", "cache_events")
@@ -31,7 +31,7 @@ KEYS = {
     "invalidated_by": "a mapping of events to lists of patterns",
     "warm": "a mapping, or null",
 }
-LONGEST_JITTER = 50
+MAX_JITTER = 50
 NAME = r"[a-z][a-z0-9_]*"
 
 
@@ -56,7 +56,7 @@ def check(hosts, options, baseline, cluster=None):
     for host in hosts:
         # Null is valid here, and means that the deployment is not a cache.
         declared = {name: value for name, value in host.values.items() if (name, value) != ("cache_families", None)}
-        for text in variables.problems(
+        for text in variables.validate_variables(
             host._replace(values=declared), options, home="group_vars/<deployment>/cache.yml"
         ):
             found.setdefault(text, []).append(host.name)
@@ -71,13 +71,13 @@ def check(hosts, options, baseline, cluster=None):
                 found.setdefault(text, []).extend(each.name for each in members)
         if "cache_families" in members[0].values and members[0].values["cache_families"] is None:
             continue
-        policy = resolved(deployment, members[0].values, baseline)
-        for text in problems(members[0], policy):
+        policy = resolve_policy(deployment, members[0].values, baseline)
+        for text in validate_policy(members[0], policy):
             found.setdefault(text, []).extend(each.name for each in members)
         for each in members:
             for text in [
-                *cache_warming.pace_problems(each),
-                *cache_warming.database_problems(each, policy, cluster or {}),
+                *cache_warming.validate_limits(each),
+                *cache_warming.validate_database(each, policy, cluster or {}),
             ]:
                 found.setdefault(text, []).append(each.name)
         policies[deployment] = policy
@@ -88,7 +88,7 @@ def _get_deployment(host):
     return str(host.deployment)
 
 
-def resolved(deployment, values, baseline):
+def resolve_policy(deployment, values, baseline):
     """Merge the variables with the baseline and return the policy, without validating it."""
     merged = {name: {**baseline[name], **_as_mapping(values.get(name))} for name in LAYERS}
     ttls = _drop_nulls(merged["cache_ttls"])
@@ -117,7 +117,7 @@ def resolved(deployment, values, baseline):
 
 def resolve_families(declared):
     """Return {name: family} for a value of cache_families, merged with the baseline. Null returns the baseline."""
-    return resolved("", {"cache_families": declared}, BASELINE)["families"]
+    return resolve_policy("", {"cache_families": declared}, BASELINE)["families"]
 
 
 def select_warmed(families):
@@ -137,13 +137,13 @@ def _drop_nulls(merged):
 # -- validation
 
 
-def problems(host, policy):
+def validate_policy(host, policy):
     """Yield the errors in a policy, with the locations of this host's variables."""
     yield from _validate_ttls(host, policy)
     yield from _validate_events(host, policy)
     patterns: dict = {}
     for name, family in policy["families"].items():
-        label = label_of(host, ("cache_families", name), f"{name} in cache_families")
+        label = format_label(host, ("cache_families", name), f"{name} in cache_families")
         declared = _as_mapping(host.values.get("cache_families")).get(name)
         if declared is not None and not isinstance(declared, dict):
             yield f"[VAR_WRONG_TYPE] {label}: must be a mapping with {', '.join(KEYS)}, or null"
@@ -156,9 +156,9 @@ def problems(host, policy):
         for text in _validate_family(name, family, _as_mapping(declared), policy, patterns):
             yield with_context(label, text)
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):
-        key = overlap(one, other)
+        key = find_common_key(one, other)
         if key is not None:
-            label = label_of(host, ("cache_families", other_name), f"{other_name} in cache_families")
+            label = format_label(host, ("cache_families", other_name), f"{other_name} in cache_families")
             yield (
                 f"[CACHE_PATTERNS_OVERLAP] {label}: {other.text} overlaps {one.text} of {name} (both match {key}); "
                 "change one of them"
@@ -167,15 +167,15 @@ def problems(host, policy):
 
 def _validate_ttls(host, policy):
     for name, value in policy["ttls"].items():
-        label = label_of(host, ("cache_ttls", name), f"{name} in cache_ttls")
-        problem = env.wrong_name(name) or _validate_seconds(value)
+        label = format_label(host, ("cache_ttls", name), f"{name} in cache_ttls")
+        problem = env.validate_name(name) or _validate_seconds(value)
         if problem:
             yield with_context(label, problem)
 
 
 def _validate_events(host, policy):
     for name, arguments in policy["events"].items():
-        label = label_of(host, ("cache_events", name), f"{name} in cache_events")
+        label = format_label(host, ("cache_events", name), f"{name} in cache_events")
         is_valid = isinstance(arguments, list) and all(re.fullmatch(NAME, str(each)) for each in arguments)
         if not is_valid or not arguments or not re.fullmatch(NAME, str(name)):
             yield (
@@ -210,10 +210,10 @@ def _validate_family(name, family, declared, policy, patterns):
     elif not family["ttl_name"] and _validate_seconds(family["ttl"]):
         yield with_context("ttl", _validate_seconds(family["ttl"]))
     jitter = family["jitter"]
-    if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= LONGEST_JITTER:
+    if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= MAX_JITTER:
         yield f"[VAR_OUT_OF_RANGE] jitter must be {KEYS['jitter']}, not {jitter!r}"
     yield from _validate_rules(name, family["invalidated_by"], policy["events"], patterns)
-    yield from cache_warming.problems(family, patterns.get(name))
+    yield from cache_warming.validate_warming(family, patterns.get(name))
 
 
 def _validate_key(name, key, patterns):
@@ -261,6 +261,6 @@ def _validate_rule(text, arguments, key):
                 f"[CACHE_RULE_UNKNOWN_PLACEHOLDER] has the unknown placeholder {{{name}}}{suggestion}; "
                 f"the event's arguments are {', '.join(arguments)}"
             )
-    if key and overlap(pattern, key) is None:
+    if key and find_common_key(pattern, key) is None:
         return f"[CACHE_RULE_NEVER_MATCHES] cannot match any key of the pattern {key.text}"
     return None

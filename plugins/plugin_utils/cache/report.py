@@ -22,17 +22,17 @@ class NothingScanned(Exception):
     """No instance was scanned. The message gives each host's reason."""
 
 
-def report(deployment, policy, reported, now=None):
+def build_report(deployment, policy, reported, now=None):
     """Return the report. `reported` is {host: cache_report result}, with only {why} for unreachable hosts."""
-    scanned = cache_shards.one_of_each(reported)
+    scanned = cache_shards.select_scanned_hosts(reported)
     if not scanned:
         raise NothingScanned("; ".join(with_context(host, each["why"]) for host, each in reported.items()))
-    databases = cache_shards.databases([reported[host]["found"] for host in scanned])
+    databases = cache_shards.merge_databases([reported[host]["found"] for host in scanned])
     data = {
         "schema": SCHEMA,
         "deployment": deployment,
         "taken": (now or datetime.datetime.now(datetime.timezone.utc)).strftime("%Y-%m-%dT%H:%M:%SZ"),
-        "walked": cache_shards.scan_summary(reported, scanned),
+        "walked": cache_shards.summarize_scans(reported, scanned),
         "total": {name: sum(database[name] for database in databases) for name in ("keys", "bytes", "without_ttl")},
         "descriptions": {name: family["description"] for name, family in policy["families"].items()},
         "databases": databases,
@@ -41,13 +41,13 @@ def report(deployment, policy, reported, now=None):
     return {**data, "advice": advise(data)}
 
 
-def bars(tenths):
+def format_sparkline(tenths):
     """Return a histogram as one block character per bucket."""
     largest = max(tenths)
     return "".join(BARS[round((len(BARS) - 1) * each / largest)] if each else "·" for each in tenths) if largest else ""
 
 
-def table(head, rows, left=(0,)):
+def format_table(head, rows, left=(0,)):
     """Return the lines of a table. Columns whose index is in `left` are left-aligned, the others right-aligned."""
     widths = [max(len(row[column]) for row in [head, *rows]) for column in range(len(head))]
     lines = []
@@ -60,7 +60,7 @@ def table(head, rows, left=(0,)):
     return [lines[0], "-" * max(map(len, lines)), *lines[1:]]
 
 
-def lines(data):
+def format_report(data):
     """Yield the lines of the report for a terminal."""
     yield ""
     yield f"Cache {data['deployment']}, {data['taken'].replace('T', ' ').replace('Z', ' UTC')}"
@@ -97,7 +97,7 @@ def _format_families(database):
                 size(family["bytes"]) if keys else "-",
                 share(family["bytes"], database["bytes"]) if keys else "-",
                 seconds(family["ttl"]),
-                bars(family["tenths"]),
+                format_sparkline(family["tenths"]),
                 count(family["without_ttl"]),
                 count(family["over_ttl"]),
                 count(family["wrong_type"]),
@@ -111,7 +111,7 @@ def _format_families(database):
         totals, without = (count(unknown["keys"]), size(unknown["bytes"]), part), count(unknown["without_ttl"])
         rows.append(("(no family)", *totals, "", "", without, "", "", biggest))
     head = ("family", "keys", "memory", "share", "max ttl", "ttl left", "no ttl", "over ttl", "bad type", "largest")
-    yield from table(head, rows, left=(0, 5))
+    yield from format_table(head, rows, left=(0, 5))
     largest = [(each["bytes"], each["key"]) for family in database["families"].values() for each in family["biggest"]]
     largest = sorted(largest + [(each["bytes"], each["key"]) for each in unknown["biggest"]], reverse=True)[:5]
     if largest:
@@ -124,7 +124,7 @@ def _format_unknown_keys(unknown):
         yield ""
         yield "Keys without a family"
         rows = [(each["pattern"], count(each["keys"]), size(each["bytes"])) for each in unknown["patterns"]]
-        yield from table(("pattern", "keys", "memory"), rows)
+        yield from format_table(("pattern", "keys", "memory"), rows)
 
 
 def percent(value):
@@ -157,7 +157,7 @@ def _format_instances(instances):
             )
         )
     head = ("instance", "role", "redis", "memory", "frag", "hits", "hits now", "evicted", "expired")
-    yield from table((*head, "clients", "rejected", "slow", "ping"), rows, left=(0, 1, 2))
+    yield from format_table((*head, "clients", "rejected", "slow", "ping"), rows, left=(0, 1, 2))
     for host, reported in instances.items():
         for each in reported.get("slow_log", {}).get("newest", [])[:3]:
             yield f"{host}, slow: {each['command']}, {usec(each['usec'])}"

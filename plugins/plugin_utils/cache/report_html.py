@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import report a
 COLOURS = 10
 
 
-def page(data, template):
+def render_page(data, template):
     """Return the HTML. All values are escaped, because any client can choose key names."""
     with open(template, encoding="utf-8") as file:
         source = file.read()
@@ -23,10 +23,12 @@ def page(data, template):
         percent=cache_pages.percent,
         scan_text=cache_pages.scan_text,
     )
-    return environment.from_string(source).render(report=data, parts=[parts(each) for each in data["databases"]])
+    return environment.from_string(source).render(
+        report=data, parts=[build_chart_segments(each) for each in data["databases"]]
+    )
 
 
-def parts(database):
+def build_chart_segments(database):
     """Return a chart segment for each non-empty family, by descending memory. Keys without a family come last."""
     with_keys = [(name, family) for name, family in database["families"].items() if family["keys"]]
     with_keys.sort(key=lambda item: -item[1]["bytes"])
@@ -44,14 +46,14 @@ def parts(database):
                 "colour": 0 if is_unknown or number > COLOURS else number,
                 "begins": round(offset, 3),
                 "width": round(width, 3),
-                "bars": [] if is_unknown else heights(family),
+                "bars": [] if is_unknown else build_histogram(family),
             }
         )
         offset += width
     return bars
 
 
-def heights(family):
+def build_histogram(family):
     """Return [{label, keys, height, kind}]: a bar for each tenth of the TTL, then for excessive and missing TTLs."""
     ttl, duration = family["ttl"], formatting.seconds
     bars = [

@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 
 
-def one_of_each(reported):
+def select_scanned_hosts(reported):
     """Return the first scanned host of each shard in `reported`, {host: cache_report result}.
 
     Two instances of a shard are both scanned if they cannot reach each other. Outside Redis Cluster there is one shard.
@@ -18,7 +18,7 @@ def one_of_each(reported):
     return list(found.values())
 
 
-def scan_summary(reported, hosts):
+def summarize_scans(reported, hosts):
     """Return {host, role, why} and the scan statistics. Across shards, counts are summed and times are the maximum."""
     first = reported[hosts[0]]
     if "shard" not in first:
@@ -37,20 +37,20 @@ def scan_summary(reported, hosts):
 
 def _describe_coverage(reported, hosts):
     """Describe which shards were scanned; the result is a warning if some slots were not."""
-    missing = slots_without(reported[host]["shard"]["slots"] for host in hosts)
+    missing = format_uncovered_slots(reported[host]["shard"]["slots"] for host in hosts)
     if missing:
         return f"[CACHE_SLOTS_NOT_SCANNED] one instance per shard, except for {missing}, whose keys are not reported"
     return "one instance per shard"
 
 
-def slots_without(found):
+def format_uncovered_slots(found):
     """Format the slots that none of the lists of slot ranges covers. Return "" if all are covered."""
-    seen = redis_slots.expanded(text for texts in found for text in texts)
-    missing = redis_slots.ranges(set(range(redis_slots.COUNT)) - set(seen))
-    return redis_slots.shown(missing) if missing else ""
+    seen = redis_slots.expand_ranges(text for texts in found for text in texts)
+    missing = redis_slots.to_ranges(set(range(redis_slots.COUNT)) - set(seen))
+    return redis_slots.format_ranges(missing) if missing else ""
 
 
-def databases(found):
+def merge_databases(found):
     """Merge the databases of several scans by database number."""
     merged: dict = {}
     for each in [database for one in found for database in one["databases"]]:

@@ -3,9 +3,9 @@
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.commands import TYPES
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import parameters_of
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import parse_parameters
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
 
 KEYS = {
     "sql": "a query with a column for each placeholder in the key and a column named value",
@@ -15,7 +15,7 @@ KEYS = {
     "after": "a list of restart and failover, or []",
     "existing": "keep or replace",
 }
-OCCASIONS = ("restart", "failover")
+TRIGGERS = ("restart", "failover")
 EXISTING = ("keep", "replace")
 SSL_MODES = ("disable", "allow", "prefer", "require", "verify-ca", "verify-full")
 DATABASE = ("host", "name", "user")
@@ -23,7 +23,7 @@ UNIT = r"(?:s|sec|seconds?|m|min|minutes?|h|hr|hours?|d|days?|w|weeks?)"
 SPAN = rf"(?:\d+(?:\.\d+)?\s*{UNIT}?\s*)+"
 
 
-def problems(family, pattern):
+def validate_warming(family, pattern):
     """Yield the errors in a family's `warm` settings. `pattern` is its parsed key, or None if that is invalid."""
     warm = family["warm"]
     if warm is None:
@@ -60,10 +60,10 @@ def _validate_schedule(warm):
     if not isinstance(after, list):
         yield f"[CACHE_WARM_TRIGGERS_NOT_LIST] warm after: must be {KEYS['after']}"
     for trigger in after if isinstance(after, list) else ():
-        if trigger not in OCCASIONS:
-            suggestion = did_you_mean(trigger, OCCASIONS)
+        if trigger not in TRIGGERS:
+            suggestion = did_you_mean(trigger, TRIGGERS)
             yield (
-                f"[VAR_INVALID_CHOICE] warm after: unknown trigger {trigger}{suggestion}; use {' or '.join(OCCASIONS)}"
+                f"[VAR_INVALID_CHOICE] warm after: unknown trigger {trigger}{suggestion}; use {' or '.join(TRIGGERS)}"
             )
     if not _is_span(every):
         yield f"[CACHE_INTERVAL_INVALID] warm every: must be {KEYS['every']}, not {every!r}"
@@ -82,7 +82,7 @@ def _validate_sql(warm, pattern):
     if not isinstance(given, dict) or not all(isinstance(each, (str, int, float, bool)) for each in given.values()):
         yield f"[CACHE_WARM_PARAMETERS_INVALID] warm parameters: must be {KEYS['parameters']}"
         return
-    parameters, has_stray_percent = parameters_of(sql)
+    parameters, has_stray_percent = parse_parameters(sql)
     for name in dict.fromkeys(parameters):
         if name not in given:
             yield (
@@ -102,7 +102,7 @@ def _validate_sql(warm, pattern):
 # -- source database
 
 
-def database(values, cluster):
+def resolve_database(values, cluster):
     """Return a host's cache_warm_database, with defaults from the inventory's Citus cluster.
 
     `cluster` is {host, port, name, ca}, or empty without Citus.
@@ -117,32 +117,36 @@ def database(values, cluster):
     return {**base, **own}
 
 
-def pace_problems(host):
+def validate_limits(host):
     """Yield the errors in a host's rate, memory and interval settings."""
-    memory, rate = host.values.get("cache_warm_memory", 0.9), integer(host.values.get("cache_warm_rate"), 0)
+    memory, rate = host.values.get("cache_warm_maxmemory_ratio", 0.9), to_integer(host.values.get("cache_warm_rate"), 0)
     if isinstance(memory, (int, float)) and not 0 < memory <= 1:
         yield (
-            f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_warm_memory')}: must be between 0 and 1, such as 0.9, "
+            f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_warm_maxmemory_ratio')}: must be between 0 and 1, "
+            "such as 0.9, "
             f"not {memory!r}"
         )
     if rate < 0:
-        yield f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_warm_rate')}: is {rate}; specify keys/s, or 0 for no limit"
-    rate, every = integer(host.values.get("cache_metrics_rate"), 1), host.values.get("cache_metrics_every", "1s")
+        yield (
+            f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_warm_rate')}: is {rate}; specify keys/s, or 0 for no limit"
+        )
+    rate, every = to_integer(host.values.get("cache_metrics_rate"), 1), host.values.get("cache_metrics_interval", "1s")
     if rate < 1:
-        yield f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_metrics_rate')}: is {rate}, but must be at least 1 key/s"
+        yield f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_metrics_rate')}: is {rate}, but must be at least 1 key/s"
     if not _is_span(every):
         yield (
-            f"[CACHE_INTERVAL_INVALID] {label_of(host, 'cache_metrics_every')}: must be {KEYS['every']}, not {every!r}"
+            f"[CACHE_INTERVAL_INVALID] {format_label(host, 'cache_metrics_interval')}: must be {KEYS['every']}, "
+            f"not {every!r}"
         )
 
 
-def database_problems(host, policy, cluster):
+def validate_database(host, policy, cluster):
     """Yield the errors in a host's database settings, if any family is warmed with SQL."""
     families = policy["families"].items()
     queried = [name for name, each in families if isinstance(each["warm"], dict) and "sql" in each["warm"]]
     if not queried:
         return
-    given, label = database(host.values, cluster), label_of(host, "cache_warm_database")
+    given, label = resolve_database(host.values, cluster), format_label(host, "cache_warm_database")
     for key in DATABASE:
         if not given.get(key):
             yield f"[VAR_MISSING_KEY] {label}: {key} is required for the query of {queried[0]}"

@@ -6,8 +6,12 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal, unfit_for_backups
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import SHORTEST_PASSWORD, integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path, validate_backup_path
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    MIN_PASSWORD_LENGTH,
+    format_label,
+    to_integer,
+)
 
 NAME = "citus_backup"
 # {repository type: (required options, other options)}, without the `repo1-` prefix. From "Repository Options" in the
@@ -43,7 +47,7 @@ STORAGE = (
     "storage-tag",
     "storage-upload-chunk-size",
 )
-ANY = (
+COMMON_OPTIONS = (
     "type",
     "path",
     "bundle",
@@ -55,7 +59,7 @@ ANY = (
     "storage-verify-tls",
     *STORAGE,
 )
-COMPUTED = {
+MANAGED_OPTIONS = {
     "cipher-pass": "set password instead",
     "cipher-type": "remove it, because the repository is always encrypted",
     "sftp-private-key-file": "set ssh_key instead",
@@ -88,26 +92,26 @@ OPTIONS = (
 # The parts of a data directory that belong to PostgreSQL itself.
 REQUIRED_FILES = r"(base|global|PG_VERSION|pg_(?!log\b)\w+)(/|$)"
 # postgres becomes the owner of the repository, so these shared directories cannot be used.
-OF_EVERYBODY = ("/", "/etc", "/media", "/mnt", "/opt", "/srv", "/usr", "/var", "/var/backups", "/var/lib")
+SYSTEM_DIRS = ("/", "/etc", "/media", "/mnt", "/opt", "/srv", "/usr", "/var", "/var/backups", "/var/lib")
 # The default path in a bucket or on an SFTP server.
 PATH = "/cistern-citus"
 CALENDARS = {"full": False, "differential": False, "restore_point": False, "verify": True}
 
 
-def problems(node, data_dir):
+def validate_backup(node, data_dir):
     """Yield the errors in a node's citus_backup that type validation does not catch."""
     declared = node.values.get(NAME)
     if not isinstance(declared, dict) or not declared:
         return
-    where = label_of(node, NAME)
+    where = format_label(node, NAME)
     for key in ("repository", "password"):
         if not declared.get(key):
             yield f"[VAR_MISSING_KEY] {where}: {key} is required"
     password = declared.get("password")
-    if isinstance(password, str) and 0 < len(password) < SHORTEST_PASSWORD:
+    if isinstance(password, str) and 0 < len(password) < MIN_PASSWORD_LENGTH:
         yield (
             f"[VAR_PASSWORD_TOO_SHORT] {where}: password has {len(password)} characters; use at least "
-            f"{SHORTEST_PASSWORD}"
+            f"{MIN_PASSWORD_LENGTH}"
         )
     if isinstance(password, str) and (re.search(r"[\n\r\0]", password) or password != password.strip()):
         yield (
@@ -132,10 +136,10 @@ def _validate_repository(declared, data_dir):
         yield f"[VAR_INVALID_CHOICE] repository: type must be one of {', '.join(TYPES)}, not '{kind}'"
         return
     needed, others = TYPES[kind]
-    known = (*needed, *others, *ANY)
+    known = (*needed, *others, *COMMON_OPTIONS)
     for name, value in repository.items():
-        if name in COMPUTED:
-            yield f"[BACKUP_OPTION_MANAGED] repository: {name} is managed by Cistern; {COMPUTED[name]}"
+        if name in MANAGED_OPTIONS:
+            yield f"[BACKUP_OPTION_MANAGED] repository: {name} is managed by Cistern; {MANAGED_OPTIONS[name]}"
         elif str(name).startswith("retention"):
             yield f"[BACKUP_OPTION_MANAGED] repository: {name} is managed by Cistern; set keep instead"
         elif name == "host" or str(name).startswith("host-"):
@@ -156,8 +160,8 @@ def _validate_repository(declared, data_dir):
     if path is not None and not re.match("/(?!.*//)", str(path)):
         yield f"[VAR_INVALID_FORMAT] repository: path must start with / and must not contain //, not '{path}'"
     elif path is not None and kind == "posix":
-        yield from (with_context("repository", text) for text in unfit_for_backups(path, data_dir))
-        if normal(path) in OF_EVERYBODY:
+        yield from (with_context("repository", text) for text in validate_backup_path(path, data_dir))
+        if normalize_path(path) in SYSTEM_DIRS:
             yield (
                 f"[BACKUP_PATH_IS_SYSTEM_DIR] repository: {path} is a shared system directory; use a dedicated one, "
                 "such as /srv/backup"
@@ -203,7 +207,7 @@ def _validate_schedules(declared):
 def _validate_retention(declared):
     keep = declared.get("keep")
     for name, count in keep.items() if isinstance(keep, dict) else ():
-        if integer(count, 1) < 1:
+        if to_integer(count, 1) < 1:
             yield f"[VAR_OUT_OF_RANGE] keep: {name} is {count}, but must be at least 1"
     if isinstance(keep, dict) and "full" not in keep:
         yield "[VAR_MISSING_KEY] keep: full is required; set the number of full backups to keep, such as {full: 4}"
@@ -215,18 +219,18 @@ def is_local(declared):
     return isinstance(repository, dict) and repository.get("type", "posix") == "posix"
 
 
-def outline(declared):
-    """Return {shown: the repository's location without secrets, folder: its local directory or ''}."""
+def describe_repository(declared):
+    """Return {shown: the repository's location without secrets, directory: its local directory or ''}."""
     repository = declared.get("repository") or {}
     kind = repository.get("type", "posix")
     host = repository.get(
         {"s3": "s3-bucket", "azure": "azure-container", "gcs": "gcs-bucket", "sftp": "sftp-host"}.get(kind, ""), ""
     )
     path = repository.get("path", PATH)
-    return {"shown": f"{kind}:{host}{path}", "folder": path if is_local(declared) else ""}
+    return {"shown": f"{kind}:{host}{path}", "directory": path if is_local(declared) else ""}
 
 
-def settings(declared, node):
+def render_config(declared, node):
     """Return the content of the pgBackRest configuration file.
 
     `node` is {stanza, data_dir, port, socket_dir, lock_dir, ssh_key, known_hosts}; the last two are paths.

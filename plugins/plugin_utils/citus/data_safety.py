@@ -4,7 +4,7 @@ A reinstalled machine looks like a new one. Only the other nodes' metadata shows
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import membership
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard, Risk, guard
@@ -36,7 +36,7 @@ def check(nodes, observed, operation, confirm):
 
 def _find_risks(nodes, reports):
     members = {
-        node["host"]: membership.Member(node["host"], endpoint_of(node), reports[node["host"]]["metadata"])
+        node["host"]: membership.Member(node["host"], format_endpoint(node), reports[node["host"]]["metadata"])
         for node in nodes
         if reports.get(node["host"], {}).get("metadata")
     }

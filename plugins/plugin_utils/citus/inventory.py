@@ -8,18 +8,22 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables import validate as citus_tables
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable, is_loopback, name_key
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import (
+    is_loopback,
+    normalize_host_name,
+    to_connect_address,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup as citus_backup
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import variables as citus_variables
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, issued
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
 
 # {setting that Cistern manages: remedy}
-COMPUTED = {
+MANAGED_SETTINGS = {
     "port": "set citus_port instead",
     "listen_addresses": "set citus_bind instead",
     "data_directory": "set citus_data_dir instead",
@@ -36,19 +40,19 @@ COMPUTED = {
     "citus.local_hostname": "set citus_address instead",
 }
 # WAL archiving settings, which Cistern manages if citus_backup is set.
-OF_BACKUPS = ("archive_mode", "archive_command", "archive_library")
+ARCHIVE_SETTINGS = ("archive_mode", "archive_command", "archive_library")
 # Variables that must have the same value on all nodes.
 SHARED = (
     "postgresql_version",
     "citus_version",
     "citus_database",
-    "citus_role",
+    "citus_user",
     "citus_password",
     "citus_tables",
     "citus_ca_dir",
     "citus_ca_certificate",
     "citus_ca_key",
-    "citus_client_connections",
+    "citus_max_client_connections",
     "citus_backup",
 )
 
@@ -62,11 +66,11 @@ def check(nodes, options, known):
     warnings: dict = {}
     for node in nodes:
         for text in [
-            *variables.problems(node, options, home="group_vars/citus"),
-            *variables.password(node, "citus_password"),
-            *citus_variables.problems(node, options),
+            *variables.validate_variables(node, options, home="group_vars/citus"),
+            *variables.validate_password(node, "citus_password"),
+            *citus_variables.validate_variables(node, options),
             *_validate_settings(node, options, known),
-            *citus_backup.problems(node, node.data_dir(options)),
+            *citus_backup.validate_backup(node, node.data_dir(options)),
             *_validate_tables(node),
             *_validate_certificate(node),
         ]:
@@ -103,16 +107,20 @@ def _append_host_names(found, node_count):
 
 def _validate_tables(node):
     tables = node.values.get("citus_tables")
-    for text in citus_tables.problems(tables) if isinstance(tables, dict) else ():
-        yield with_context(label_of(node, "citus_tables"), text)
+    for text in citus_tables.validate_tables(tables) if isinstance(tables, dict) else ():
+        yield with_context(format_label(node, "citus_tables"), text)
 
 
 def _validate_certificate(node):
     """Yield the errors in the CA or in the node's externally issued certificate."""
-    errors = list(issued.problems(node.authority, node.name, str(node.address()), "citus", node.values, is_shown=True))
+    errors = list(
+        external_certificates.find_certificate_errors(
+            node.authority, node.name, str(node.address()), "citus", node.values, is_shown=True
+        )
+    )
     yield from errors
-    text = issued.certificate(node.authority, node.name)
-    name = issued.common_name(text) if text and not errors else None
+    text = external_certificates.read_certificate(node.authority, node.name)
+    name = external_certificates.parse_common_name(text) if text and not errors else None
     if name == "":
         yield (
             f"[CITUS_CERT_NO_COMMON_NAME] citus_ca_dir: the certificate of {node.name} has no common name; have it "
@@ -129,11 +137,11 @@ def _list_certificate_names(node):
     return [node.name, str(node.address()), *(node.values.get("citus_certificate_names") or [])]
 
 
-def issued_names(nodes):
+def list_external_common_names(nodes):
     """Return the common names to accept if any current or previous certificate is from an external CA, else []."""
-    folders = {node.authority for node in nodes}
-    others = [issued.certificate(node.authority, node.name) for node in nodes] + [
-        *map(certificates.trusted_authorities, folders)
+    directories = {node.authority for node in nodes}
+    others = [external_certificates.read_certificate(node.authority, node.name) for node in nodes] + [
+        *map(certificates.read_trusted_cas, directories)
     ]
     return sorted({name for node in nodes for name in _list_certificate_names(node)}) if any(others) else []
 
@@ -144,19 +152,19 @@ def _validate_settings(node, options, known):
         values = node.values.get(layer)
         for key, value in values.items() if isinstance(values, dict) else ():
             problem = _validate_setting(key, value, known, version)
-            if key in OF_BACKUPS and node.values.get(citus_backup.NAME):
+            if key in ARCHIVE_SETTINGS and node.values.get(citus_backup.NAME):
                 problem = (
                     f"[CITUS_SETTING_MANAGED_BY_BACKUP] is managed by Cistern when {citus_backup.NAME} is set; remove "
                     "one of the two"
                 )
             if problem:
-                yield with_context(label_of(node, (layer, key), f"{key} in {layer}"), problem)
+                yield with_context(format_label(node, (layer, key), f"{key} in {layer}"), problem)
 
 
 def _validate_setting(key, value, known, version):
     """Return the error for one setting, or None. PostgreSQL itself validates the value later."""
-    if key in COMPUTED:
-        return f"[CITUS_SETTING_MANAGED] is managed by Cistern; {COMPUTED[key]}"
+    if key in MANAGED_SETTINGS:
+        return f"[CITUS_SETTING_MANAGED] is managed by Cistern; {MANAGED_SETTINGS[key]}"
     if not re.fullmatch(r"[a-z_][a-z_0-9]*(\.[a-z_][a-z_0-9]*)?", str(key)):
         lowercase = str(key).lower()
         return (
@@ -217,10 +225,10 @@ def _validate_topology(nodes, options):
     for node in nodes:
         if node.coordinates and node.get("citus_node_state", options) == "absent":
             problem = "the coordinator cannot be absent; to remove the whole cluster, run playbooks/citus_remove.yml"
-            yield f"[CITUS_COORDINATOR_NOT_REMOVABLE] {label_of(node, 'citus_node_state')}: {problem}", [node.name]
-        if len(nodes) > 1 and is_loopback(connectable(node.address())):
+            yield f"[CITUS_COORDINATOR_NOT_REMOVABLE] {format_label(node, 'citus_node_state')}: {problem}", [node.name]
+        if len(nodes) > 1 and is_loopback(to_connect_address(node.address())):
             problem = f"other nodes cannot reach {node.address()}; set the host's network address"
-            yield f"[CITUS_ADDRESS_IS_LOOPBACK] {label_of(node, 'citus_address')}: {problem}", [node.name]
+            yield f"[CITUS_ADDRESS_IS_LOOPBACK] {format_label(node, 'citus_address')}: {problem}", [node.name]
 
 
 def _validate_shared_variables(nodes, options):
@@ -243,10 +251,10 @@ def _validate_shared_variables(nodes, options):
 
 def _find_duplicates(nodes, options):
     for one, other in itertools.combinations(nodes, 2):
-        names, port = [one.name, other.name], integer(one.get("citus_port", options), 0)
+        names, port = [one.name, other.name], to_integer(one.get("citus_port", options), 0)
         is_same_machine = one.machine == other.machine
-        if port == integer(other.get("citus_port", options), 0):
-            if name_key(one.address()) == name_key(other.address()):
+        if port == to_integer(other.get("citus_port", options), 0):
+            if normalize_host_name(one.address()) == normalize_host_name(other.address()):
                 yield (
                     f"[CITUS_ENDPOINT_DUPLICATE] citus_port: two nodes use {one.address()} {port}; change the port of "
                     "one",
@@ -265,9 +273,9 @@ def _find_duplicates(nodes, options):
                 "rename one",
                 names,
             )
-        elif is_same_machine and normal(one.data_dir(options)) == normal(other.data_dir(options)):
+        elif is_same_machine and normalize_path(one.data_dir(options)) == normalize_path(other.data_dir(options)):
             problem = "two nodes on one machine use the same directory; change one of them"
-            yield f"[CITUS_DATA_DIR_DUPLICATE] {label_of(other, 'citus_data_dir')}: {problem}", names
+            yield f"[CITUS_DATA_DIR_DUPLICATE] {format_label(other, 'citus_data_dir')}: {problem}", names
 
 
 def _find_warnings(nodes):
@@ -287,14 +295,15 @@ def _find_warnings(nodes):
         )
         if path:
             yield text + "losing a machine would also lose its backups", []
-    for folder in {node.authority for node in nodes}:
-        unused = issued.unused(folder, [node.name for node in nodes], "citus")
+    for directory in {node.authority for node in nodes}:
+        unused = external_certificates.find_unused_certificates(directory, [node.name for node in nodes], "citus")
         is_default, certificate = "citus_ca_dir" not in nodes[0].values, nodes[0].values.get("citus_ca_certificate")
-        risks = certificates.risks(folder, "citus_ca_dir", is_default, str(certificate or ""))
+        risks = certificates.find_ca_warnings(directory, "citus_ca_dir", is_default, str(certificate or ""))
         yield from ((text, []) for text in [*risks, *unused])
-    if not any(node.values.get("citus_clients") for node in nodes):
+    if not any(node.values.get("citus_client_networks") for node in nodes):
         yield (
-            "[CITUS_CLIENTS_EMPTY] citus_clients: is empty, so no application can connect over the network; add the "
+            "[CITUS_CLIENTS_EMPTY] citus_client_networks: is empty, so no application can connect over the "
+            "network; add the "
             "networks of your clients",
             [],
         )

@@ -57,7 +57,7 @@ class Node(typing.NamedTuple):
         names = ("citus_package", "postgresql_version", "citus_version")
         return format_package(*(self.get(name, options) for name in names))
 
-    def other_version(self, installed, options):
+    def find_version_mismatch(self, installed, options):
         """Return "package version" if the installed Citus differs from the requested version, otherwise ''.
 
         The package version 13.2.1.citus-1 matches 13.2.1.

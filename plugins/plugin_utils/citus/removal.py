@@ -1,7 +1,7 @@
 """Resolve the target of a removal: a worker's host name, or the database name for the whole cluster. Pure."""
 
 
-def leaving(nodes, options, target):
+def select_hosts(nodes, options, target):
     """Return the names of the hosts to remove."""
     if not nodes or not target:
         return []
@@ -10,9 +10,9 @@ def leaving(nodes, options, target):
     return [node.name for node in nodes if node.name == target and not node.coordinates]
 
 
-def problems(nodes, options, target):
+def validate_target(nodes, options, target):
     """Yield an error if the target is missing or invalid."""
-    if not nodes or leaving(nodes, options, target):
+    if not nodes or select_hosts(nodes, options, target):
         return
     database = nodes[0].get("citus_database", options)
     choice = (

@@ -7,9 +7,12 @@ nodes     [{host, address, port, coordinates, stanza}], from the inventory
 
 from ansible.module_utils.common.validation import check_type_list
 from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus.reach import backup_for, find_shrunk_points
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus.base_backup import (
+    find_base_backup,
+    find_shrunk_points,
+)
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
-from ansible_collections.cistern.core.plugins.module_utils.backup.moments import clock, moment
+from ansible_collections.cistern.core.plugins.module_utils.backup.timestamps import format_timestamp, parse_timestamp
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, is_open
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.hazards import STEP_HAZARDS
@@ -45,11 +48,11 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
     try:
         points = _select_cluster_points(found["points"], nodes, source)
         if to == LATEST:
-            points = reached({**found, "points": points}) or points
-        point = chosen(to, points)
+            points = filter_restorable({**found, "points": points}) or points
+        point = select_point(to, points)
     except BackupFailed as error:
         return _make_refusal(with_context("citus_restore_to", error))
-    groups = placed(point, nodes)
+    groups = assign_groups(point, nodes)
     if len(groups) != len(point["nodes"]) or len(groups) != len(nodes):
         stanzas = ", ".join(each[0] for each in point["nodes"].values())
         return _make_refusal(
@@ -61,7 +64,7 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
     plans, errors = {}, []
     for group, node in groups.items():
         stanza, timeline, _lsn, _history = point["nodes"][group]
-        backup = backup_for(point["nodes"][group], found["backups"].get(stanza, []), point["at"])
+        backup = find_base_backup(point["nodes"][group], found["backups"].get(stanza, []), point["at"])
         if not backup:
             errors.append(
                 f"[RESTORE_BASE_BACKUP_MISSING] citus_restore_to: the repository has no backup of {stanza} that can "
@@ -101,7 +104,7 @@ def _find_shrunk(found, cluster):
 def _is_unfinished_point(to, begun, points):
     """Whether a timestamp selects the restore point of an unfinished restore."""
     try:
-        return moment(to) is not None and chosen(to, points)["name"] in begun
+        return parse_timestamp(to) is not None and select_point(to, points)["name"] in begun
     except BackupFailed:
         return False
 
@@ -128,7 +131,7 @@ def _make_refusal(text):
     return {"errors": [text], "point": "", "nodes": {}}
 
 
-def placed(point, nodes):
+def assign_groups(point, nodes):
     """Return {group: node}. Each group goes to its original host if possible, and the rest are assigned in order.
 
     Group 0 always goes to the coordinator, even if the hosts have new names.
@@ -145,7 +148,7 @@ def placed(point, nodes):
     return {**found, **dict(zip([group for group in groups if group not in found], unassigned))}
 
 
-def chosen(to, points):
+def select_point(to, points):
     """Select a restore point: `latest`, a name, or the last one up to a timestamp. Raises BackupFailed."""
     if not points:
         raise BackupFailed("[RESTORE_NO_POINTS] the repository has no restore point")
@@ -154,7 +157,7 @@ def chosen(to, points):
     named = [each for each in points if each["name"] == to]
     if named:
         return named[0]
-    until = moment(to)
+    until = parse_timestamp(to)
     if until is None:
         raise BackupFailed(
             f"[RESTORE_POINT_NOT_FOUND] restore point {to} does not "
@@ -164,30 +167,30 @@ def chosen(to, points):
     if not before:
         raise BackupFailed(
             f"[RESTORE_TIME_TOO_EARLY] no restore point is as old as {to}; the oldest is {points[-1]['name']} from "
-            f"{clock(points[-1]['at'])}"
+            f"{format_timestamp(points[-1]['at'])}"
         )
     return before[0]
 
 
-def reached(found):
+def filter_restorable(found):
     """Return the restore points for which every node has a base backup, newest first."""
     return [
         each
         for each in found["points"]
-        if all(backup_for(node, found["backups"].get(node[0], []), each["at"]) for node in each["nodes"].values())
+        if all(find_base_backup(node, found["backups"].get(node[0], []), each["at"]) for node in each["nodes"].values())
     ]
 
 
-def lines(found):
+def format_points(found):
     """Return one line for each usable restore point, newest first."""
     if found.get("away"):
         return [found["away"]]
     shrunk = {cluster: _find_shrunk(found, cluster) for cluster in {each["of"] for each in found["points"]}}
-    return [_format_point(each, shrunk[each["of"]].get(each["name"])) for each in reached(found)] or [
+    return [_format_point(each, shrunk[each["of"]].get(each["name"])) for each in filter_restorable(found)] or [
         "[RESTORE_NO_USABLE_POINTS] no restore point has a base backup for every node"
     ]
 
 
 def _format_point(point, drop):
-    line = f"{point['name']}  {clock(point['at'])}  {', '.join(node[0] for node in point['nodes'].values())}"
+    line = f"{point['name']}  {format_timestamp(point['at'])}  {', '.join(node[0] for node in point['nodes'].values())}"
     return f"{line}  shrunk: {shrink.describe(drop)}" if drop else line

@@ -6,12 +6,12 @@ import pathlib
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
 # PostgreSQL versions that each Citus series or major version supports (from its configure.ac).
-TAKES = {"12.1": range(14, 17), "12": range(14, 16), "13": range(15, 18), "14": range(16, 19)}
+SUPPORTED_POSTGRESQL = {"12.1": range(14, 17), "12": range(14, 16), "13": range(15, 18), "14": range(16, 19)}
 
 
 def options():
     """Return the role's variables."""
-    return role_files.options("citus")
+    return role_files.load_options("citus")
 
 
 DATA = pathlib.Path(__file__).parent / "data/settings.yml"
@@ -33,9 +33,9 @@ def format_package(pattern, postgresql, version):
     return pattern.replace("{postgresql}", postgresql).replace("{citus}", series(str(version)))
 
 
-def takes(version):
+def supported_postgresql_versions(version):
     """Return the PostgreSQL major versions that a Citus version supports, or None if unknown."""
-    found = TAKES.get(series(version)) or TAKES.get(version.split(".")[0])
+    found = SUPPORTED_POSTGRESQL.get(series(version)) or SUPPORTED_POSTGRESQL.get(version.split(".")[0])
     return [str(major) for major in found] if found else None
 
 

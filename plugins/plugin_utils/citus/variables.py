@@ -5,7 +5,11 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import certificate_names, integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    to_integer,
+    validate_certificate_names,
+)
 
 NAME = r"[a-z_][a-z0-9_]{0,62}"
 PATTERNS = (
@@ -13,21 +17,21 @@ PATTERNS = (
     ("citus_version", r"\d+\.\d+(\.\d+)?", 'a version such as "13.2" or "13.2.1", in quotes'),
     ("citus_cluster", r"[a-z0-9][a-z0-9_]*", "lowercase letters, digits and underscores"),
     ("citus_database", NAME, "lowercase letters, digits and underscores"),
-    ("citus_role", NAME, "lowercase letters, digits and underscores"),
+    ("citus_user", NAME, "lowercase letters, digits and underscores"),
     ("citus_address", r"[A-Za-z0-9._:-]+", "an address or a host name"),
     ("citus_data_dir", r"/[^\n]*", "an absolute path"),
     ("citus_ca_dir", r"/[^\n]*", 'an absolute path, such as "{{ inventory_dir }}/.ca"'),
 )
 RANGES = (
     ("citus_port", 1, 65535),
-    ("citus_client_connections", 1, 10000),
-    ("citus_move_seconds", 10, 7 * 86400),
+    ("citus_max_client_connections", 1, 10000),
+    ("citus_shard_move_timeout", 10, 7 * 86400),
     ("citus_certificate_days", 31, 3650),
-    ("citus_rotate_seconds", 0, 7 * 86400),
+    ("citus_rotate_grace_seconds", 0, 7 * 86400),
 )
 # Names reserved by PostgreSQL or pg_hba.conf.
-TAKEN = {
-    "citus_role": ("postgres", "all", "public", "none"),
+RESERVED_NAMES = {
+    "citus_user": ("postgres", "all", "public", "none"),
     "citus_database": ("postgres", "template0", "template1", "all", "sameuser", "samerole", "samegroup", "replication"),
 }
 # Patterns that are safe unquoted in pg_hba.conf: a list of roles or databases, and a client host name.
@@ -36,11 +40,11 @@ HOST = r"(?![\d.]+$)[A-Za-z0-9._-]+"
 REPOSITORY = ("uri", "suite", "components", "key")
 
 
-def problems(node, options):
+def validate_variables(node, options):
     """Yield a message for each invalid variable of the node."""
     yield from _validate_strings(node)
     yield from _validate_ranges(node)
-    yield from certificate_names(node, "citus_certificate_names")
+    yield from validate_certificate_names(node, "citus_certificate_names")
     yield from _validate_clients(node)
     yield from _validate_hba(node)
     yield from _validate_repositories(node, options)
@@ -51,36 +55,37 @@ def _validate_strings(node):
     for name, pattern, problem in PATTERNS:
         value = node.values.get(name)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
-            yield f"[VAR_INVALID_FORMAT] {label_of(node, name)}: must be {problem}, not '{value}'"
+            yield f"[VAR_INVALID_FORMAT] {format_label(node, name)}: must be {problem}, not '{value}'"
     if node.values.get("citus_cluster") == "main":
-        label = label_of(node, "citus_cluster")
+        label = format_label(node, "citus_cluster")
         yield (
             f"[CITUS_NAME_RESERVED] {label}: main is the Debian package's default cluster, which Cistern does not "
             "manage; choose another name"
         )
-    for name, reserved in TAKEN.items():
+    for name, reserved in RESERVED_NAMES.items():
         value = node.values.get(name)
-        if value in reserved or (name == "citus_role" and str(value).startswith("pg_")):
+        if value in reserved or (name == "citus_user" and str(value).startswith("pg_")):
             yield (
-                f"[CITUS_NAME_RESERVED] {label_of(node, name)}: {value} is reserved by PostgreSQL; choose another name"
+                f"[CITUS_NAME_RESERVED] {format_label(node, name)}: {value} is reserved by PostgreSQL; choose "
+                "another name"
             )
 
 
 def _validate_ranges(node):
     for name, low, high in RANGES:
-        number = integer(node.values.get(name), low)
+        number = to_integer(node.values.get(name), low)
         if not low <= number <= high:
-            yield f"[VAR_OUT_OF_RANGE] {label_of(node, name)}: must be from {low} to {high}, not {number}"
+            yield f"[VAR_OUT_OF_RANGE] {format_label(node, name)}: must be from {low} to {high}, not {number}"
     if node.values.get("citus_bind") == []:
-        yield f"[VAR_EMPTY] {label_of(node, 'citus_bind')}: is empty; add at least one address"
+        yield f"[VAR_EMPTY] {format_label(node, 'citus_bind')}: is empty; add at least one address"
 
 
 def _validate_clients(node):
-    networks = node.values.get("citus_clients")
+    networks = node.values.get("citus_client_networks")
     for network in networks if isinstance(networks, list) else ():
         problem = _validate_network(network)
         if problem:
-            yield with_context(label_of(node, "citus_clients"), problem)
+            yield with_context(format_label(node, "citus_client_networks"), problem)
 
 
 def _validate_network(text):
@@ -101,7 +106,7 @@ def _validate_hba(node):
     rules = node.values.get("citus_hba")
     for rule in rules if isinstance(rules, list) else ():
         for problem in _validate_hba_rule(rule) if isinstance(rule, dict) else ():
-            yield with_context(label_of(node, "citus_hba"), problem)
+            yield with_context(format_label(node, "citus_hba"), problem)
 
 
 def _validate_hba_rule(rule):
@@ -137,19 +142,23 @@ def _validate_repositories(node, options):
             missing = [key for key in REPOSITORY if not repository.get(key)]
             if missing:
                 where = "" if is_citus else " when postgresql_package_source is repository"
-                yield f"[VAR_MISSING_KEY] {label_of(node, variable)}: needs {', '.join(missing)}{where}"
+                yield f"[VAR_MISSING_KEY] {format_label(node, variable)}: needs {', '.join(missing)}{where}"
 
 
 def _validate_versions(node, options):
     citus, postgresql = (node.get(name, options) for name in ("citus_version", "postgresql_version"))
     if not (isinstance(citus, str) and isinstance(postgresql, str) and re.match(r"\d+\.\d+", citus)):
         return
-    supported = citus_schema.takes(citus)
+    supported = citus_schema.supported_postgresql_versions(citus)
     if supported and postgresql not in supported:
-        others = [series for series in ("12.1", "13.2", "14.0") if postgresql in citus_schema.takes(series)]
+        others = [
+            series
+            for series in ("12.1", "13.2", "14.0")
+            if postgresql in citus_schema.supported_postgresql_versions(series)
+        ]
         alternative = f", or use citus_version {' or '.join(others)}" if others else ""
         problem = f"Citus {citus} supports PostgreSQL {', '.join(supported)}, not {postgresql}"
         yield (
-            f"[CITUS_POSTGRESQL_UNSUPPORTED] {label_of(node, 'postgresql_version')}: {problem}; use one of "
+            f"[CITUS_POSTGRESQL_UNSUPPORTED] {format_label(node, 'postgresql_version')}: {problem}; use one of "
             f"these{alternative}"
         )

@@ -12,11 +12,11 @@ import pathlib
 import shlex
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import LEFT, LOST, OTHER_CA
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CA_MISSING, OTHER_CA, UNTRUSTED
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 
 # Runs warn this many days before a CA expires.
-DAYS_BEFORE = 90
+CA_EXPIRY_WARNING_DAYS = 90
 # Ansible parses every file in an inventory directory, except for names that start with a dot.
 DEFAULT_PARENT, PREVIOUS_PARENT = ".cistern-pki", "pki"
 VAULT_HEADER = b"$ANSIBLE_VAULT"
@@ -41,41 +41,43 @@ def read_authority(variables, role):
     return {name: variables[f"{role}_ca_{name}"] for name in ("dir", "certificate", "key", "passphrase")}
 
 
-def check_presence(folder, variable, reports, host_copy, certificate=""):
+def check_presence(directory, variable, reports, host_copy, certificate=""):
     """Return (errors, warnings) about a CA that is lost, or that the run would create.
 
     `reports` are (host, reason for a new certificate) for all servers that use the CA. The reason is None for a host
     that was not observed. `host_copy` is the path of ca.crt on the hosts.
     """
-    holders = ", ".join(dict.fromkeys(host for host, reason in reports if reason in (LOST, LEFT)))
+    holders = ", ".join(dict.fromkeys(host for host, reason in reports if reason in (CA_MISSING, UNTRUSTED)))
     unchecked = ", ".join(dict.fromkeys(host for host, reason in reports if reason is None))
     if holders and certificate:
         return [
             f"[TLS_CA_LOST] {variable.replace('_dir', '_certificate')}: is not the CA that signed the certificates of "
             f"{holders}, so clients and peers would be locked out. Set it to that CA ({host_copy} on a host). To "
-            f"replace the CA, keep the previous one in {folder}/trusted (docs/certificate-authority.md)"
+            f"replace the CA, keep the previous one in {directory}/trusted (docs/certificate-authority.md)"
         ], []
     if holders:
         return [
-            f"[TLS_CA_LOST] {variable}: {folder} does not contain the CA that signed the certificates of {holders}. "
+            f"[TLS_CA_LOST] {variable}: {directory} does not contain the CA that signed the certificates of {holders}. "
             f"A different CA would lock out clients and peers. Restore the directory. If the key is lost, copy "
             f"{host_copy} from a host into it and replace the CA (docs/certificate-authority.md)"
         ], []
-    if certificate or pathlib.Path(folder, "ca.crt").is_file() or all(reason is None for _host, reason in reports):
+    if certificate or pathlib.Path(directory, "ca.crt").is_file() or all(reason is None for _host, reason in reports):
         return [], []
     if unchecked:
         return [
-            f"[TLS_CA_HOSTS_UNCHECKED] {variable}: {folder} contains no CA, and this run did not check {unchecked} for "
+            f"[TLS_CA_HOSTS_UNCHECKED] {variable}: {directory} contains no CA, and this run did not check "
+            f"{unchecked} for "
             "existing certificates. Restore the directory, or run once on all hosts, without --limit or serial, to "
             "create the CA"
         ], []
     return [], [
-        f"[TLS_CA_NEW] {variable}: provisioning creates a new CA in {folder}. Back up this directory: later runs need "
+        f"[TLS_CA_NEW] {variable}: provisioning creates a new CA in {directory}. Back up this directory: later "
+        "runs need "
         "it, and git ignores ca.key. A temporary checkout (CI, AWX) loses the CA; see docs/certificate-authority.md"
     ]
 
 
-def alternative_name(address):
+def format_alternative_name(address):
     """Return an IP address or host name as a subject alternative name: "IP:..." or "DNS:..."."""
     try:
         return f"IP:{ipaddress.ip_address(address)}"
@@ -83,53 +85,62 @@ def alternative_name(address):
         return f"DNS:{address}"
 
 
-def text_of(path):
+def read_text_file(path):
     """Return the content of a file on the controller, with exactly one trailing newline."""
     return pathlib.Path(path).read_text(encoding="utf-8").rstrip("\n") + "\n"
 
 
-def signing_authority(folder, certificate=""):
+def read_signing_ca(directory, certificate=""):
     """Return the PEM certificate of the signing CA, or "" if the controller does not have it."""
     if certificate:
         return certificate.rstrip("\n") + "\n"
-    path = pathlib.Path(folder, "ca.crt")
-    return text_of(path) if path.is_file() else ""
+    path = pathlib.Path(directory, "ca.crt")
+    return read_text_file(path) if path.is_file() else ""
 
 
-def trusted_authorities(folder):
+def read_trusted_cas(directory):
     """Return the concatenated PEM certificates in trusted/, sorted by file name."""
-    return "".join(map(text_of, _beside(folder)))
+    return "".join(map(read_text_file, _list_trusted_files(directory)))
 
 
-def problems(folder, variable, passphrase="", certificate="", key=""):
+def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
     """Yield the errors in the files and variables of a CA. `variable` is the name of the directory's variable.
 
     A server with a corrupt CA file rejects all clients. Missing files are not errors here.
     """
-    own, key_file = pathlib.Path(folder, "ca.crt"), pathlib.Path(folder, "ca.key")
-    if pathlib.Path(folder).is_file():
-        yield f"[TLS_CA_DIR_IS_FILE] {variable}: {folder} is a file. Set the variable to the directory that contains it"
-    for path in misnamed([*pathlib.Path(folder).glob("ca.*"), *pathlib.Path(folder).glob("trusted/*")]):
+    own, key_file = pathlib.Path(directory, "ca.crt"), pathlib.Path(directory, "ca.key")
+    if pathlib.Path(directory).is_file():
+        yield (
+            f"[TLS_CA_DIR_IS_FILE] {variable}: {directory} is a file. Set the variable to the directory that "
+            "contains it"
+        )
+    for path in find_misnamed_files(
+        [*pathlib.Path(directory).glob("ca.*"), *pathlib.Path(directory).glob("trusted/*")]
+    ):
         yield f"[TLS_FILE_MISNAMED] {variable}: {path} is ignored because of its name. Rename it to {path.stem}.crt"
-    existing = [path for path in [own, *_beside(folder)] if path.exists()]
-    corrupt = [path for path in existing if not is_whole(path)]
+    existing = [path for path in [own, *_list_trusted_files(directory)] if path.exists()]
+    corrupt = [path for path in existing if not is_valid_pem_file(path)]
     for path in corrupt:
         yield f"[TLS_CA_UNREADABLE] {variable}: {path} is corrupt or is not a PEM certificate. Restore the file"
     for path in existing:
-        if path not in corrupt and has_key(path):
+        if path not in corrupt and has_private_key(path):
             yield (
                 f"[TLS_CERT_CONTAINS_KEY] {variable}: {path} contains a private key, which would be copied to every "
                 "host. Remove the key from the file"
             )
     if certificate or key:
-        files = {path: text_of(path) for path in existing if path not in corrupt}
+        files = {path: read_text_file(path) for path in existing if path not in corrupt}
         if error := _check_variables(variable.removesuffix("_dir"), certificate, key, passphrase, own, files):
             yield error
     elif own not in corrupt and own.exists():
-        text = _cannot_sign(text_of(own), "".join(text_of(path) for path in existing if path not in corrupt))
+        text = _check_can_sign(
+            read_text_file(own), "".join(read_text_file(path) for path in existing if path not in corrupt)
+        )
         if text:
             yield with_prefix(f"{variable}: {own}", text)
-        text = key_file.exists() and _wrong_key(own, key_file, str(passphrase), variable.replace("_dir", "_passphrase"))
+        text = key_file.exists() and _check_key_file(
+            own, key_file, str(passphrase), variable.replace("_dir", "_passphrase")
+        )
         if text:
             yield with_prefix(f"{variable}: {key_file}", text)
 
@@ -151,7 +162,7 @@ def _check_variables(prefix, certificate, key, passphrase, own, files):
         )
     # Hosts receive the variable instead of ca.crt, so ca.crt cannot complete the chain.
     trusted = [certificate, *(text for path, text in files.items() if path != own)]
-    if error := _cannot_sign(certificate, "\n".join(trusted)):
+    if error := _check_can_sign(certificate, "\n".join(trusted)):
         return with_prefix(f"{name}:", error)
     return _check_key_variable(prefix, first, key, passphrase) if key else ""
 
@@ -187,18 +198,19 @@ def _load_certificate(text):
         return None
 
 
-def risks(folder, variable, is_default=False, certificate=""):
+def find_ca_warnings(directory, variable, is_default=False, certificate=""):
     """Yield warnings about a CA that expires soon, that some clients reject, or that is at the previous default."""
     if is_default:
-        yield from _warn_of_previous_default(pathlib.Path(folder), variable)
-    path = pathlib.Path(folder, "ca.crt")
+        yield from _warn_of_previous_default(pathlib.Path(directory), variable)
+    path = pathlib.Path(directory, "ca.crt")
     subject = f"{variable.replace('_dir', '_certificate')}: the CA" if certificate else f"{variable}: {path}"
-    text = certificate or (text_of(path) if is_whole(path) else "")
-    authority = _first_of(text) if text and _is_pem(text) else None
-    expiry = authority and _seconds(authority["notAfter"])
-    if expiry and 0 < expiry - time.time() < DAYS_BEFORE * 24 * 3600:
+    text = certificate or (read_text_file(path) if is_valid_pem_file(path) else "")
+    authority = _decode_signing_ca(text) if text and _is_pem(text) else None
+    expiry = authority and _parse_timestamp(authority["notAfter"])
+    if expiry and 0 < expiry - time.time() < CA_EXPIRY_WARNING_DAYS * 24 * 3600:
         yield (
-            f"[TLS_CA_EXPIRING] {subject} expires on {_day(expiry)}, which invalidates all certificates that it has "
+            f"[TLS_CA_EXPIRING] {subject} expires on {_format_date(expiry)}, which invalidates all certificates "
+            "that it has "
             "signed. Replace the CA before then"
         )
     if authority and not _has_key_usage(text):
@@ -206,12 +218,12 @@ def risks(folder, variable, is_default=False, certificate=""):
         yield f"[TLS_CA_NO_KEY_USAGE] {subject} {reason}. Replace it with a CA that has keyUsage: keyCertSign, cRLSign"
 
 
-def _warn_of_previous_default(folder, variable):
+def _warn_of_previous_default(directory, variable):
     depth = 2 if variable == "citus_ca_dir" else 3
-    if folder.parts[-depth:][:1] != (PREVIOUS_PARENT,):
+    if directory.parts[-depth:][:1] != (PREVIOUS_PARENT,):
         return
-    target = folder.parents[depth - 1].joinpath(DEFAULT_PARENT, *folder.parts[1 - depth :])
-    old, new = shlex.quote(str(folder)), shlex.quote(str(target))
+    target = directory.parents[depth - 1].joinpath(DEFAULT_PARENT, *directory.parts[1 - depth :])
+    old, new = shlex.quote(str(directory)), shlex.quote(str(target))
     yield (
         f"[TLS_CA_DIR_DEPRECATED] {variable}: the CA is at the previous default location, where Ansible may parse it "
         f"as inventory and git may track its key. Move it: mkdir -p {new} && rmdir {new} && mv {old} {new} && "
@@ -219,7 +231,7 @@ def _warn_of_previous_default(folder, variable):
     )
 
 
-def moved_in_part(variable, reasons, left_out):
+def check_partial_ca_change(variable, reasons, left_out):
     """Yield an error if servers move to a new CA while --limit excludes their peers (`left_out`).
 
     `reasons` are the renewal reasons of the hosts in the run. Open connections would survive, but new ones would fail.
@@ -242,7 +254,7 @@ def _has_key_usage(text):
     return True
 
 
-def misnamed(paths):
+def find_misnamed_files(paths):
     """Return the paths that have a certificate extension other than .crt and no .crt counterpart."""
     extensions = (".crt", ".pem", ".cer", ".cert")
     return [
@@ -252,15 +264,15 @@ def misnamed(paths):
     ]
 
 
-def has_key(path):
+def has_private_key(path):
     """Whether a certificate file also contains a private key, as combined PEM files do."""
-    return "PRIVATE KEY-----" in text_of(path)
+    return "PRIVATE KEY-----" in read_text_file(path)
 
 
-def is_whole(path):
+def is_valid_pem_file(path):
     """Whether a file contains certificates and OpenSSL can load all of them."""
     try:
-        return _is_pem(text_of(path))
+        return _is_pem(read_text_file(path))
     except (OSError, ValueError):
         return False
 
@@ -276,11 +288,11 @@ def _is_pem(text):
     return True
 
 
-def _beside(folder):
-    return sorted(pathlib.Path(folder).glob("trusted/*.crt"))
+def _list_trusted_files(directory):
+    return sorted(pathlib.Path(directory).glob("trusted/*.crt"))
 
 
-def _authorities(text):
+def _decode_ca_certificates(text):
     """Return the decoded CA certificates in valid PEM content, as SSLContext.get_ca_certs() does."""
     import ssl
 
@@ -289,30 +301,32 @@ def _authorities(text):
     return context.get_ca_certs()
 
 
-def _first_of(text):
+def _decode_signing_ca(text):
     """Return the decoded first (signing) certificate in PEM content, or None if it is not a CA."""
     first, end, _others = text.partition("-----END CERTIFICATE-----")
-    return next(iter(_authorities(first + end)), None)
+    return next(iter(_decode_ca_certificates(first + end)), None)
 
 
-def _seconds(text):
+def _parse_timestamp(text):
     import ssl
 
     return ssl.cert_time_to_seconds(text)
 
 
-def _cannot_sign(own, trusted):
+def _check_can_sign(own, trusted):
     """Return why clients would reject certificates signed by the CA `own`, or "". Both arguments are PEM."""
-    authority = _first_of(own)
+    authority = _decode_signing_ca(own)
     if not authority:
         return "[TLS_CA_CANNOT_SIGN] is not a CA certificate. Use one that has CA:TRUE and keyCertSign"
-    not_before, not_after = (_seconds(authority[name]) for name in ("notBefore", "notAfter"))
+    not_before, not_after = (_parse_timestamp(authority[name]) for name in ("notBefore", "notAfter"))
     if not_after < time.time():
-        return f"[TLS_CA_EXPIRED] expired on {_day(not_after)}. Replace it with a new CA, and move it to trusted/"
+        return (
+            f"[TLS_CA_EXPIRED] expired on {_format_date(not_after)}. Replace it with a new CA, and move it to trusted/"
+        )
     if not_before > time.time():
-        return f"[TLS_CA_NOT_YET_VALID] is not valid before {_day(not_before)}. Use a CA that is valid now"
+        return f"[TLS_CA_NOT_YET_VALID] is not valid before {_format_date(not_before)}. Use a CA that is valid now"
     # Clients follow the chain up to a self-signed root.
-    by_subject = {each["subject"]: each for each in _authorities(trusted)}
+    by_subject = {each["subject"]: each for each in _decode_ca_certificates(trusted)}
     while authority["issuer"] != authority["subject"]:
         name = ", ".join(value for part in authority["issuer"] for _key, value in part)
         authority = by_subject.pop(authority["issuer"], None)
@@ -324,11 +338,11 @@ def _cannot_sign(own, trusted):
     return ""
 
 
-def _day(seconds):
+def _format_date(seconds):
     return time.strftime("%Y-%m-%d", time.gmtime(seconds))
 
 
-def _wrong_key(certificate, key, passphrase, variable):
+def _check_key_file(certificate, key, passphrase, variable):
     """Return the error in a CA's key file, or "". The signing task reports a missing passphrase."""
     import ssl
 

@@ -22,7 +22,7 @@ class InventoryCheck(ActionBase):
         self.vars = hostvars.resolve(self._templar, task_vars, self.ROLE if self.is_own_play else caller)
         self.inventory = self.vars.inventory
         if self.inventory.source.strategy.rpartition(".")[2] in ("free", "host_pinned"):
-            return failed(
+            return build_failure_result(
                 [
                     f"[PLAY_STRATEGY_UNSUPPORTED] strategy: {self.inventory.source.strategy} lets hosts run ahead of "
                     "each other, and the role must coordinate them. Use the default strategy, linear"
@@ -30,7 +30,11 @@ class InventoryCheck(ActionBase):
             )
         errors, warnings, found = self.validate()
         errors = [*self.inventory.find_shared_problems(), *errors]
-        return failed(errors) if errors else {"changed": False, "warnings": warnings, **(found() if found else {})}
+        return (
+            build_failure_result(errors)
+            if errors
+            else {"changed": False, "warnings": warnings, **(found() if found else {})}
+        )
 
     def validate(self):
         """Return (errors, warnings, found): messages, and a function that returns the rest of the result."""
@@ -61,7 +65,7 @@ class InventoryCheck(ActionBase):
         return {name for name in limited if not self.inventory.get_result(name, "__observed")}
 
 
-def failed(errors):
+def build_failure_result(errors):
     """Return the result of a check that found errors."""
     count = f"{len(errors)} error{'s' if len(errors) > 1 else ''}"
     lines = [f"[INVENTORY_INVALID] The inventory has {count}. No host was touched.", *[f"- {text}" for text in errors]]

@@ -14,14 +14,14 @@ VERIFIED = ("__redis_verified", "__citus_verified")
 UNREACHABLE = {"REDIS_PRIMARY_UNAVAILABLE", "SENTINEL_NO_QUORUM", "SENTINEL_NO_PRIMARY", "CLUSTER_SLOTS_UNCOVERED"}
 # Pairs of (register, key of the part that contains "health"), most recent first.
 INSTANCE = (
-    ("__redis_proven", None),
+    ("__redis_connections_verified", None),
     ("__redis_restarted", None),
     ("__redis_configured", None),
     ("__redis_observed", "instance"),
     ("__observed", "instance"),
 )
 SENTINEL = (
-    ("__redis_sentinel_proven", None),
+    ("__redis_sentinel_verified", None),
     ("__redis_sentinel_observed", "sentinel"),
     ("__redis_observed", "sentinel"),
     ("__observed", "sentinel"),
@@ -47,13 +47,13 @@ def applies_changes(task_vars, tags):
     )
 
 
-def verdict(hosts, strict):
+def compute_verdict(hosts, strict):
     """Return a task result for {host: registers}. It fails on critical problems and, if `strict`, on warnings."""
-    verified = _verified(hosts)
+    verified = _collect_verified_problems(hosts)
     failures = [with_context(scope, text) for scope, texts in verified.items() for text in texts if is_critical(text)]
-    failures += _sentinel_only_failures(hosts)
+    failures += _find_sentinel_only_failures(hosts)
     warnings = []
-    for scope, message in _reports(hosts):
+    for scope, message in _collect_reports(hosts):
         if code_of(message) == "SENTINEL_NO_QUORUM":
             warnings.append(with_context(scope, f"[SENTINEL_ISOLATED] {text_of(message)}"))
         elif scope not in verified or not is_critical(message):
@@ -68,17 +68,17 @@ def verdict(hosts, strict):
     return {**result, "failed": True, "msg": "\n".join([heading, *(f"- {text}" for text in failures)])}
 
 
-def _sentinel_only_failures(hosts):
+def _find_sentinel_only_failures(hosts):
     """Return a lost quorum if the run has no Redis instance, from which redis_health could have checked it."""
     if any(
         "instance" in (each.get(name) or {}) for each in hosts.values() for name in ("__redis_observed", "__observed")
     ):
         return []
-    reports = [with_context(*report) for report in _reports(hosts)]
+    reports = [with_context(*report) for report in _collect_reports(hosts)]
     return [text for text in reports if code_of(text) == "SENTINEL_NO_QUORUM"]
 
 
-def _verified(hosts):
+def _collect_verified_problems(hosts):
     """Return {scope: problems}. The best view of each deployment counts, because one host may be partitioned."""
     results = [
         result for registers in hosts.values() for name in VERIFIED if "scope" in (result := registers.get(name) or {})
@@ -86,7 +86,7 @@ def _verified(hosts):
     views = {result["scope"]: result["health"] for result in sorted(results, key=lambda each: -len(each["health"]))}
     if _has_postponed_restart(hosts):
         # A server still listens on its previous port, so only the hosts' own reports show whether it is down.
-        reported = {scope for scope, text in _reports(hosts) if is_critical(text)}
+        reported = {scope for scope, text in _collect_reports(hosts) if is_critical(text)}
         for scope in views.keys() - reported:
             views[scope] = [text for text in views[scope] if code_of(text) not in UNREACHABLE]
     return views
@@ -100,20 +100,20 @@ def _has_postponed_restart(hosts):
     return any(re.search(r"\b(port|bind)\b", text) for text in pending)
 
 
-def _reports(hosts):
+def _collect_reports(hosts):
     """Yield (scope, message) for the latest report of each host."""
     for host, registers in hosts.items():
-        instance = _last(registers, INSTANCE) or {"deployment": [], "instance": []}
+        instance = _find_latest_health(registers, INSTANCE) or {"deployment": [], "instance": []}
         deployment = registers.get("redis_deployment")
         yield from ((f"deployment {deployment}", text) for text in instance["deployment"])
         yield from ((host, text) for text in instance["instance"])
-        for name, texts in (_last(registers, SENTINEL) or {}).items():
+        for name, texts in (_find_latest_health(registers, SENTINEL) or {}).items():
             yield from ((f"deployment {name}", with_context(host, text)) for text in texts)
-        yield from (("Citus", text) for text in _last(registers, CLUSTER) or [])
-        yield from ((host, text) for sources in UNITS for text in _last(registers, sources) or [])
+        yield from (("Citus", text) for text in _find_latest_health(registers, CLUSTER) or [])
+        yield from ((host, text) for sources in UNITS for text in _find_latest_health(registers, sources) or [])
 
 
-def _last(registers, sources):
+def _find_latest_health(registers, sources):
     results = (registers.get(name) or {} for name, _part in sources)
     parts = [result if part is None else result.get(part) or {} for result, (_name, part) in zip(results, sources)]
     return next((part["health"] for part in parts if "health" in part), None)

@@ -9,18 +9,18 @@ from pathlib import Path
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
+from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import name_key
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.spelling import misread
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import usable
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import split_by_type_validity
 from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import describe_unknown
+from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_yaml_misreadings
 
 # The keys of cistern_groups. Each is also the default name of its inventory group.
-GROUPS = ("redis", "redis_sentinel", "redis_drill", "citus", "citus_coordinator", "app", "monitoring")
+GROUPS = ("redis", "redis_sentinel", "redis_restore_test", "citus", "citus_coordinator", "app", "monitoring")
 # The group that a role manages. If the play has no member of it, the role manages the hosts of the play.
 ROLE_GROUPS = {"redis": "redis", "cache": "redis", "citus": "citus", "app_env": "app", "app_example": "app"}
 OPT_INS = ("cistern_firewall", "cistern_monitoring")
@@ -35,7 +35,7 @@ def _trust(value):
 
 
 # Loaded on import: Ansible imports action plugins once, before it forks a worker per task and host.
-DEFAULTS = {name: _trust(value) for name, value in role_files.all_defaults().items()}
+DEFAULTS = {name: _trust(value) for name, value in role_files.load_all_defaults().items()}
 
 
 def resolve(templar, task_vars, role=""):
@@ -124,7 +124,7 @@ class Inventory(Mapping):
     def machine(self, name):
         """Return (address, SSH port), which is equal for the inventory hosts of one machine."""
         address, port = self[name].get("ansible_host", name), self[name].get("ansible_port", 22)
-        return (str(literal(address) or name_key(address)), int(port) if str(port).isdigit() else port)
+        return (str(normalize_ip(address) or normalize_host_name(address)), int(port) if str(port).isdigit() else port)
 
     def read(self, name, role, prefixes, layers):
         """Return {values, origins, broken} for validation: the variables with these prefixes that the operator set.
@@ -134,7 +134,7 @@ class Inventory(Mapping):
         Values of the wrong type are omitted from `values`. Variables that `role` lacks are never evaluated: they are
         None in `values` if validation must reject their names, and omitted otherwise.
         """
-        host, options = self[name], role_files.options(role)
+        host, options = self[name], role_files.load_options(role)
         values: dict = {}
         origins, broken = {}, {}
         for variable, raw in host.select_defined(prefixes).items():
@@ -148,13 +148,13 @@ class Inventory(Mapping):
             except AnsibleError as error:
                 broken[variable] = _describe_template_error(error)
                 continue
-            if problems := list(misread(values[variable])):
+            if problems := list(find_yaml_misreadings(values[variable])):
                 broken[variable] = "; ".join(problems)
             if variable in layers and isinstance(raw, dict):
                 origins.update({(variable, key): ansible_compat.origin(value, key) for key, value in raw.items()})
         if "redis_deployment".startswith(prefixes) and name in self._instances:
             values.setdefault("redis_deployment", DEFAULTS.get("redis_deployment"))
-        values, wrong_types = usable(values, options)
+        values, wrong_types = split_by_type_validity(values, options)
         return {"values": values, "origins": origins, "broken": {**wrong_types, **broken}}
 
     def find_shared_problems(self):

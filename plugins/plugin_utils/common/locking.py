@@ -11,7 +11,7 @@ from pathlib import Path
 POLL_SECONDS = 3
 
 
-def lock_candidates(members, product, targets):
+def list_lock_candidates(members, product, targets):
     """Return [{name, host}] for the deployments that `targets` names, directly or by one of their hosts.
 
     `members` is {deployment: {instances, sentinels}}; only instances store leases. All runs use the same order, so

@@ -4,29 +4,29 @@ import posixpath
 import re
 
 # The systemd sandbox hides these directories from the backup services.
-HIDDEN_FOLDERS = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
+HIDDEN_DIRECTORIES = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
 
 
-def normal(path, real=()):
+def normalize_path(path, real=()):
     """Return a normalized path. `real` is {path: path with symlinks resolved}, as reported by the host."""
     plain = posixpath.normpath("/" + path.lstrip("/")) if path.startswith("/") else path
     return dict(real).get(plain, plain)
 
 
-def within(path, folder):
+def is_within(path, directory):
     """Whether a path is a directory or is inside it. Both must be results of normalize_path()."""
-    return f"{path}/".startswith(f"{folder}/")
+    return f"{path}/".startswith(f"{directory}/")
 
 
-def unfit_for_backups(path, data_dir):
+def validate_backup_path(path, data_dir):
     """Yield the reasons why `path` cannot store the backups of `data_dir`. The caller adds the variable name."""
-    hidden = next((each for each in HIDDEN_FOLDERS if within(normal(path), each)), None)
+    hidden = next((each for each in HIDDEN_DIRECTORIES if is_within(normalize_path(path), each)), None)
     if hidden:
         yield (
             f"[BACKUP_PATH_OUTSIDE_SANDBOX] the backup services cannot access {hidden}. Use another directory, "
             "such as /srv/backup"
         )
-    elif within(normal(path), normal(data_dir)):
+    elif is_within(normalize_path(path), normalize_path(data_dir)):
         yield f"[BACKUP_PATH_IN_DATA_DIR] {path} is inside the data directory {data_dir}. Use a directory outside it"
     if re.search(r"[\s'\"%\\]", path):
         yield (

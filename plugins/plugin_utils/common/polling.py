@@ -10,13 +10,13 @@ import time
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
-class Progress(ReportingAction):
+class PollingAction(ReportingAction):
     """An action that repeats the module of the same name until its result has no `moving`."""
 
     def execute(self, args, task_vars):
-        return self.followed(args, task_vars)
+        return self.poll_until_done(args, task_vars)
 
-    def followed(self, args, task_vars):
+    def poll_until_done(self, args, task_vars):
         """Run the module until its work finishes, and return the merged result. The option `seconds` is the timeout."""
         began, last_message = time.monotonic(), None
         limit, total = int(args.get("seconds", 3600)), {"steps": [], "changed": False}
@@ -24,7 +24,7 @@ class Progress(ReportingAction):
         while True:
             args["seconds"] = max(0, int(limit - (time.monotonic() - began)))
             result = self._execute_module(module_args=args, task_vars=task_vars)
-            total = joined(total, result)
+            total = merge_results(total, result)
             moving = result.get("moving")
             if not moving or result.get("failed"):
                 return {**total, "notes": [*notes, *total.get("notes", [])]} if notes else total
@@ -35,7 +35,7 @@ class Progress(ReportingAction):
                 self._display.display(f"  {task_vars['inventory_hostname']}: {last_message}")
 
 
-def joined(total, result):
+def merge_results(total, result):
     """Return the latest result, with the steps, diff and changed status of the earlier calls merged in."""
     steps = [*total["steps"], *[step for step in result.get("steps", []) if step not in total["steps"]]]
     diff = total.get("diff") or result.get("diff")

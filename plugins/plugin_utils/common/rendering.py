@@ -8,7 +8,7 @@ SHARED = ROLES.parent / "templates"
 OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}
 
 
-def rendered(action, task_vars, files, role=None):
+def render_files(action, task_vars, files, role=None):
     """Return the files (see model.base.managed_file) with `content` instead of `template`, `vars` and `source`.
 
     `template` is relative to the templates/ of `role`, or else of the task's role, and may include files from there

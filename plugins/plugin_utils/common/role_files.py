@@ -19,24 +19,24 @@ def read(role, path):
     return load(ROLES / role / path)
 
 
-def all_defaults():
+def load_all_defaults():
     """Return the default variables of all roles, unevaluated."""
     return {name: value for path in sorted(ROLES.glob("*/defaults/main.yml")) for name, value in load(path).items()}
 
 
-def vars_files(role):
+def list_vars_files(role):
     """Return the paths of a role's vars: vars/main.yml, or all files in vars/main/."""
     return sorted((ROLES / role / "vars").glob("main.yml")) or sorted((ROLES / role / "vars/main").glob("*.yml"))
 
 
 @functools.cache
-def derived(role):
+def load_vars(role):
     """Return a role's vars, unevaluated."""
-    return {name: value for path in vars_files(role) for name, value in load(path).items()}
+    return {name: value for path in list_vars_files(role) for name, value in load(path).items()}
 
 
 @functools.cache
-def options(role):
+def load_options(role):
     """Return {variable: option} from meta/argument_specs.yml. Variables of other entry points become optional."""
     specs = read(role, "meta/argument_specs.yml")["argument_specs"]
     operations = [spec["options"] for name, spec in specs.items() if name != "main"]

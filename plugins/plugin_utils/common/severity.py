@@ -23,7 +23,7 @@ PROBLEMS = {
     "REDIS_PRIMARY_UNAVAILABLE": Problem(
         CRITICAL, ["replication-no-primary", "redis-loading", *INSTANCE_DOWN], ["RedisNoPrimary"]
     ),
-    "REDIS_MULTIPLE_PRIMARIES": Problem(CRITICAL, ["replication-two-primaries"], ["RedisTwoPrimaries"]),
+    "REDIS_MULTIPLE_PRIMARIES": Problem(CRITICAL, ["replication-two-primaries"], ["RedisMultiplePrimaries"]),
     "REDIS_OUT_OF_MEMORY": Problem(CRITICAL, ["memory-full"], ["RedisOutOfMemory"]),
     "REDIS_DISK_ERROR": Problem(CRITICAL, ["save-failed", "aof-failed"], ["RedisSnapshotFailed", "RedisAofFailing"]),
     "REDIS_TOO_FEW_REPLICAS": Problem(CRITICAL, ["replication-min-replicas"], ["RedisWritesRefused"]),
@@ -34,7 +34,7 @@ PROBLEMS = {
         ["RedisSentinelsDisagree", "RedisSentinelPrimaryDown"],
     ),
     "CLUSTER_SLOTS_UNCOVERED": Problem(CRITICAL, ["cluster-slots-unserved"], ["RedisSlotsUnserved"]),
-    "CLUSTER_STATE_FAIL": Problem(CRITICAL, ["cluster-down"], ["RedisClusterDown", "RedisClusterNodeCutOff"]),
+    "CLUSTER_STATE_FAIL": Problem(CRITICAL, ["cluster-down"], ["RedisClusterDown", "RedisClusterNodeIsolated"]),
     "CITUS_NODE_UNREACHABLE": Problem(CRITICAL, ["citus-stopped", "citus-node-unreachable"], ["PostgresqlDown"]),
     "CITUS_NODE_INACTIVE": Problem(CRITICAL, ["citus-node-inactive"], ["CitusNodeInactive"]),
     "CITUS_NODE_READ_ONLY": Problem(CRITICAL, ["citus-read-only"], ["PostgresqlReadOnly"]),

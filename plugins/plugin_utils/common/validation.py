@@ -13,43 +13,43 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import describe_unknown
 
-SHORTEST_PASSWORD = 16
+MIN_PASSWORD_LENGTH = 16
 # The passwords of the example inventories. Passwords in the documentation are shorter than SHORTEST_PASSWORD.
 PUBLISHED_PASSWORDS = ("replace-this-example", "development-password-only")
 # The Python type for each type in an argument specification.
 TYPES: dict = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int, "float": (int, float)}
 # -e NAME=VALUE and INI inventories pass lists and dictionaries as strings. Only numbers and booleans are converted.
-OF_A_TEXT = """, which is a string. Define it in YAML, or pass it as JSON: -e '{"name": ...}'"""
+STRING_HINT = """, which is a string. Define it in YAML, or pass it as JSON: -e '{"name": ...}'"""
 
 
-def label_of(host, key, name=None):
+def format_label(host, key, name=None):
     """Return "name (file:line)" for a key of `host.origins`, or only the name if the origin is unknown."""
     origin = host.origins.get(key)
     return f"{name or key} ({origin})" if origin else f"{name or key}"
 
 
-def integer(value, default):
+def to_integer(value, default):
     try:
         return int(value)
     except (TypeError, ValueError):
         return default
 
 
-def problems(host, options, home):
+def validate_variables(host, options, home):
     """Yield an error for each variable that is misspelled, missing or of the wrong type. `home` is where to set it."""
     for name, error in host.broken.items():
-        yield with_context(label_of(host, name), error)
+        yield with_context(format_label(host, name), error)
     for name in host.values:
         if name not in options and (problem := describe_unknown(name, tuple(options))):
-            yield with_context(label_of(host, name), problem)
+            yield with_context(format_label(host, name), problem)
     for name, option in options.items():
         if name in host.values and name not in host.broken:
-            problem = wrong(host.values[name], option, _is_secret(name))
+            problem = validate_value(host.values[name], option, _is_secret(name))
             if problem:
-                yield with_context(label_of(host, name), problem)
+                yield with_context(format_label(host, name), problem)
             elif _is_secret(name) and _has_published_password(name, host.values[name]):
                 yield (
-                    f"[VAR_PASSWORD_PUBLISHED] {label_of(host, name)}: contains a public password from Cistern's "
+                    f"[VAR_PASSWORD_PUBLISHED] {format_label(host, name)}: contains a public password from Cistern's "
                     "examples. Replace it, for example with the output of `openssl rand -hex 16`. If it is already "
                     "deployed, see docs/troubleshooting.md#an-example-password-is-deployed"
                 )
@@ -57,7 +57,7 @@ def problems(host, options, home):
             yield f"[VAR_MISSING] {name}: is required. Set it in {home}"
 
 
-def usable(values, options):
+def split_by_type_validity(values, options):
     """Return (the values that have the correct type, {variable: error} for the others).
 
     null is kept, because some variables use it to cancel a group's value.
@@ -65,7 +65,8 @@ def usable(values, options):
     given = {name: values[name] for name in options if values.get(name) is not None}
     # YAML reads an unquoted `off` as false.
     found = {
-        name: wrong(value, {"type": options[name]["type"]}) and wrong(value, options[name], _is_secret(name))
+        name: validate_value(value, {"type": options[name]["type"]})
+        and validate_value(value, options[name], _is_secret(name))
         for name, value in given.items()
         if not is_off(value, options[name])
     }
@@ -89,19 +90,19 @@ def _has_published_password(name, value):
     return isinstance(value, str) and any(published in value for published in PUBLISHED_PASSWORDS)
 
 
-def password(host, name):
+def validate_password(host, name):
     """Yield the errors in the password variable `name`."""
     value = host.values.get(name)
-    if isinstance(value, str) and len(value) < SHORTEST_PASSWORD:
+    if isinstance(value, str) and len(value) < MIN_PASSWORD_LENGTH:
         yield (
-            f"[VAR_PASSWORD_TOO_SHORT] {label_of(host, name)}: has {len(value)} characters. "
-            f"Use at least {SHORTEST_PASSWORD}"
+            f"[VAR_PASSWORD_TOO_SHORT] {format_label(host, name)}: has {len(value)} characters. "
+            f"Use at least {MIN_PASSWORD_LENGTH}"
         )
     if isinstance(value, str) and re.search(r"[\n\r\0]", value):
-        yield f"[VAR_LINE_BREAK] {label_of(host, name)}: contains a line break. Remove it"
+        yield f"[VAR_LINE_BREAK] {format_label(host, name)}: contains a line break. Remove it"
 
 
-def certificate_names(host, variable):
+def validate_certificate_names(host, variable):
     """Yield an error for each invalid subject alternative name. Non-ASCII names must be IDNA-encoded."""
     names = host.values.get(variable)
     for name in names if isinstance(names, list) else ():
@@ -112,7 +113,7 @@ def certificate_names(host, variable):
         except UnicodeError:
             ascii_name = str(name)
         remedy = f". Use {ascii_name}" if ascii_name != str(name) else ""
-        yield f"[VAR_INVALID_ADDRESS] {label_of(host, variable)}: {name!r} is not a host name or IP address{remedy}"
+        yield f"[VAR_INVALID_ADDRESS] {format_label(host, variable)}: {name!r} is not a host name or IP address{remedy}"
 
 
 def _is_name_or_address(text):
@@ -124,11 +125,11 @@ def _is_name_or_address(text):
     return bool(re.fullmatch(rf"(\*\.)?{label}(\.{label})*\.?", text))
 
 
-def thresholds(host, variable, known):
+def validate_thresholds(host, variable, known):
     """Yield the errors in a variable of the form {threshold: number}. `known` contains the valid names."""
     values = host.values.get(variable)
     for name, value in values.items() if isinstance(values, dict) else ():
-        where = label_of(host, (variable, name), f"{name} in {variable}")
+        where = format_label(host, (variable, name), f"{name} in {variable}")
         if name not in known:
             yield f"[VAR_UNKNOWN_KEY] {where}: there is no such threshold{did_you_mean(name, known)}"
         elif isinstance(value, bool) or not isinstance(value, (int, float)):
@@ -144,7 +145,7 @@ def is_off(value, option):
     return value is False and "off" in option.get("choices", ())
 
 
-def wrong(value, option, is_secret=False):
+def validate_value(value, option, is_secret=False):
     """Return the error in a value's type or choice, or None. `option` is its argument specification."""
     kind = option["type"]
     expected_type = TYPES[kind]
@@ -171,9 +172,11 @@ def wrong(value, option, is_secret=False):
             return problem
         problem += f", not {value!r}"
         is_text = isinstance(value, str) and value.lstrip().startswith(("[", "{"))
-        return problem + OF_A_TEXT if kind in ("list", "dict") and is_text else problem
+        return problem + STRING_HINT if kind in ("list", "dict") and is_text else problem
     if kind == "list" and "options" in option:
-        found = [each for each in (_entry(entry, option["options"], is_secret) for entry in value) if each]
+        found = [
+            each for each in (_validate_list_entry(entry, option["options"], is_secret) for entry in value) if each
+        ]
         return found[0] if found else None
     if "choices" in option and value not in option["choices"]:
         return f"[VAR_INVALID_CHOICE] must be {' or '.join(option['choices'])}" + (
@@ -183,23 +186,23 @@ def wrong(value, option, is_secret=False):
         for key in value:
             if key not in option["options"]:
                 return f"[VAR_UNKNOWN_KEY] has no key '{key}'{did_you_mean(key, option['options'])}"
-            problem = wrong(value[key], option["options"][key], is_secret)
+            problem = validate_value(value[key], option["options"][key], is_secret)
             if problem:
                 return with_context(key, problem)
     return None
 
 
-def _entry(entry, options, is_secret):
+def _validate_list_entry(entry, options, is_secret):
     """Return the error in one entry of a list of mappings, or None."""
     if not isinstance(entry, dict):
         return "[VAR_WRONG_TYPE] must be a list of mappings" + ("" if is_secret else f", not of {entry!r}")
     missing = [key for key, option in options.items() if option.get("required") and key not in entry]
     if missing:
         return f"[VAR_MISSING_KEY] has an entry without {missing[0]}"
-    return wrong(entry, {"type": "dict", "options": options}, is_secret)
+    return validate_value(entry, {"type": "dict", "options": options}, is_secret)
 
 
-def kind_of(value: object) -> str:
+def describe_type(value: object) -> str:
     """Return a description of a non-scalar YAML value's type. Ansible uses subclasses of the built-in types."""
     kinds: dict = {dict: "a mapping", list: "a list", type(None): "null", datetime.date: "a date"}
     return next((text for known, text in kinds.items() if isinstance(value, known)), type(value).__name__)

@@ -33,12 +33,12 @@ class Finding(typing.NamedTuple):
 
 
 @functools.cache
-def catalogue():
+def load_catalogue():
     """Return {id: {severity, part, means}}. `warning_on_replica` marks findings that are only warnings on a replica."""
     return role_files.load(DATA)["__doctor_findings"]
 
 
-class Case:
+class Diagnosis:
     """The desired and observed state of all hosts, shared by the checks."""
 
     def __init__(self, want, evidence):
@@ -48,7 +48,7 @@ class Case:
         """Return a Finding. `severity` overrides the default from findings.yml. Empty evidence is omitted."""
         deployment = (self.want["hosts"].get(host, {}).get("redis") or {}).get("deployment", "")
         details = {key: value for key, value in (evidence or {}).items() if value not in ("", None, [], {})}
-        default_severity = catalogue()[name]["severity"]
+        default_severity = load_catalogue()[name]["severity"]
         return Finding(name, severity or default_severity, host, deployment, message, details, fix)
 
     def iter_components(self, part):
@@ -97,7 +97,7 @@ class Case:
         hosts = [host]
         for deployment in self.want["deployments"].values():
             members = [each["host"] for each in deployment["nodes"] + deployment["sentinels"]]
-            if host in members and modes.of_deployment(deployment).linked:
+            if host in members and modes.get_deployment_mode(deployment).linked:
                 hosts += members
         return self.format_playbook("redis", *more, limit=",".join(sorted(set(hosts))))
 

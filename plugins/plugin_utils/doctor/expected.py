@@ -1,32 +1,32 @@
 """Derive the options of doctor_probe from the inventory: units, paths, addresses and passwords."""
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.redis import trust
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file as app_env
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import Wrong
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import InvalidVariables
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, instance, tls
 
 CITUS_TLS_DIRECTORY = "/etc/ssl/cistern-citus"
 SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
 
 
-def of_host(variables, topology):
+def build_probe_options(variables, topology):
     """Return the arguments of doctor_probe for a HostVariables. `topology` is {deployments, sentinels, cluster}."""
     host, groups, parts, directories = variables.name, variables["groups"], {}, []
     if host in groups["redis"]:
-        parts["redis"] = redis(variables, _uses_tls(host, "nodes", topology))
-        directories += [parts["redis"]["folder"], "/var/log/redis"]
+        parts["redis"] = describe_redis(variables, _uses_tls(host, "nodes", topology))
+        directories += [parts["redis"]["directory"], "/var/log/redis"]
     if host in topology["sentinels"]:
-        parts["sentinel"] = sentinel(variables, _uses_tls(host, "sentinels", topology))
+        parts["sentinel"] = describe_sentinel(variables, _uses_tls(host, "sentinels", topology))
     if host in groups["app"]:
-        parts["app"] = application(host, variables.inventory, topology)
+        parts["app"] = describe_application(host, variables.inventory, topology)
     if host in groups["citus"]:
-        parts["citus"] = citus(variables)
+        parts["citus"] = describe_citus(variables)
         directories.append(parts["citus"]["data_dir"])
-    return {**parts, "folders": list(dict.fromkeys(directories or ["/"]))}
+    return {**parts, "directories": list(dict.fromkeys(directories or ["/"]))}
 
 
 def _uses_tls(host, part, topology):
@@ -34,58 +34,58 @@ def _uses_tls(host, part, topology):
     deployments = [
         each for each in topology["deployments"].values() if host in [member["host"] for member in each[part]]
     ]
-    return any(tls.links(each["tls"]) for each in deployments)
+    return any(tls.has_tls_links(each["tls"]) for each in deployments)
 
 
-def redis(variables, uses_tls):
+def describe_redis(variables, uses_tls):
     name = instance.service_name(variables["redis_instance"])
-    directory = f"{trust.FOLDER}/{variables['redis_deployment']}"
+    directory = f"{trust.DIRECTORY}/{variables['redis_deployment']}"
     has_tls = variables["redis_tls"] not in (False, tls.OFF)
     return {
         "unit": instance.unit_name(variables["redis_instance"]),
         "conf": f"/etc/redis/{name}.conf",
         "log": variables["redis_log_file"],
-        "folder": variables["redis_data_dir"],
-        "addresses": addresses(variables["redis_bind"]),
+        "directory": variables["redis_data_dir"],
+        "addresses": list_connect_addresses(variables["redis_bind"]),
         "port": int(variables["redis_tls_port" if uses_tls else "redis_port"]),
-        "certificates": [f"{directory}/{name}.crt", f"{directory}/{trust.AUTHORITIES}"] if has_tls else [],
+        "certificates": [f"{directory}/{name}.crt", f"{directory}/{trust.CA_FILE}"] if has_tls else [],
         "password": variables["redis_password"],
     }
 
 
-def sentinel(variables, uses_tls):
+def describe_sentinel(variables, uses_tls):
     return {
         "unit": instance.SENTINEL_UNIT,
         "conf": instance.SENTINEL_CONF,
         "log": variables["redis_sentinel_log_file"],
-        "addresses": addresses(variables["redis_sentinel_bind"]),
+        "addresses": list_connect_addresses(variables["redis_sentinel_bind"]),
         "port": int(variables["redis_sentinel_tls_port" if uses_tls else "redis_sentinel_port"]),
         "password": variables["redis_sentinel_password"],
     }
 
 
-def options(deployment, part, default_user):
+def build_cli_options(deployment, part, default_user):
     """Return the TLS and user options of redis-cli for a deployment's instances or Sentinels."""
-    authorities = f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"
-    tls_options = ["--tls", "--cacert", authorities] if tls.links(deployment["tls"]) else []
+    authorities = f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"
+    tls_options = ["--tls", "--cacert", authorities] if tls.has_tls_links(deployment["tls"]) else []
     if tls_options and deployment["clients"] != "no":
-        client = certificates.client(deployment["name"])
+        client = certificates.get_client_paths(deployment["name"])
         tls_options += ["--cert", client["certificate"], "--key", client["key"]]
     return tls_options + (["--user", redis_users.ADMIN] if part == "redis" and not default_user else [])
 
 
-def addresses(bind):
+def list_connect_addresses(bind):
     """Return the distinct addresses to connect to for a bind setting. Wildcards become loopback addresses."""
-    return list(dict.fromkeys(map(connectable, bind if isinstance(bind, list) else [bind])))
+    return list(dict.fromkeys(map(to_connect_address, bind if isinstance(bind, list) else [bind])))
 
 
-def application(host, inventory, topology):
+def describe_application(host, inventory, topology):
     """Return {path, values, secrets} for a host's .env file. If its variables are invalid, only the path is set."""
     try:
-        file = app_env.file(host, inventory, topology["deployments"], {}, topology["cluster"])
-        values = {name: env.as_text(value) for name, value in file["values"].items()}
+        file = app_env.build_env_file(host, inventory, topology["deployments"], {}, topology["cluster"])
+        values = {name: env.format_value(value) for name, value in file["values"].items()}
         path = file["path"]
-    except (Wrong, AnsibleError):
+    except (InvalidVariables, AnsibleError):
         values, path = {}, inventory[host]["app_env_path"]
     computed = {name for name in values if name in app_env.COMPUTED}
     return {
@@ -95,13 +95,13 @@ def application(host, inventory, topology):
     }
 
 
-def citus(variables):
+def describe_citus(variables):
     """Return the `citus` option of doctor_probe."""
     version, cluster = variables["postgresql_version"], variables["citus_cluster"]
     return {
         "unit": f"postgresql@{version}-{cluster}.service",
         "log": f"/var/log/postgresql/postgresql-{version}-{cluster}.log",
-        "addresses": addresses(variables["citus_bind"]),
+        "addresses": list_connect_addresses(variables["citus_bind"]),
         "port": int(variables["citus_port"]),
         "database": variables["citus_database"],
         "data_dir": variables["citus_data_dir"],

@@ -1,6 +1,6 @@
 """Format the doctor's findings as text and as JSON. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import SEVERITIES
 
 VERSION = 1
@@ -8,23 +8,23 @@ VERSION = 1
 JSON_NAMES = {"message": "says", "fix": "mend"}
 
 
-def counts(findings):
+def count_by_severity(findings):
     return {severity: sum(each.severity == severity for each in findings) for severity in SEVERITIES}
 
 
-def summary(findings, evidence):
+def format_summary(findings, evidence):
     """Return one line with the numbers of hosts and findings."""
     unresponsive = [host for host, state in evidence.items() if "state" in state]
-    hosts = f"{count_text(len(evidence), 'host')} checked"
-    totals = counts(findings)
-    parts = [f"{totals['critical']} critical", *[count_text(totals[each], each) for each in SEVERITIES[1:]]]
+    hosts = f"{format_count(len(evidence), 'host')} checked"
+    totals = count_by_severity(findings)
+    parts = [f"{totals['critical']} critical", *[format_count(totals[each], each) for each in SEVERITIES[1:]]]
     total = ", ".join(parts) if findings else "no problems found"
     return f"{hosts}{f', {len(unresponsive)} not responding' if unresponsive else ''}: {total}."
 
 
-def lines(findings, evidence):
+def format_report(findings, evidence):
     """Return the report, grouped by severity and host."""
-    output = [summary(findings, evidence)]
+    output = [format_summary(findings, evidence)]
     for severity in SEVERITIES:
         severity_findings = [each for each in findings if each.severity == severity]
         output += ["", severity.upper()] if severity_findings else []
@@ -49,13 +49,13 @@ def _format_finding(each):
         yield f"      fix: {each.fix}"
 
 
-def document(findings, evidence, when):
+def build_document(findings, evidence, when):
     """Return the content of the JSON file. `when` is an ISO 8601 timestamp."""
     return {
         "version": VERSION,
         "time": when,
         "hosts": {host: state.get("state", "told") for host, state in evidence.items()},
-        "counts": counts(findings),
+        "counts": count_by_severity(findings),
         "findings": [_serialize_finding(each) for each in findings],
     }
 

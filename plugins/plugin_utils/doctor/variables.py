@@ -4,7 +4,7 @@ import os
 import typing
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
 
 
 class Host(typing.NamedTuple):
@@ -23,19 +23,19 @@ def check(hosts, options, thresholds):
 
 
 def _validate_host(host, options, thresholds):
-    yield from variables.problems(host, options, home="group_vars/all")
-    yield from variables.thresholds(host, "doctor_thresholds", thresholds)
+    yield from variables.validate_variables(host, options, home="group_vars/all")
+    yield from variables.validate_thresholds(host, "doctor_thresholds", thresholds)
     seconds = host.values.get("doctor_seconds", 1)
-    if integer(seconds, 1) < 1:
-        yield f"[VAR_OUT_OF_RANGE] {label_of(host, 'doctor_seconds')}: must be at least 1 second, not {seconds}"
+    if to_integer(seconds, 1) < 1:
+        yield f"[VAR_OUT_OF_RANGE] {format_label(host, 'doctor_seconds')}: must be at least 1 second, not {seconds}"
     path = host.values.get("doctor_json")
     if not isinstance(path, str) or not path:
         return
-    label, folder = label_of(host, "doctor_json"), os.path.dirname(os.path.abspath(os.path.expanduser(path)))
-    if not os.path.isdir(folder):
+    label, directory = format_label(host, "doctor_json"), os.path.dirname(os.path.abspath(os.path.expanduser(path)))
+    if not os.path.isdir(directory):
         yield (
-            f"[DOCTOR_OUTPUT_DIR_MISSING] {label}: the directory {folder} does not exist on the controller; "
+            f"[DOCTOR_OUTPUT_DIR_MISSING] {label}: the directory {directory} does not exist on the controller; "
             "create it or use another path"
         )
-    elif not os.access(folder, os.W_OK):
-        yield f"[DOCTOR_OUTPUT_DIR_NOT_WRITABLE] {label}: the directory {folder} is not writable; use another path"
+    elif not os.access(directory, os.W_OK):
+        yield f"[DOCTOR_OUTPUT_DIR_NOT_WRITABLE] {label}: the directory {directory} is not writable; use another path"

@@ -3,11 +3,11 @@
 These are the claims that module_utils/host/claims checks on the host.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import name_key
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
+from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
 
-EMPTY: dict = {"ports": [], "folders": [], "units": [], "binds": [], "clusters": None, "names": [], "needs": []}
+EMPTY: dict = {"ports": [], "directories": [], "units": [], "binds": [], "clusters": None, "names": [], "needs": []}
 SENTINEL = "redis-sentinel.service"
 # The variable that replaces each command-line option of a server. The key "" covers all other options.
 OPTIONS = {
@@ -34,19 +34,19 @@ SENTINEL_OPTIONS = {
 }
 
 
-def is_name(address):
+def is_host_name(address):
     """Whether an address is a host name that needs resolving. localhost does not count."""
     text = str(address).lstrip("-")
-    return literal(text) is None and text not in ("*", "::*") and name_key(text) != "localhost"
+    return normalize_ip(text) is None and text not in ("*", "::*") and normalize_host_name(text) != "localhost"
 
 
-def of_redis(instances, sentinel_hosts, deployments, options):
+def build_redis_claims(instances, sentinel_hosts, deployments, options):
     """Return {host: claims} for instances and Sentinels. A host of redis_sentinel may have only a Sentinel."""
     hosts = {each.name: each for each in [*sentinel_hosts, *instances]}
     sentinels = {each["host"] for deployment in deployments.values() for each in deployment["sentinels"]}
     managed_units: dict = {}
     for each in instances:
-        managed_units.setdefault(each.machine, []).append(redis_unit(each, options))
+        managed_units.setdefault(each.machine, []).append(format_redis_unit(each, options))
     for name in sentinels:
         managed_units.setdefault(hosts[name].machine, []).append(SENTINEL)
     # A Sentinel uses TLS if its deployments do, regardless of its own host's variables.
@@ -63,63 +63,69 @@ def of_redis(instances, sentinel_hosts, deployments, options):
         claims = {**{what: list(empty or []) for what, empty in EMPTY.items()}, "host": name, "clusters": None}
         claims["ours"] = sorted(set(managed_units.get(each.machine, [])))
         if name in instance_hosts:
-            _instance(claims, each, options)
+            _add_instance_claims(claims, each, options)
         if name in sentinels:
-            _sentinel(claims, each, options, name in with_tls)
-        claims["names"] = sorted({*names.get(each.machine, ()), *_bound_names(claims)})
+            _add_sentinel_claims(claims, each, options, name in with_tls)
+        claims["names"] = sorted({*names.get(each.machine, ()), *_list_bind_names(claims)})
         if name in instance_hosts | sentinels:
             found[name] = claims
     return found
 
 
-def redis_unit(instance, options):
+def format_redis_unit(instance, options):
     name = instance.get("redis_instance", options)
     return f"redis-server{f'@{name}' if name else ''}.service"
 
 
-def _instance(claims, each, options):
-    claims["ports"].append(_port(each, "redis_port", each.get("redis_port", options), each.bind()))
+def _add_instance_claims(claims, each, options):
+    claims["ports"].append(_build_port_claim(each, "redis_port", each.get("redis_port", options), each.bind()))
     if each.tls() != "off":
-        claims["ports"].append(_port(each, "redis_tls_port", each.tls_port(options), each.bind()))
+        claims["ports"].append(_build_port_claim(each, "redis_tls_port", each.tls_port(options), each.bind()))
     for layer, values in each.layers().items():
-        if each.tls() == "off" and integer(values.get("tls-port"), 0):
-            where = label_of(each, (layer, "tls-port"), f"tls-port in {layer}")
+        if each.tls() == "off" and to_integer(values.get("tls-port"), 0):
+            where = format_label(each, (layer, "tls-port"), f"tls-port in {layer}")
             claims["ports"].append(
                 {
                     "label": where,
                     "variable": "tls-port",
-                    "port": integer(values["tls-port"], 0),
+                    "port": to_integer(values["tls-port"], 0),
                     "addresses": each.bind(),
                 }
             )
         if values.get("bind-source-addr"):
-            where = label_of(each, (layer, "bind-source-addr"), f"bind-source-addr in {layer}")
-            claims["binds"].append(_bind(where, "bind-source-addr", [values["bind-source-addr"]], is_list=False))
+            where = format_label(each, (layer, "bind-source-addr"), f"bind-source-addr in {layer}")
+            claims["binds"].append(
+                _build_bind_claim(where, "bind-source-addr", [values["bind-source-addr"]], is_list=False)
+            )
     if each.bus_port(options):
-        claims["ports"].append(_port(each, "cluster-port", each.bus_port(options), each.bind()))
+        claims["ports"].append(_build_port_claim(each, "cluster-port", each.bus_port(options), each.bind()))
     name = each.get("redis_instance", options)
-    folder = each.values.get("redis_data_dir") or f"/var/lib/redis{f'/{name}' if name else ''}"
-    claims["folders"].append(
-        {"label": label_of(each, "redis_data_dir"), "variable": "redis_data_dir", "path": str(folder)}
+    directory = each.values.get("redis_data_dir") or f"/var/lib/redis{f'/{name}' if name else ''}"
+    claims["directories"].append(
+        {"label": format_label(each, "redis_data_dir"), "variable": "redis_data_dir", "path": str(directory)}
     )
     claims["units"].append(
         {
-            "label": label_of(each, "redis_instance"),
-            "unit": redis_unit(each, options),
+            "label": format_label(each, "redis_instance"),
+            "unit": format_redis_unit(each, options),
             "program": "/usr/bin/redis-server",
             "conf": f"/etc/redis/redis{f'-{name}' if name else ''}.conf",
             "user": "redis",
             "variables": OPTIONS,
         }
     )
-    claims["binds"].append(_bind(label_of(each, "redis_bind"), "redis_bind", each.bind()))
+    claims["binds"].append(_build_bind_claim(format_label(each, "redis_bind"), "redis_bind", each.bind()))
 
 
-def _sentinel(claims, each, options, uses_tls):
+def _add_sentinel_claims(claims, each, options, uses_tls):
     bind = each.sentinel_bind()
-    claims["ports"].append(_port(each, "redis_sentinel_port", each.get("redis_sentinel_port", options), bind))
+    claims["ports"].append(
+        _build_port_claim(each, "redis_sentinel_port", each.get("redis_sentinel_port", options), bind)
+    )
     if uses_tls:
-        claims["ports"].append(_port(each, "redis_sentinel_tls_port", each.sentinel_tls_port(options), bind))
+        claims["ports"].append(
+            _build_port_claim(each, "redis_sentinel_tls_port", each.sentinel_tls_port(options), bind)
+        )
     claims["units"].append(
         {
             "label": "redis_sentinel",
@@ -130,19 +136,19 @@ def _sentinel(claims, each, options, uses_tls):
             "variables": SENTINEL_OPTIONS,
         }
     )
-    claims["binds"].append(_bind(label_of(each, "redis_sentinel_bind"), "redis_sentinel_bind", bind))
+    claims["binds"].append(_build_bind_claim(format_label(each, "redis_sentinel_bind"), "redis_sentinel_bind", bind))
 
 
-def _port(host, variable, port, addresses):
+def _build_port_claim(host, variable, port, addresses):
     return {
-        "label": label_of(host, variable),
+        "label": format_label(host, variable),
         "variable": variable,
-        "port": integer(port, 0),
+        "port": to_integer(port, 0),
         "addresses": list(addresses),
     }
 
 
-def _bind(label, variable, addresses, is_list=True):
+def _build_bind_claim(label, variable, addresses, is_list=True):
     # The prefix "-" marks an address as optional.
     needed = [str(each) for each in addresses if not str(each).startswith("-") and str(each) not in ("*", "::*")]
     return {"label": label, "variable": variable, "addresses": needed, "is_list": is_list}
@@ -153,66 +159,67 @@ def _list_names_by_machine(everyone, deployments):
     found: dict = {}
     for deployment in deployments.values():
         members = [*deployment["nodes"], *deployment["sentinels"]]
-        names = {member["address"] for member in members if is_name(member["address"])}
+        names = {member["address"] for member in members if is_host_name(member["address"])}
         for member in members:
             found.setdefault(everyone[member["host"]].machine, set()).update(names)
     return found
 
 
-def _bound_names(claims):
+def _list_bind_names(claims):
     addresses = [each for bind in claims["binds"] for each in bind["addresses"]]
-    return [each for each in addresses if is_name(each)]
+    return [each for each in addresses if is_host_name(each)]
 
 
-def of_citus(nodes, options):
+def build_citus_claims(nodes, options):
     """Return {host: claims} for the Citus nodes that are not absent."""
     present = [node for node in nodes if node.get("citus_node_state", options) != "absent"]
-    names = sorted({node.address() for node in present if is_name(node.address())})
+    names = sorted({node.address() for node in present if is_host_name(node.address())})
     found = {}
     for node in present:
         here = [each for each in nodes if each.machine == node.machine]
-        bind = citus_bind(node)
-        bound = _bind(label_of(node, "citus_bind"), "citus_bind", bind)
+        bind = list_citus_bind_addresses(node)
+        bound = _build_bind_claim(format_label(node, "citus_bind"), "citus_bind", bind)
         found[node.name] = {
             **EMPTY,
             "host": node.name,
-            "ours": [f"postgresql@{_cluster(each, options).replace('/', '-')}.service" for each in here],
-            "clusters": [_cluster(each, options) for each in here],
-            "ports": [_port(node, "citus_port", node.get("citus_port", options), bind)],
-            "folders": [
+            "ours": [f"postgresql@{_format_cluster_name(each, options).replace('/', '-')}.service" for each in here],
+            "clusters": [_format_cluster_name(each, options) for each in here],
+            "ports": [_build_port_claim(node, "citus_port", node.get("citus_port", options), bind)],
+            "directories": [
                 {
-                    "label": label_of(node, "citus_data_dir"),
+                    "label": format_label(node, "citus_data_dir"),
                     "variable": "citus_data_dir",
-                    "path": node.values.get("citus_data_dir") or f"/var/lib/postgresql/{_cluster(node, options)}",
+                    "path": node.values.get("citus_data_dir")
+                    or f"/var/lib/postgresql/{_format_cluster_name(node, options)}",
                 }
             ],
             "units": [
                 {
-                    "label": label_of(node, "citus_cluster"),
-                    "unit": f"postgresql@{_cluster(node, options).replace('/', '-')}.service",
+                    "label": format_label(node, "citus_cluster"),
+                    "unit": f"postgresql@{_format_cluster_name(node, options).replace('/', '-')}.service",
                     "program": "/usr/bin/pg_ctlcluster",
                 }
             ],
             "binds": [bound],
-            "names": sorted({*(names if len(present) > 1 else []), *_bound_names({"binds": [bound]})}),
+            "names": sorted({*(names if len(present) > 1 else []), *_list_bind_names({"binds": [bound]})}),
         }
     return found
 
 
-def citus_bind(node):
+def list_citus_bind_addresses(node):
     bind = node.values.get("citus_bind")
     return [str(each) for each in bind] if isinstance(bind, list) else ["127.0.0.1", node.address()]
 
 
-def _cluster(node, options):
+def _format_cluster_name(node, options):
     return f"{node.get('postgresql_version', options)}/{node.get('citus_cluster', options)}"
 
 
 # {exporter: (program and unit name, port variable)}
 EXPORTERS = {
-    "node": ("prometheus-node-exporter", "monitoring_node_port"),
-    "redis": ("prometheus-redis-exporter", "monitoring_redis_port"),
-    "postgresql": ("prometheus-postgres-exporter", "monitoring_postgresql_port"),
+    "node": ("prometheus-node-exporter", "monitoring_node_exporter_port"),
+    "redis": ("prometheus-redis-exporter", "monitoring_redis_exporter_port"),
+    "postgresql": ("prometheus-postgres-exporter", "monitoring_postgresql_exporter_port"),
 }
 PROMETHEUS = (("prometheus", "monitoring_prometheus_port"), ("prometheus-alertmanager", "monitoring_alertmanager_port"))
 
@@ -223,30 +230,39 @@ EXPORTERS_PASSWORD = {
 }
 
 
-def of_monitoring(hosts, options):
+def build_monitoring_claims(hosts, options):
     """Return {host: claims} for the monitoring services on each host's machine."""
     return {
-        host.name: _monitoring(host, [each for each in hosts if each.machine == host.machine], options)
+        host.name: _build_machine_claims(host, [each for each in hosts if each.machine == host.machine], options)
         for host in hosts
     }
 
 
-def _monitoring(host, members, options):
+def _build_machine_claims(host, members, options):
     has = {"node": True, "redis": any(each.instance or each.sentinel for each in members)}
     has["postgresql"] = any(each.node for each in members)
     bind = str(host.get("monitoring_bind", options))
     has_prometheus = any(each.watches for each in members)
     services = [(*EXPORTERS[name], [host.address()]) for name in EXPORTERS if has[name]]
     services += [(*each, [bind]) for each in PROMETHEUS] if has_prometheus else []
-    binds = [_bind(label_of(host, "monitoring_address"), "monitoring_address", [host.address()], is_list=False)]
+    binds = [
+        _build_bind_claim(
+            format_label(host, "monitoring_address"), "monitoring_address", [host.address()], is_list=False
+        )
+    ]
     binds += (
-        [_bind(label_of(host, "monitoring_bind"), "monitoring_bind", [bind], is_list=False)] if has_prometheus else []
+        [_build_bind_claim(format_label(host, "monitoring_bind"), "monitoring_bind", [bind], is_list=False)]
+        if has_prometheus
+        else []
     )
     return {
         **EMPTY,
         "host": host.name,
         "ours": [f"{program}.service" for program, _variable, _addresses in services],
-        "ports": [_port(host, variable, host.get(variable, options), where) for _program, variable, where in services],
+        "ports": [
+            _build_port_claim(host, variable, host.get(variable, options), where)
+            for _program, variable, where in services
+        ],
         "units": [
             {"label": variable, "unit": f"{program}.service", "program": f"/usr/bin/{program}"}
             for program, variable, _addresses in services

@@ -13,42 +13,45 @@ addresses.
 
 import ipaddress
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import EVERYWHERE, literal
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback, name_key
-from ansible_collections.cistern.core.plugins.module_utils.host.names import SLOW
+from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import (
+    WILDCARD_IP_VERSIONS,
+    normalize_ip,
+)
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback, normalize_host_name
+from ansible_collections.cistern.core.plugins.module_utils.host.names import TIMED_OUT
 
 
-def problems(targets, observed):
+def find_resolution_problems(targets, observed):
     """Return [(is_error, message, hosts)], without duplicate messages."""
     found: dict = {}
     for target in targets:
-        answers = _answers(target, observed)
+        answers = _collect_answers(target, observed)
         for is_error, text, hosts in [
-            *_unknown(target, answers),
-            *_loopback(target, answers, observed),
-            *_differing(target, answers, observed),
-            *_unheard(target, answers, observed),
+            *_find_unresolved(target, answers),
+            *_find_loopback_answers(target, answers, observed),
+            *_find_inconsistent_answers(target, answers, observed),
+            *_find_unbound_addresses(target, answers, observed),
         ]:
             # A problem is an error if it breaks any server with this name, even if it is only a risk for another.
             found[text] = (is_error or found.get(text, (False, ()))[0], hosts)
     return [(is_error, text, hosts) for text, (is_error, hosts) in found.items()]
 
 
-def _answers(target, observed):
+def _collect_answers(target, observed):
     """Return {host: resolver answer} for the target's name, with one host per machine."""
     found, seen = {}, set()
     # Prefer the target's own host for its machine.
     for host in sorted(observed, key=lambda host: host != target["host"]):
-        names = {name_key(name): answer for name, answer in observed[host]["names"].items()}
-        if name_key(target["name"]) in names and observed[host]["machine"] not in seen:
+        names = {normalize_host_name(name): answer for name, answer in observed[host]["names"].items()}
+        if normalize_host_name(target["name"]) in names and observed[host]["machine"] not in seen:
             seen.add(observed[host]["machine"])
-            found[host] = names[name_key(target["name"])]
+            found[host] = names[normalize_host_name(target["name"])]
     return found
 
 
-def _unknown(target, answers):
+def _find_unresolved(target, answers):
     for host, answer in answers.items():
-        if answer["why"] == SLOW:
+        if answer["why"] == TIMED_OUT:
             yield (
                 False,
                 f"[HOST_DNS_TIMEOUT] {target['label']}: resolving {target['name']} on {host} times out "
@@ -60,13 +63,14 @@ def _unknown(target, answers):
             yield (
                 True,
                 f"[HOST_NAME_UNRESOLVED] {target['label']}: {host} cannot resolve {target['name']} ({answer['why']}). "
-                f"Set {target['variable']}: {_address(target, answers)} for {target['host']}, or add the name to DNS "
+                f"Set {target['variable']}: {_suggest_address(target, answers)} for {target['host']}, or add "
+                "the name to DNS "
                 f"or to /etc/hosts on {host}",
                 [host],
             )
 
 
-def _loopback(target, answers, observed):
+def _find_loopback_answers(target, answers, observed):
     """Yield a problem for each machine that resolves the name to a loopback address, as Debian does for its own."""
     for host, answer in answers.items():
         local = [address for address in answer["addresses"] if is_loopback(address)]
@@ -79,11 +83,11 @@ def _loopback(target, answers, observed):
             remedy = edit_hosts or "correct the DNS record"
             yield True, f"[HOST_PEER_NAME_LOOPBACK] {target['label']}: {text}; {remedy}", [host]
         elif target["shared"]:
-            suggestion = _address(target, answers, observed)
+            suggestion = _suggest_address(target, answers, observed)
             remedy = edit_hosts or f"make the name resolve to {suggestion} there too"
             yield (
                 # A server that listens on this loopback address still works.
-                not _listens(target, local[0], observed),
+                not _is_listening_on(target, local[0], observed),
                 f"[HOST_OWN_NAME_LOOPBACK] {target['label']}: {host} resolves its own name {target['name']} to "
                 f"{local[0]}{where}, which other machines cannot reach. "
                 f"Set {target['variable']}: {suggestion}, or {remedy}",
@@ -91,17 +95,17 @@ def _loopback(target, answers, observed):
             )
 
 
-def _address(target, answers, observed=None):
+def _suggest_address(target, answers, observed=None):
     """Return the address to suggest: a listen address, else a resolved address, else one of the machine."""
     others = [address for answer in answers.values() for address in answer["addresses"]]
     own = (observed or {}).get(target["host"], {}).get("own", [])
     for address in [*target["bind"], *others, *own]:
-        if literal(address) and address not in EVERYWHERE and not is_loopback(address):
+        if normalize_ip(address) and address not in WILDCARD_IP_VERSIONS and not is_loopback(address):
             return address
     return "<its IP address>"
 
 
-def _differing(target, answers, observed):
+def _find_inconsistent_answers(target, answers, observed):
     """Yield a problem if machines resolve the name differently.
 
     This is a warning, because NAT may require it. It is an error if the address belongs to another machine.
@@ -111,7 +115,7 @@ def _differing(target, answers, observed):
         addresses = sorted(address for address in answer["addresses"] if not is_loopback(address))
         if addresses:
             by_address.setdefault(", ".join(addresses), []).append(host)
-    owners = _owners(observed)
+    owners = _map_address_owners(observed)
     for addresses, hosts in by_address.items():
         for address in addresses.split(", "):
             owner = owners.get(address, target["machine"])
@@ -119,7 +123,9 @@ def _differing(target, answers, observed):
                 owner_host = next(host for host in observed if observed[host]["machine"] == owner)
                 resolve = "resolve" if len(hosts) > 1 else "resolves"
                 text = f"{' and '.join(hosts)} {resolve} {target['name']} to {address}, which belongs to {owner_host}"
-                suggestion = _address({**target, "bind": [*target["bind"], *observed[target["host"]]["own"]]}, {})
+                suggestion = _suggest_address(
+                    {**target, "bind": [*target["bind"], *observed[target["host"]]["own"]]}, {}
+                )
                 yield (
                     True,
                     f"[HOST_NAME_WRONG_MACHINE] {target['label']}: {text}. Set {target['variable']}: "
@@ -137,7 +143,7 @@ def _differing(target, answers, observed):
         )
 
 
-def _owners(observed):
+def _map_address_owners(observed):
     """Return {address: machine} for the addresses that only one machine has. Bridge addresses often repeat."""
     found: dict = {}
     for host in observed.values():
@@ -146,7 +152,7 @@ def _owners(observed):
     return {address: next(iter(machines)) for address, machines in found.items() if len(machines) == 1}
 
 
-def _unheard(target, answers, observed):
+def _find_unbound_addresses(target, answers, observed):
     """Yield a problem if the name resolves to an address that the server does not listen on."""
     here = observed.get(target["host"])
     if not here:
@@ -154,7 +160,7 @@ def _unheard(target, answers, observed):
     for host, answer in answers.items():
         # Ignore addresses that the machine does not have: NAT may translate them.
         local = [address for address in answer["addresses"] if address in here["own"]]
-        bound = [address for address in local if _listens(target, address, observed)]
+        bound = [address for address in local if _is_listening_on(target, address, observed)]
         if not local or bound == local:
             continue
         is_first_unbound = answer["addresses"][0] in local and answer["addresses"][0] not in bound
@@ -162,7 +168,7 @@ def _unheard(target, answers, observed):
         unbound = [address for address in local if address not in bound]
         if not is_error and not target["first"]:
             continue
-        suggestion = bound[0] if bound else _address(target, {})
+        suggestion = bound[0] if bound else _suggest_address(target, {})
         risk = "" if is_error else ", which a resolver may return first"
         yield (
             bool(is_error),
@@ -174,12 +180,12 @@ def _unheard(target, answers, observed):
         )
 
 
-def _listens(target, address, observed):
-    family = ipaddress.ip_address(literal(address)).version
+def _is_listening_on(target, address, observed):
+    family = ipaddress.ip_address(normalize_ip(address)).version
     for each in [str(each).lstrip("-") for each in target["bind"]]:
-        if EVERYWHERE.get(each) == family or literal(each) == literal(address):
+        if WILDCARD_IP_VERSIONS.get(each) == family or normalize_ip(each) == normalize_ip(address):
             return True
-        if literal(each) is None:
+        if normalize_ip(each) is None:
             names = observed.get(target["host"], {}).get("names", {})
             # Redis listens on the first IPv4 address of a name.
             if address in names.get(each, {"addresses": []})["addresses"] and (family == 4 or not target["first"]):
@@ -190,7 +196,7 @@ def _listens(target, address, observed):
 # Targets of an inventory
 
 
-def of_redis(instances, sentinel_hosts, deployments, is_name, label_of):
+def list_redis_targets(instances, sentinel_hosts, deployments, is_name, label_of):
     """Return a target for each instance and Sentinel of `deployments` whose address is a host name."""
     hosts = {each.name: each for each in [*sentinel_hosts, *instances]}
     found = []
@@ -216,7 +222,7 @@ def of_redis(instances, sentinel_hosts, deployments, is_name, label_of):
     return found
 
 
-def of_citus(nodes, citus_bind, is_name, label_of):
+def list_citus_targets(nodes, citus_bind, is_name, label_of):
     return [
         {
             "name": node.address(),

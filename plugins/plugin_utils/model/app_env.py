@@ -6,8 +6,8 @@ import os
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv, env_file
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import (
     read_authority,
-    signing_authority,
-    trusted_authorities,
+    read_signing_ca,
+    read_trusted_cas,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
@@ -55,7 +55,7 @@ class Application(Client):
 
     @functools.cached_property
     def env(self):
-        return env_file.file(self.host, *self._sources)
+        return env_file.build_env_file(self.host, *self._sources)
 
     @property
     def coordinator(self):
@@ -76,29 +76,29 @@ class Application(Client):
         """Return the errors of all application hosts."""
         if not any(self.describe_services().values()):
             return ["[APP_NO_DATA_SERVICES] The inventory has no Redis or Citus hosts for the .env file to refer to"]
-        return env_file.errors(self.groups["app"], *self._sources)
+        return env_file.find_errors(self.groups["app"], *self._sources)
 
     def find_missing_authorities(self):
         """Return the paths of the CA certificates that the application needs and the controller lacks."""
         authorities = [self.redis_authority] if self.tls_deployment else []
         authorities += [read_authority(self.coordinator, "citus")] if self.env["ca"] else []
-        return [f"{ca['dir']}/ca.crt" for ca in authorities if not signing_authority(ca["dir"], ca["certificate"])]
+        return [f"{ca['dir']}/ca.crt" for ca in authorities if not read_signing_ca(ca["dir"], ca["certificate"])]
 
     def describe_files(self):
         """Return the files for managed_files. The first is the .env file."""
         env = self.env
         describe = functools.partial(managed_file, owner=env["owner"], group=env["group"])
-        text = {"notes": env["notes"], "lines": dotenv.lines(env["values"])}
+        text = {"notes": env["notes"], "lines": dotenv.format_lines(env["values"])}
         files = [describe(env["path"], "0600", template="app.env.j2", vars=text, secret=True)]
         if env["ca"]:
             directory = self.coordinator["citus_ca_dir"]
-            certificate = signing_authority(directory, self.coordinator["citus_ca_certificate"])
-            files.append(describe(env["ca"], content=certificate + trusted_authorities(directory)))
+            certificate = read_signing_ca(directory, self.coordinator["citus_ca_certificate"])
+            files.append(describe(env["ca"], content=certificate + read_trusted_cas(directory)))
         if env["policy"]:
             # Other users have no need to read the key names.
             files.append(describe(env["policy"]["path"], "0640", content=env["policy"]["content"]))
         if self.tls_deployment:
-            files += redis_certificates.shared(self.tls_deployment, self.redis_authority)
+            files += redis_certificates.list_trust_files(self.tls_deployment, self.redis_authority)
         return files
 
     def describe_certificate(self):
@@ -119,7 +119,7 @@ class Application(Client):
             "server": server,
             "authority": self.redis_authority,
             # Only the signing CA counts. Another trusted CA may be about to be removed.
-            "issuer": signing_authority(self.redis_authority["dir"], self.redis_authority["certificate"]),
+            "issuer": read_signing_ca(self.redis_authority["dir"], self.redis_authority["certificate"]),
             "rotate": self.variables.get("redis_rotate_certificates") == self.tls_deployment["name"],
         }
 

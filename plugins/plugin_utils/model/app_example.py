@@ -37,7 +37,7 @@ class Example(Application):
 
     def find_errors(self):
         # A play can apply the role without setting app_example.
-        return validation.errors(self.list_enabled_hosts() or self.groups["app"], self.inventory)
+        return validation.find_errors(self.list_enabled_hosts() or self.groups["app"], self.inventory)
 
     def describe_installation(self):
         """Return the arguments of systemd_units that check the host and install the release."""
@@ -51,7 +51,7 @@ class Example(Application):
                 {"label": "app_example", "unit": unit, "program": program, "of": "the example"}
                 for unit, program in units.items()
             ],
-            "folders": [],
+            "directories": [],
             "binds": [],
             "names": [],
             "clusters": None,

@@ -24,14 +24,14 @@ PROGRAM_IMPORTS = {
     "cache": (*_HOST_MODULES, *_ELECTION_MODULES),
     "backup": (*_HOST_MODULES, *_ELECTION_MODULES, "redis/value.py", "citus/__init__.py", "citus/client.py"),
     "redis/start_guard": (
-        *(f"host/{name}.py" for name in ("atomic", "endpoint", "folders", "libraries", "secrets")),
+        *(f"host/{name}.py" for name in ("atomic", "endpoint", "directories", "libraries", "secrets")),
         *(f"redis/{name}.py" for name in ("client", "connection", "trust")),
         *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
         *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
     ),
     "monitoring": (
         *("host/__init__.py", "host/atomic.py", "host/changelog.py", "host/packages.py", "host/textfile.py"),
-        *("redis/__init__.py", "redis/holes.py"),
+        *("redis/__init__.py", "redis/vulnerabilities.py"),
     ),
 }
 

@@ -8,9 +8,9 @@ from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, shards
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import trusted_authorities
-from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import lock_candidates
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
+from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_lock_candidates
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import service_name, unit_name
@@ -60,7 +60,7 @@ class Cache(Model):
         if not any("sql" in family["warm"] for family in select_warmed(self.families).values()):
             return {}
         options = {key: value for key, value in self.check["databases"][self.host].items() if key != "sslrootcert"}
-        return {**options, "seconds": integer(self["cache_warm_query_seconds"], 0)}
+        return {**options, "seconds": to_integer(self["cache_warm_query_timeout"], 0)}
 
     @property
     def ca_path(self):
@@ -77,7 +77,7 @@ class Cache(Model):
             if not (may_be_missing or self["ansible_check_mode"]):
                 raise
             certificate = ""
-        return f"{certificate}\n{trusted_authorities(os.path.dirname(self.ca_path))}"
+        return f"{certificate}\n{read_trusted_cas(os.path.dirname(self.ca_path))}"
 
     def _read_citus_certificate(self):
         """Return citus_ca_certificate if it replaces the file `ca_path`, or ""."""
@@ -97,7 +97,7 @@ class Cache(Model):
     def describe_data_files(self):
         """Return the arguments of cache_warm_files."""
         files = [{"family": name, "file": path} for name, path in find_data_files(self.families).items()]
-        return {"folder": self.data_directory, "files": files}
+        return {"directory": self.data_directory, "files": files}
 
 
 class Services(Cache):
@@ -147,7 +147,7 @@ class Services(Cache):
         service, watcher = f"cistern-cache-warm-{self.name}@", f"cistern-cache-watch-{self.name}.service"
         is_watched = any(family["warm"].get("after") for family in families.values())
         options = {"conf": conf, "has_database": bool(self.database), "has_ca": bool(self.ca_path)}
-        options["timeout"] = self["cache_warm_seconds"]
+        options["timeout"] = self["cache_warm_timeout"]
         credentials = [
             self._describe_job(
                 f"{conf}.json", "cache-warm.json", "0600", self._build_warming_job() if families else None
@@ -179,7 +179,7 @@ class Services(Cache):
         watcher_files = [
             *(file["path"] for file in credentials),
             "/etc/cistern/cistern-warm.password",
-            certificates.client(self.deployment)["certificate"],
+            certificates.get_client_paths(self.deployment)["certificate"],
             f"{UNIT_DIRECTORY}/{watcher}",
             *(file["path"] for file in program_files(PROGRAM_DIRECTORY, "cache")),
         ]
@@ -194,9 +194,9 @@ class Services(Cache):
             "host": self.instance["addresses"][0],
             "port": self.instance["port"],
             "user": "cistern-warm",
-            "rate": integer(self["cache_warm_rate"], 0),
-            "memory": float(self["cache_warm_memory"]),
-            "seconds": integer(self["cache_warm_seconds"], 0),
+            "rate": to_integer(self["cache_warm_rate"], 0),
+            "memory": float(self["cache_warm_maxmemory_ratio"]),
+            "seconds": to_integer(self["cache_warm_timeout"], 0),
             "families": self.automatic_families,
             "database": {**self.database, "ca": bool(self.ca_path)} if self.database else {},
         }
@@ -204,7 +204,7 @@ class Services(Cache):
     def _describe_metrics(self):
         """Return (files, units)."""
         unit, conf = f"cistern-cache-metrics-{self.name}", f"/etc/cistern/cache-metrics-{self.name}.json"
-        wanted, every = self.is_monitored, self["cache_metrics_every"]
+        wanted, every = self.is_monitored, self["cache_metrics_interval"]
         files = [
             self._describe_job(conf, "cache-metrics.json", "0644", self._build_metrics_job() if wanted else None),
             self._describe_unit(
@@ -221,8 +221,8 @@ class Services(Cache):
             "addresses": self.instance["addresses"],
             "port": self.instance["port"],
             "user": "cistern-report",
-            "nodes": deployments.nodes(self.deployment, self.check["instances"]),
-            "rate": integer(self["cache_metrics_rate"], 0),
+            "nodes": deployments.list_nodes(self.deployment, self.check["instances"]),
+            "rate": to_integer(self["cache_metrics_rate"], 0),
             "file": self._metrics_path,
             "policy": {"deployment": self.deployment, "families": families},
         }
@@ -239,7 +239,7 @@ class Services(Cache):
         own.update(
             deployment=self.deployment,
             server_unit=unit_name(self.instance["name"]),
-            client_key=certificates.client(self.deployment)["key"] if uses_mtls else "",
+            client_key=certificates.get_client_paths(self.deployment)["key"] if uses_mtls else "",
         )
         template = f"etc/systemd/system/{template}.j2"
         return managed_file(f"{UNIT_DIRECTORY}/{name}", template=template, vars=own, absent=not is_wanted)
@@ -282,7 +282,7 @@ class Operations(Cache):
         }
 
     def list_locks(self, target):
-        return lock_candidates(self.check["members"], "redis", [target])
+        return list_lock_candidates(self.check["members"], "redis", [target])
 
     def find_warming_problem(self):
         """Return an error message if some slots had no primary, or ""."""
@@ -308,7 +308,7 @@ def find_data_files(families):
 
 def _describe_missing_primary(slots, action):
     """`slots` contains a list of slot ranges for each instance that responded."""
-    missing = shards.slots_without(slots)
+    missing = shards.format_uncovered_slots(slots)
     if not missing:
         return ""
     scope, keys = (f" for {missing}", "their keys were not") if any(slots) else ("", "no keys were")

@@ -74,7 +74,7 @@ class BackupModel(ClusterModel):
         """Return the files that must exist before the server archives WAL."""
         config = key = known_hosts = ""
         if self.is_backed_up:
-            config = HEADER + backup.settings(self.settings, self.paths)
+            config = HEADER + backup.render_config(self.settings, self.paths)
             key, known_hosts = (self.settings[name] or "" for name in ("ssh_key", "known_hosts"))
         return [
             managed_file(self.config_path, "0640", group="postgres", content=config, secret=True, absent=not config),
@@ -99,7 +99,7 @@ class BackupModel(ClusterModel):
                 checks.append({"command": ["systemd-analyze", "calendar", calendar], "files": [path]})
         if self.is_backed_up:
             files += program_files(PROGRAM_DIR, "backup")
-            if directory := backup.outline(self.settings)["folder"]:
+            if directory := backup.describe_repository(self.settings)["directory"]:
                 files.append(managed_file(directory, "0750", "postgres"))
         sweep = [] if is_absent else [f"{PROGRAM_DIR}/backup/*.py", f"{PROGRAM_DIR}/backup/*/*.py"]
         return {"files": [*files, *self._list_metrics_files()], "units": units, "sweep": sweep, "checks": checks}
@@ -108,9 +108,9 @@ class BackupModel(ClusterModel):
         """Return the reason why citus_backup.yml cannot run, or ""."""
         if not self["citus_backup"]:
             return "[BACKUP_NOT_CONFIGURED] citus_backup: is not set. Set it for all nodes and run playbooks/citus.yml"
-        if not re.match(r"[A-Za-z0-9._-]{0,63}$", str(self.variables.get("citus_backup_point") or "")):
+        if not re.match(r"[A-Za-z0-9._-]{0,63}$", str(self.variables.get("citus_backup_restore_point") or "")):
             return (
-                "[BACKUP_POINT_NAME_INVALID] citus_backup_point: "
+                "[BACKUP_POINT_NAME_INVALID] citus_backup_restore_point: "
                 "must have at most 63 letters, digits, dots, hyphens and underscores"
             )
         if self.variables.get("citus_backup_now") != self["citus_database"]:
@@ -141,7 +141,7 @@ class BackupModel(ClusterModel):
             "job_path": job_path,
             "state_dir": self.backup_state_dir.removeprefix("/var/lib/"),
             "metrics_dir": METRICS_DIR if self.is_monitored else "",
-            "repository_dir": backup.outline(self.settings)["folder"] if self.is_backed_up else "",
+            "repository_dir": backup.describe_repository(self.settings)["directory"] if self.is_backed_up else "",
             "spool_dir": (self.settings["options"] or {}).get("spool-path", "/var/spool/pgbackrest"),
             "data_parent_dir": posixpath.dirname(self["citus_data_dir"].rstrip("/")),
         }
@@ -179,7 +179,7 @@ class BackupModel(ClusterModel):
             "coordinates": self.is_coordinator,
             "coordinator": {"address": self.coordinator["address"], "port": int(self.coordinator["port"])},
             "nodes": self.stanzas,
-            "shown": backup.outline(self.settings)["shown"],
+            "shown": backup.describe_repository(self.settings)["shown"],
             **{key: self.settings[key] for key in ("full", "differential", "restore_point", "verify", "keep")},
             "pause_workers": boolean(self.settings["pause_workers"], strict=False),
             "metrics": self._metrics_path if self.is_monitored else "",

@@ -2,8 +2,8 @@
 
 from functools import cached_property
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of
-from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import lock_candidates
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
+from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_lock_candidates
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model
 
 CHECK, OBSERVED = "__citus_check", "__citus_observed"
@@ -134,7 +134,9 @@ class ClusterModel(Model):
 
     def list_locks(self):
         """Return [{name, host}] for deployment_lock. The result is the same on every host of the play."""
-        return lock_candidates({"cluster": {"instances": [node["host"] for node in self.nodes]}}, "citus", ["cluster"])
+        return list_lock_candidates(
+            {"cluster": {"instances": [node["host"] for node in self.nodes]}}, "citus", ["cluster"]
+        )
 
     def build_cluster_args(self):
         return {
@@ -143,12 +145,12 @@ class ClusterModel(Model):
             "coordinator": select_endpoint(self.coordinator),
             "nodes": [{**select_endpoint(node), "state": node["state"]} for node in self.nodes[1:]],
             "rebalance": self["citus_rebalance"],
-            "seconds": self["citus_move_seconds"],
+            "seconds": self["citus_shard_move_timeout"],
         }
 
     def build_topology_args(self):
         """Return the arguments of citus_node. It tests the connections between nodes if a node was reconfigured."""
-        reports = {endpoint_of(node): self.get_report(node["host"]) for node in self.nodes}
+        reports = {format_endpoint(node): self.get_report(node["host"]) for node in self.nodes}
         return {
             **self.build_cluster_args(),
             "free_bytes": {name: report["free_bytes"] for name, report in reports.items() if "free_bytes" in report},

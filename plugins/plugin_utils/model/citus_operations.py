@@ -3,7 +3,7 @@
 from functools import cached_property
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.given import check_delivery
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_delivery
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
@@ -93,7 +93,7 @@ class RestoreModel(ClusterModel):
         `errors` prevent the restore. `problems` occurred in its phases, on any node, and cause a rollback.
         """
         if not self.variables.get("citus_restore_to"):
-            return {"points": restore.lines(self.repository)}
+            return {"points": restore.format_points(self.repository)}
         problems = [
             with_context(host, problem)
             for register in RESTORE_PHASES
@@ -122,7 +122,7 @@ class RestoreModel(ClusterModel):
         """An unset file stays empty: the module censors these values, and would censor every newline of its result."""
         key, known_hosts = self.source.get("ssh_key"), self.source.get("known_hosts")
         return {
-            "conf": backup.settings({**self.source, "keep": {}}, {**paths, **SOURCE_PATHS}),
+            "conf": backup.render_config({**self.source, "keep": {}}, {**paths, **SOURCE_PATHS}),
             "ssh-key": f"{key}\n" if key else "",
             "known-hosts": f"{known_hosts}\n" if known_hosts else "",
         }
@@ -136,7 +136,7 @@ class RotationModel(ClusterModel):
             return "[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a rotation must include all nodes. Remove --limit"
         if not roles:
             return (
-                f"[CITUS_ROLE_MISSING] citus_rotate: the role {self['citus_role']} does not exist yet. "
+                f"[CITUS_ROLE_MISSING] citus_rotate: the role {self['citus_user']} does not exist yet. "
                 "Run playbooks/citus.yml"
             )
         if all(role["whole"] for role in roles):
@@ -160,9 +160,9 @@ class RotationModel(ClusterModel):
         """Return the role that receives the new password, and the conditions for revoking the old one.
 
         With `ends_early`, the grace period ends once no client uses the old password. That requires that every
-        application was restarted and that the operator did not set citus_rotate_seconds.
+        application was restarted and that the operator did not set citus_rotate_grace_seconds.
         """
-        seconds, delivery = self.variables.get("citus_rotate_seconds"), check_delivery(self.inventory)
+        seconds, delivery = self.variables.get("citus_rotate_grace_seconds"), check_delivery(self.inventory)
         is_timed = seconds not in (None, "")
         return {
             "next_role": self.list_application_roles()[0]["next"],

@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import due, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
@@ -15,7 +15,7 @@ def attach_key(source):
     """Return a repository with `key_url`, or with `key_content` if its key is a file on the controller."""
     if re.match("https?://", source["key"]):
         return {**source, "key_url": source["key"]}
-    return {**source, "key_content": certificates.text_of(source["key"])}
+    return {**source, "key_content": certificates.read_text_file(source["key"])}
 
 
 def find_upgrades(offered, installed):
@@ -122,7 +122,7 @@ class PackageModel(ClusterModel):
                 *offered.get("key_files", []),
             ],
             "install": [*candidates, *(name for name in missing if not name.startswith("postgresql-"))],
-            "wrongly_held": due.wrongly_held(installed, apt["held"], apt["hold"]),
+            "wrongly_held": pending_changes.find_hold_mismatches(installed, apt["held"], apt["hold"]),
             "selection": "hold" if apt["hold"] else "install",
             "upgrades": upgrades,
             "downgrades": find_downgrades(upgrades),

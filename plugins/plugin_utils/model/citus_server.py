@@ -4,9 +4,9 @@ import ipaddress
 from functools import cached_property
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import due
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, issued
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_package as package_model
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
@@ -107,15 +107,15 @@ class ServerModel(ClusterModel):
     def tls(self):
         """The `tls` option of citus_server."""
         directory = self["citus_ca_dir"]
-        authority = certificates.signing_authority(directory, self["citus_ca_certificate"])
-        external = issued.certificate(directory, self.host)
+        authority = certificates.read_signing_ca(directory, self["citus_ca_certificate"])
+        external = external_certificates.read_certificate(directory, self.host)
         # Unless this node needs a certificate, the register belongs to another service on the host.
         signed = self.get_result("__certificates_signed") if self._needs_certificate(self.host) else {}
         return {
             "ca": HOST_CA,
             "certificate": f"{TLS_DIR}/node.crt",
             "key": f"{TLS_DIR}/node.key",
-            "ca_content": authority + certificates.trusted_authorities(directory),
+            "ca_content": authority + certificates.read_trusted_cas(directory),
             "authority": authority,
             "names": _deduplicate([self["citus_address"], *self["citus_certificate_names"]]),
             "rotate": self.is_enabled("citus_rotate_certificates"),
@@ -136,7 +136,7 @@ class ServerModel(ClusterModel):
             "address": self["citus_address"],
             "addresses": self["citus_bind"],
             "nodes": len(self.present_nodes),
-            "clients": self["citus_client_connections"],
+            "clients": self["citus_max_client_connections"],
             "layers": [self[layer] for layer in LAYERS],
             "conf": self._describe_config_file("conf.d/50-cistern.conf", "0644"),
             "files": self._list_files(),
@@ -168,7 +168,7 @@ class ServerModel(ClusterModel):
                     "state": "present" if self.is_present else "absent",
                     "start_file": start_file,
                     "apt": self.packages.apt,
-                    "role": self["citus_role"],
+                    "role": self["citus_user"],
                     "observers": self.observers,
                     "backup": "" if self.is_backed_up else self.backup_unit,
                 }
@@ -187,14 +187,15 @@ class ServerModel(ClusterModel):
         report, is_present, roles = self.report, self.is_present, self.list_application_roles()
         pending = [host for host in self.play_hosts if self.get_result("__citus_configured", host).get("pending")]
         return {
-            "needs_packages": is_present and due.apt_differs(report["facts"]["packages"], self.packages.apt),
+            "needs_packages": is_present
+            and pending_changes.has_package_drift(report["facts"]["packages"], self.packages.apt),
             "needs_configuration": is_present and (report["differs"] or self._needs_certificate(self.host)),
             "needs_database": is_present
-            and due.database_differs(report["database"], self["citus_role"], self.observers),
-            "needs_backup_units": self.is_backed_up or due.has_backup_units(report, self.backup_unit),
+            and pending_changes.has_database_drift(report["database"], self["citus_user"], self.observers),
+            "needs_backup_units": self.is_backed_up or pending_changes.has_backup_units(report, self.backup_unit),
             "needs_stop": not is_present and self.start_file["path"] in report["facts"]["files"],
             "restarts": pending if self["citus_restart_policy"] == "rolling" else [],
-            "role": roles[0]["name"] if roles else self["citus_role"],
+            "role": roles[0]["name"] if roles else self["citus_user"],
             "observers": self.observers,
             "start_file": self.start_file,
         }

@@ -19,7 +19,7 @@ class Doctor(Client):
         """Return the expected state of any host, for the findings. It contains no passwords."""
         machine = {"machine": " ".join(map(str, self.inventory.machine(host)))}
         try:
-            parts = expected.of_host(self.inventory[host], self.topology)
+            parts = expected.build_probe_options(self.inventory[host], self.topology)
         except AnsibleError:
             # doctor_probe has reported the error.
             return machine
@@ -27,7 +27,7 @@ class Doctor(Client):
             for name, deployment in self.deployments.items() if part in parts else ():
                 if any(member["host"] == host for member in deployment[members]):
                     default_user = boolean(self.inventory[host]["redis_default_user"], strict=False)
-                    parts[part]["options"] = expected.options(deployment, part, default_user)
+                    parts[part]["options"] = expected.build_cli_options(deployment, part, default_user)
                     if part == "redis":
                         parts[part].update(deployment=name, mode=deployment["mode"])
         for options in parts.values():

@@ -66,12 +66,12 @@ class Firewall(Model):
             managed_file(RULES, template=f"{RULES[1:]}.j2", vars={"ports": self.ports}),
         ]
         # Checks the syntax of the new rules, and that they admit the connected clients.
-        command = ["python3", "{root}" + PROGRAM, "check", self["firewall_strangers"], "{root}" + RULES]
+        command = ["python3", "{root}" + PROGRAM, "check", self["firewall_on_blocked_clients"], "{root}" + RULES]
         checks = [{"command": command, "files": [RULES, PROGRAM]}]
         return {"files": files, "units": [unit], "checks": checks, "packages": ["nftables"], "waits": True}
 
 
-def _observation(variables):
+def _build_observation(variables):
     """Return a request for cistern.core.observe. It is empty if the firewall was not validated."""
     machine = Model(variables).get_result("__firewall_check").get("machines", {}).get(variables.name)
     if machine and not machine["doors"]:
@@ -93,5 +93,5 @@ SPECS = {
     "refusal": lambda variables: Firewall(variables).refusal(),
     "election": lambda variables: Firewall(variables).election(),
     "units": lambda variables: Firewall(variables).units(),
-    "observation": _observation,
+    "observation": _build_observation,
 }

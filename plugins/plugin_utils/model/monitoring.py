@@ -38,45 +38,51 @@ CHECKS = [
 ]
 
 
-def _drop_in(unit):
+def _format_drop_in_path(unit):
     return f"{UNITS}/{unit}.d/cistern.conf"
 
 
-def _template(path, values=None, **options):
+def _describe_template(path, values=None, **options):
     """The role's templates/ and files/ mirror the host's file system."""
     return managed_file(path, template=f"{path[1:]}.j2", vars=values or {}, **options)
 
 
-def _static(path, mode="0644"):
+def _describe_static_file(path, mode="0644"):
     return managed_file(path, mode, source=path[1:])
 
 
-def _copies(sources, directory):
+def _describe_copies(sources, directory):
     return [managed_file(f"{directory}/{Path(path).name}", source=path) for path in sorted(map(str, sources))]
 
 
-def _bracket(address):
+def _bracket_ipv6(address):
     return f"[{address}]" if ":" in address else address
 
 
-def _removal(units, *paths):
+def _describe_removal(units, *paths):
     """Remove `paths` in order. The last one marks the units as installed by the role, even after an interruption."""
     return {"units": [{"name": name, "absent": True} for name in units], "sweep": list(paths), "where": paths[-1]}
 
 
 REMOVALS = [
-    _removal([REDIS_EXPORTER], REDIS_WRAPPER, REDIS_PASSWORD, _drop_in(REDIS_EXPORTER)),
-    _removal([POSTGRES_EXPORTER], CITUS_QUERIES, _drop_in(POSTGRES_EXPORTER)),
-    _removal(
+    _describe_removal([REDIS_EXPORTER], REDIS_WRAPPER, REDIS_PASSWORD, _format_drop_in_path(REDIS_EXPORTER)),
+    _describe_removal([POSTGRES_EXPORTER], CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)),
+    _describe_removal(
         ["cistern-certificates.timer"],
         *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-holes")),
         *(f"{LIBRARY}/monitoring/*", f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
     ),
-    _removal(
+    _describe_removal(
         [PROMETHEUS, ALERTMANAGER],
-        *(*SWEEP, ALERTMANAGER_CONFIG, PROMETHEUS_CONFIG, _drop_in(ALERTMANAGER), _drop_in(PROMETHEUS)),
+        *(
+            *SWEEP,
+            ALERTMANAGER_CONFIG,
+            PROMETHEUS_CONFIG,
+            _format_drop_in_path(ALERTMANAGER),
+            _format_drop_in_path(PROMETHEUS),
+        ),
     ),
-    _removal([NODE_EXPORTER], SYSUSERS, _drop_in(NODE_EXPORTER)),
+    _describe_removal([NODE_EXPORTER], SYSUSERS, _format_drop_in_path(NODE_EXPORTER)),
 ]
 
 
@@ -126,7 +132,7 @@ class Monitoring(Model):
             "units": [unit for _files, units in present for unit in units],
             "sweep": SWEEP if has_prometheus else [],
             "checks": CHECKS,
-            **({"mark": _drop_in(PROMETHEUS)} if has_prometheus else {}),
+            **({"mark": _format_drop_in_path(PROMETHEUS)} if has_prometheus else {}),
         }
 
     def conflicts(self):
@@ -147,7 +153,9 @@ class Monitoring(Model):
     def _exporter(self, unit, kind, other_files=(), other_addresses=()):
         """Return an exporter's drop-in and unit. Changes to the drop-in and to `other_files` restart it."""
         allowed = ["localhost", self.machine["address"], *self.check["prometheus_addresses"], *other_addresses]
-        drop_in = _template(_drop_in(unit), {"machine": self.machine, "allowed": " ".join(dict.fromkeys(allowed))})
+        drop_in = _describe_template(
+            _format_drop_in_path(unit), {"machine": self.machine, "allowed": " ".join(dict.fromkeys(allowed))}
+        )
         ready = f"http://{self.machine['listen'][kind]}/metrics"
         return drop_in, {"name": unit, "files": [*other_files, drop_in["path"]], "ready": ready}
 
@@ -158,12 +166,12 @@ class Monitoring(Model):
     def _certificate_metrics(self):
         values = {"has_redis": self.has_redis, "advisories_path": ADVISORIES}
         files = [
-            _static(SYSUSERS),
-            _template("/etc/tmpfiles.d/cistern-report.conf"),
+            _describe_static_file(SYSUSERS),
+            _describe_template("/etc/tmpfiles.d/cistern-report.conf"),
             managed_file(LIBRARY, "0755"),
             *program_files(LIBRARY, "monitoring"),
-            _template(f"{UNITS}/cistern-certificates.service", values),
-            _template(f"{CERTIFICATES}.timer", values),
+            _describe_template(f"{UNITS}/cistern-certificates.service", values),
+            _describe_template(f"{CERTIFICATES}.timer", values),
             # Earlier versions installed a shell script.
             managed_file(f"{LIBRARY}/certificates", absent=True),
         ]
@@ -177,31 +185,36 @@ class Monitoring(Model):
         known, is_bus_open = self.check["advisories"], self.host in self.check["open_buses"]
         relevant = [each for each in known["advisories"] if is_bus_open or each["needs"] != "peer"]
         advisories = managed_file(ADVISORIES, content=json.dumps({**known, "advisories": relevant}))
-        return [_static(REDIS_WRAPPER, "0755"), drop_in, advisories], [unit]
+        return [_describe_static_file(REDIS_WRAPPER, "0755"), drop_in, advisories], [unit]
 
     def _postgres_exporter(self):
         drop_in, unit = self._exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])
-        return [managed_file("/etc/cistern", "0755"), _static(CITUS_QUERIES), drop_in], [unit]
+        return [managed_file("/etc/cistern", "0755"), _describe_static_file(CITUS_QUERIES), drop_in], [unit]
 
     def _prometheus(self):
         bind, shipped = self["monitoring_bind"], role_files.ROLES / "monitoring/files"
-        local = _bracket({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(bind, bind))
+        local = _bracket_ipv6({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(bind, bind))
         targets, deployments = self.check["targets"], self.check["deployments"]
         declared = {key: self.check[key] for key in ("deployments", "instances", "families", "backs_up_citus")}
         thresholds = {**THRESHOLDS, **self["monitoring_thresholds"]}
         files = [
             *(managed_file(path, "0755") for path in (RULES, TARGETS, DASHBOARDS)),
-            _template(PROMETHEUS_CONFIG, {"local_address": local, "jobs": list(targets), "deployments": deployments}),
-            _template(f"{RULES}/thresholds.yml", {"thresholds": thresholds, **declared}),
-            _template(ALERTMANAGER_CONFIG, mode="0600", owner="prometheus", secret=True),
-            *(_template(_drop_in(unit), {"listen_address": _bracket(bind)}) for unit in (PROMETHEUS, ALERTMANAGER)),
+            _describe_template(
+                PROMETHEUS_CONFIG, {"local_address": local, "jobs": list(targets), "deployments": deployments}
+            ),
+            _describe_template(f"{RULES}/thresholds.yml", {"thresholds": thresholds, **declared}),
+            _describe_template(ALERTMANAGER_CONFIG, mode="0600", owner="prometheus", secret=True),
+            *(
+                _describe_template(_format_drop_in_path(unit), {"listen_address": _bracket_ipv6(bind)})
+                for unit in (PROMETHEUS, ALERTMANAGER)
+            ),
             *(
                 managed_file(f"{TARGETS}/{job}.json", content=json.dumps(targets[job], indent=2) + "\n")
                 for job in sorted(targets)
             ),
-            *_copies(shipped.glob("rules/*.yml"), RULES),
-            *_copies(self["monitoring_rules"], f"{RULES}/own"),
-            *_copies(shipped.glob("dashboards/*.json"), DASHBOARDS),
+            *_describe_copies(shipped.glob("rules/*.yml"), RULES),
+            *_describe_copies(self["monitoring_rules"], f"{RULES}/own"),
+            *_describe_copies(shipped.glob("dashboards/*.json"), DASHBOARDS),
         ]
         # Prometheus rereads target files without a reload.
         rules = [file["path"] for file in files if file["path"].startswith(f"{RULES}/")]
@@ -210,12 +223,17 @@ class Monitoring(Model):
             (PROMETHEUS, [PROMETHEUS_CONFIG, RULES, f"{RULES}/own", *rules], self["monitoring_prometheus_port"]),
         )
         return files, [
-            {"name": unit, "files": [_drop_in(unit)], "reloads": reloads, "ready": f"http://{local}:{port}/-/ready"}
+            {
+                "name": unit,
+                "files": [_format_drop_in_path(unit)],
+                "reloads": reloads,
+                "ready": f"http://{local}:{port}/-/ready",
+            }
             for unit, reloads, port in services
         ]
 
 
-def _observation(variables):
+def _build_observation(variables):
     """Return a request for cistern.core.observe. It is empty if monitoring was not validated."""
     if not Model(variables).get_result("__monitoring_check").get("machines"):
         return {}
@@ -232,5 +250,5 @@ SPECS = {
     "units": lambda variables: Monitoring(variables).units(),
     "conflicts": lambda variables: Monitoring(variables).conflicts(),
     "removals": lambda variables: Monitoring(variables).removals(),
-    "observation": _observation,
+    "observation": _build_observation,
 }

@@ -1,8 +1,8 @@
 """The parts of the desired state that the Redis role's tasks read. roles/redis/vars/main/specs.yml describes each."""
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.given import check_delivery
-from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import lock_candidates
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_delivery
+from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_lock_candidates
 from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost, RedisInstance
@@ -54,7 +54,7 @@ def list_locks(variables):
     """Return [{name, host}] for __redis_lock_targets (deployments or hosts), or else for the hosts with changes."""
     host = RedisHost(variables)
     targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.due["active"]
-    return lock_candidates(host.check["members"], "redis", targets)
+    return list_lock_candidates(host.check["members"], "redis", targets)
 
 
 def describe_switchover(variables):
@@ -110,18 +110,18 @@ def describe_rotation(variables):
     users = [user for result in instances for user in result.get("former", [])]
     has_sentinels = any(result.get("former") for result in host.collect_results("__redis_sentinel_rotated").values())
     applications = check_delivery(host.inventory, host.select_deployments(variables["ansible_play_hosts_all"]))
-    is_timed = str(variables.get("redis_rotate_seconds", "")) != ""
+    is_timed = str(variables.get("redis_rotate_grace_seconds", "")) != ""
     return {
         "has_changes": bool(users) or has_sentinels or any(result.get("changed") for result in instances),
         "affects_clients": has_sentinels or any(not user.startswith("cistern-") for user in users),
-        "grace_seconds": int(variables["redis_rotate_seconds"]) if is_timed else DEFAULT_GRACE_SECONDS,
+        "grace_seconds": int(variables["redis_rotate_grace_seconds"]) if is_timed else DEFAULT_GRACE_SECONDS,
         "is_timed": is_timed,
         "unreached_applications": applications["missing"],
         "has_restarted_applications": applications["restarted"] and not is_timed,
     }
 
 
-def _part(model, method):
+def _bind_method(model, method):
     return lambda variables: method(model(variables))
 
 
@@ -129,26 +129,28 @@ SPECS = {
     "observation": describe_observation,
     "firewall_observation": describe_firewall_observation,
     "locks": list_locks,
-    "tls_vulnerability": lambda variables: advisories.opened_by_tls(RedisHost(variables).observed["facts"]),
-    "server": _part(RedisInstance, RedisInstance.describe_server),
-    "instance": _part(RedisInstance, RedisInstance.describe_instance),
-    "packages": _part(RedisInstance, RedisInstance.describe_packages),
-    "certificates": _part(RedisInstance, RedisInstance.describe_certificates),
-    "rollout": _part(RedisInstance, RedisInstance.describe_rollout),
-    "restart": _part(RedisInstance, RedisInstance.describe_restart),
+    "tls_vulnerability": lambda variables: advisories.describe_tls_vulnerability(
+        RedisHost(variables).observed["facts"]
+    ),
+    "server": _bind_method(RedisInstance, RedisInstance.describe_server),
+    "instance": _bind_method(RedisInstance, RedisInstance.describe_instance),
+    "packages": _bind_method(RedisInstance, RedisInstance.describe_packages),
+    "certificates": _bind_method(RedisInstance, RedisInstance.describe_certificates),
+    "rollout": _bind_method(RedisInstance, RedisInstance.describe_rollout),
+    "restart": _bind_method(RedisInstance, RedisInstance.describe_restart),
     "application_rules": lambda variables: RedisInstance(variables).application_rules,
-    "sentinel": _part(Sentinel, Sentinel.describe_sentinel),
+    "sentinel": _bind_method(Sentinel, Sentinel.describe_sentinel),
     "sentinel_observation": describe_sentinel_observation,
-    "sentinel_packages": _part(Sentinel, Sentinel.describe_packages),
-    "sentinel_certificates": _part(Sentinel, Sentinel.describe_certificates),
-    "sentinel_rollout": _part(Sentinel, Sentinel.describe_rollout),
-    "backup": _part(Backup, Backup.describe_backup),
-    "backup_units": _part(Backup, Backup.describe_units),
-    "backup_errors": _part(Backup, Backup.validate_backup_request),
-    "backup_listing": _part(Backup, Backup.describe_listing),
-    "restore": _part(Backup, Backup.describe_restore),
-    "restore_errors": _part(Backup, Backup.validate_restore_request),
-    "drill_errors": _part(Backup, Backup.validate_drill_request),
+    "sentinel_packages": _bind_method(Sentinel, Sentinel.describe_packages),
+    "sentinel_certificates": _bind_method(Sentinel, Sentinel.describe_certificates),
+    "sentinel_rollout": _bind_method(Sentinel, Sentinel.describe_rollout),
+    "backup": _bind_method(Backup, Backup.describe_backup),
+    "backup_units": _bind_method(Backup, Backup.describe_units),
+    "backup_errors": _bind_method(Backup, Backup.validate_backup_request),
+    "backup_listing": _bind_method(Backup, Backup.describe_listing),
+    "restore": _bind_method(Backup, Backup.describe_restore),
+    "restore_errors": _bind_method(Backup, Backup.validate_restore_request),
+    "drill_errors": _bind_method(Backup, Backup.validate_drill_request),
     "switchover": describe_switchover,
     "removal": describe_removal,
     "rotation": describe_rotation,

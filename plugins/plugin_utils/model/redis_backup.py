@@ -67,7 +67,7 @@ class Backup(RedisInstance):
         """The configuration of the jobs, without secrets."""
         is_one_series = self.mode.linked or len(self.deployment["nodes"]) == 1
         aof = {
-            "folder": f"{self['redis_data_dir']}/{self.settings.get('appenddirname') or 'appendonlydir'}",
+            "directory": f"{self['redis_data_dir']}/{self.settings.get('appenddirname') or 'appendonlydir'}",
             "file": self.settings.get("appendfilename") or "appendonly.aof",
         }
         return {
@@ -80,7 +80,7 @@ class Backup(RedisInstance):
             "nodes": self.nodes,
             "sentinels": self.mode.has_sentinels,
             "slots": self.mode.has_slots,
-            "shown": backup.shown(self.options["repository"]),
+            "shown": backup.redact_repository(self.options["repository"]),
             "aof": aof if self.copies_aof else {},
             **{key: self.options[key] for key in ("keep", "schedule", "verify")},
             "metrics": f"{METRICS_DIRECTORY}/{self.job_unit}.prom" if self.is_monitored else "",
@@ -216,19 +216,26 @@ class Backup(RedisInstance):
         return errors
 
     def validate_drill_request(self):
-        """Return the errors in redis_drill and redis_drill_source. This needs no result of redis_check."""
-        target, source = self.variables.get("redis_drill", ""), self.variables.get("redis_drill_source", "")
+        """Return the errors in redis_restore_test and redis_restore_test_source. This needs no result of redis_check."""
+        target, source = (
+            self.variables.get("redis_restore_test", ""),
+            self.variables.get("redis_restore_test_source", ""),
+        )
         hosts = [host for host in self.groups["redis"] if self.inventory[host]["redis_deployment"] == target]
         if not hosts:
-            return ["[RESTORE_TARGET_INVALID] redis_drill: is missing or not a deployment; name a scratch deployment"]
-        if others := [host for host in hosts if host not in self.groups["redis_drill"]]:
             return [
-                f"[RESTORE_TARGET_NOT_DISPOSABLE] redis_drill: {', '.join(others)} is not in the group redis_drill, "
+                "[RESTORE_TARGET_INVALID] redis_restore_test: is missing or not a deployment; name a scratch deployment"
+            ]
+        if others := [host for host in hosts if host not in self.groups["redis_restore_test"]]:
+            return [
+                f"[RESTORE_TARGET_NOT_DISPOSABLE] redis_restore_test: {', '.join(others)} is not in the group "
+                "redis_restore_test, "
                 "and a restore test would replace its data"
             ]
         if source in ("", target):
             return [
-                "[RESTORE_SOURCE_INVALID] redis_drill_source: is missing or equals redis_drill; name the deployment "
+                "[RESTORE_SOURCE_INVALID] redis_restore_test_source: is missing or equals redis_restore_test; "
+                "name the deployment "
                 "whose backup is tested"
             ]
         return []
@@ -345,7 +352,7 @@ def _format_backup(snapshot):
     if snapshot.get("spread", 0) > NOTABLE_SPREAD_SECONDS:
         details += f", shards copied up to {snapshot['spread'] / 60:.0f} minutes apart"
     if snapshot.get("lacks"):
-        details += f", incomplete: missing {slots.shown(snapshot['lacks'])}"
+        details += f", incomplete: missing {slots.format_ranges(snapshot['lacks'])}"
     return (
         f"{snapshot['id']}  {at}  {counts}, Redis {snapshot.get('redis', '?')} of {snapshot.get('host', '?')}{details}"
     )

@@ -6,7 +6,7 @@ import os.path
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import rights as cache_rights
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules as cache_rights
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_authority
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
@@ -51,7 +51,7 @@ class RedisHost(Model):
     @functools.cached_property
     def plan(self):
         """The result of redis_check after the hosts were observed, or {}. An earlier play's result does not count."""
-        result = self.get_result("__redis_due")
+        result = self.get_result("__redis_plan")
         return result if result.get("id") == self.check.get("id") else {}
 
     @property
@@ -135,7 +135,7 @@ class RedisHost(Model):
         """Return the `certificate` option of the modules. `reason` is why the run issues a new one, or ""."""
         signed = self.get_result("__certificates_signed").get("certificate", "") if reason else ""
         names = self.list_certificate_names(bind)
-        return certificates.of_server(authority, deployment, server, names, rotate, signed, clients)
+        return certificates.describe_server_certificate(authority, deployment, server, names, rotate, signed, clients)
 
     def describe_issuing(self, report, deployments, authority, server, issues_client=True):
         """Return the input of tasks/certificates.yml. `report` is the observation of the instance or the Sentinel."""
@@ -149,7 +149,7 @@ class RedisHost(Model):
             "reason": reason,
             "client_reason": client_reason,
             "authority": authority,
-            "trust_files": [file for each in deployments for file in certificates.shared(each, authority)],
+            "trust_files": [file for each in deployments for file in certificates.list_trust_files(each, authority)],
             "server": {**server, "owner": "redis", "common_name": self.host[:64], "days": days},
             "client": {**(server["client"] or {}), **client},
         }
@@ -210,8 +210,8 @@ class RedisHost(Model):
     def describe_installation(self, names, facts):
         """Return the input of tasks/packages*.yml for these packages, given the machine's facts."""
         installed, hold = facts["packages"], self.is_enabled("redis_package_hold")
-        missing = packages.wanted(names, installed, self["redis_version"])
-        wrongly_held = packages.wrongly_held(installed, hold)
+        missing = packages.list_packages_to_install(names, installed, self["redis_version"])
+        wrongly_held = packages.find_hold_mismatches(installed, hold)
         is_pinned = self["redis_version"] != "" or hold
         return {
             "missing": missing,
@@ -230,7 +230,7 @@ class RedisHost(Model):
         }
 
 
-def local_user(name, rules):
+def describe_local_user(name, rules):
     """Return the ACL user of a local service. The module generates its password in a file owned by root."""
     return {"name": name, "rules": rules, "path": f"/etc/cistern/{name}.password"}
 
@@ -251,7 +251,7 @@ class RedisInstance(RedisHost):
 
     @property
     def mode(self):
-        return modes.of(self["redis_mode"])
+        return modes.get_mode(self["redis_mode"])
 
     @property
     def name(self):
@@ -272,7 +272,7 @@ class RedisInstance(RedisHost):
     @property
     def port(self):
         """The port that the modules and local services use."""
-        return int(self["redis_tls_port" if tls.links(self.deployment["tls"]) else "redis_port"])
+        return int(self["redis_tls_port" if tls.has_tls_links(self.deployment["tls"]) else "redis_port"])
 
     @property
     def is_backed_up(self):
@@ -285,7 +285,9 @@ class RedisInstance(RedisHost):
     @property
     def replication_password(self):
         password = self["redis_password"]
-        return password if self.is_enabled("redis_default_user") else users.link_password(password, users.REPLICA)
+        return (
+            password if self.is_enabled("redis_default_user") else users.derive_link_password(password, users.REPLICA)
+        )
 
     # Settings
 
@@ -330,13 +332,13 @@ class RedisInstance(RedisHost):
         return settings
 
     def _tls_baseline(self):
-        bus = {"cluster-port": int(self["redis_port"]) + instance.BUS} if self.mode.has_slots else {}
+        bus = {"cluster-port": int(self["redis_port"]) + instance.BUS_PORT_OFFSET} if self.mode.has_slots else {}
         return {"tls-protocols": TLS_PROTOCOLS, **bus} if self.has_tls else {}
 
     def _tls_settings(self):
         if not self.has_tls:
             return {}
-        is_linked_by_tls = tls.links(self.deployment["tls"])
+        is_linked_by_tls = tls.has_tls_links(self.deployment["tls"])
         optional = {
             "tls-auth-clients-user": self["redis_tls_clients"] == "certificate" and "CN",
             "tls-replication": is_linked_by_tls and self.mode.linked,
@@ -387,8 +389,8 @@ class RedisInstance(RedisHost):
     @property
     def tls_files(self):
         if self.has_tls:
-            return certificates.shared(self.deployment, self.authority)
-        return [managed_file(f"{trust.FOLDER}/{self.deployment_name}/{trust.ENDPOINTS}", absent=True)]
+            return certificates.list_trust_files(self.deployment, self.authority)
+        return [managed_file(f"{trust.DIRECTORY}/{self.deployment_name}/{trust.ENDPOINTS}", absent=True)]
 
     def describe_certificates(self):
         if not self.has_tls:
@@ -430,18 +432,18 @@ class RedisInstance(RedisHost):
                 "+ping +info +select +sync +replconf +randomkey +pttl +memory|usage +type +get +lrange +smembers "
                 "+zrange +hgetall +xrange ~*"
             ) + (f" +cluster|nodes +readonly #{sha256(self.backup_cluster_password)}" if is_cluster else "")
-        rules["cistern-warm"] = cache_rights.of_warming(families, is_cluster)
-        uses_cache = any(map(users.has_cache, users.present(self["redis_users"])))
+        rules["cistern-warm"] = cache_rights.build_warming_rules(families, is_cluster)
+        uses_cache = any(map(users.has_cache, users.select_present(self["redis_users"])))
         has_default_user = self.is_enabled("redis_default_user")
         return [
-            *(local_user(name, text) for name, text in rules.items() if text),
-            *users.wanted(self["redis_users"], self.application_rules if uses_cache else ""),
-            *([] if has_default_user else users.of_links(self["redis_password"], self["redis_mode"])),
+            *(describe_local_user(name, text) for name, text in rules.items() if text),
+            *users.build_user_args(self["redis_users"], self.application_rules if uses_cache else ""),
+            *([] if has_default_user else users.build_internal_users(self["redis_password"], self["redis_mode"])),
         ]
 
     @property
     def application_rules(self):
-        return cache_rights.of_application(self["cache_families"], self.mode.has_slots)
+        return cache_rights.build_application_rules(self["cache_families"], self.mode.has_slots)
 
     # Files
 
@@ -506,7 +508,7 @@ class RedisInstance(RedisHost):
         if self.has_custom_log:
             files += [managed_file(os.path.dirname(self["redis_log_file"]), "2750", "redis", "adm")]
         if self.machine["is_owner"]:
-            kernel = {"vars": {"kernel": self.kernel_settings}, "absent": not self.is_enabled("redis_kernel")}
+            kernel = {"vars": {"kernel": self.kernel_settings}, "absent": not self.is_enabled("redis_tune_kernel")}
             files += [
                 managed_file("/etc/sysctl.d/60-redis.conf", template="etc/sysctl.d/60-redis.conf.j2", **kernel),
                 managed_file("/etc/tmpfiles.d/redis-hugepages.conf", template="etc/tmpfiles.d/redis.conf.j2", **kernel),
@@ -538,14 +540,14 @@ class RedisInstance(RedisHost):
             "conf_template": self["redis_conf_template"],
             "baseline": self.baseline,
             "files": self.files,
-            "kernel": self.kernel_settings if self.is_enabled("redis_kernel") and self.machine["is_owner"] else {},
+            "kernel": self.kernel_settings if self.is_enabled("redis_tune_kernel") and self.machine["is_owner"] else {},
             "addresses": self["redis_bind"],
             "port": self.port,
             "password": self["redis_password"],
             "certificate": self.certificate,
             "users": self.users,
             "default_user": self.is_enabled("redis_default_user"),
-            "former_users": users.former(self["redis_users"], self["redis_users_policy"]),
+            "former_users": users.list_users_to_remove(self["redis_users"], self["redis_users_policy"]),
             "deployment": {**self.deployment, "me": self.node["endpoint"]} if self.mode.linked else {},
             "sentinel_password": self.sentinel_password,
         }
@@ -580,7 +582,9 @@ class RedisInstance(RedisHost):
         """Return the conditions of tasks/converge.yml and tasks/settle.yml."""
         is_active, moved = not self.is_halted, self.due["moved_primaries"]
         # Another instance on the machine may have changed the packages since this one was observed.
-        missing = packages.wanted(self.package_names, self.observed["facts"]["packages"], self["redis_version"])
+        missing = packages.list_packages_to_install(
+            self.package_names, self.observed["facts"]["packages"], self["redis_version"]
+        )
         differs = self.observed["instance"]["differs"] or missing or self.deployment_name in moved
         configured, pending = self.get_result("__redis_configured"), self.list_pending("__redis_configured")
         has_changes = self.deployment_name in self.changed_deployments or self.deployment_name in self.due["clusters"]

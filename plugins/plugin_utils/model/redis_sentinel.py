@@ -11,8 +11,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance 
     DROP_IN_TEMPLATES,
     TLS_PROTOCOLS,
     RedisHost,
+    describe_local_user,
     is_ip_address,
-    local_user,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, packages, schema, tls, users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
@@ -45,7 +45,7 @@ class Sentinel(RedisHost):
 
     @property
     def uses_tls(self):
-        return tls.links(self.monitored[0]["tls"])
+        return tls.has_tls_links(self.monitored[0]["tls"])
 
     @property
     def tls_deployments(self):
@@ -133,7 +133,7 @@ class Sentinel(RedisHost):
             "name": deployment["monitor"],
             "deployment": deployment["name"],
             **{key: deployment[key] for key in ("mode", "quorum", "initial", "nodes", "sentinels")},
-            "auth_pass": password if has_default_user else users.link_password(password, users.SENTINEL),
+            "auth_pass": password if has_default_user else users.derive_link_password(password, users.SENTINEL),
             "password": password,
             "settings": {name: str(value) for name, value in settings.items() if value is not None},
         }
@@ -179,7 +179,7 @@ class Sentinel(RedisHost):
             files += [managed_file(os.path.dirname(self["redis_sentinel_log_file"]), "2750", "redis", "adm")]
         files += [managed_file(path, "0755", source=self[name], absent=not self[name]) for name, path in HOOKS.values()]
         for deployment in self.tls_deployments:
-            files += certificates.shared(deployment, self.authority, self.uses_tls)
+            files += certificates.list_trust_files(deployment, self.authority, self.uses_tls)
         return files + ([] if self.has_instance else [CONFIG_DIRECTORY])
 
     # Module arguments
@@ -195,13 +195,13 @@ class Sentinel(RedisHost):
     def describe_sentinel(self):
         """Return the `sentinel` option of redis_sentinel and observe, with unrendered files."""
         values = {"settings": self.settings, "options": self.global_options}
-        has_exporter = self.is_monitored and self.is_enabled("monitoring_sentinels")
+        has_exporter = self.is_monitored and self.is_enabled("monitoring_scrape_sentinels")
         return {
             "unit": SENTINEL_UNIT,
             "conf": managed_file(SENTINEL_CONF, "0640", "redis", template="etc/redis/sentinel.conf.j2", vars=values),
             "files": self.files,
             "password": self["redis_sentinel_password"],
-            "users": [local_user("cistern-exporter", EXPORTER_RULES)] if has_exporter else [],
+            "users": [describe_local_user("cistern-exporter", EXPORTER_RULES)] if has_exporter else [],
             "certificate": self.certificate,
             "hooks": {directive: path if self[variable] else "" for directive, (variable, path) in HOOKS.items()},
             "deployments": [self._describe_monitor(deployment) for deployment in self.monitored],
@@ -211,7 +211,9 @@ class Sentinel(RedisHost):
 
     def describe_rollout(self):
         """Return the conditions of tasks/sentinel*.yml."""
-        missing = packages.wanted(self.package_names, self.report["facts"]["packages"], self["redis_version"])
+        missing = packages.list_packages_to_install(
+            self.package_names, self.report["facts"]["packages"], self["redis_version"]
+        )
         results = self.collect_results("__redis_sentinel_changed")
         pending = [] if self.is_rolling else self.list_pending("__redis_sentinel_changed")
         return {

@@ -1,6 +1,6 @@
 """The parts that site.yml reads."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.due import due
+from ansible_collections.cistern.core.plugins.plugin_utils.common.affected_hosts import select_affected_hosts
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache, citus, firewall, monitoring, redis
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model
 
@@ -44,7 +44,7 @@ def select_changing_hosts(variables):
     for key, hosts in {**groups, ("citus", ""): cluster}.items():
         for host in shared.keys() & hosts:
             shared[host].add(key)
-    changing = due(
+    changing = select_affected_hosts(
         {
             host: {"due": any(result.get("due", {"unknown": True}).values()), "shares": shared[host]}
             for host, result in observed.items()

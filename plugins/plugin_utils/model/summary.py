@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust, users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
 
@@ -11,7 +11,7 @@ def describe(inventory, problems):
     """Return the lines for the deployments that this run has inspected. `problems` are the health messages."""
     current = inventory.source.current
     check = current.get("__redis_check", {})
-    plan = current.get("__redis_due", {})
+    plan = current.get("__redis_plan", {})
     deployments = (plan if plan and plan.get("id") == check.get("id") else check).get("deployments", {})
     lines = [line for each in deployments.values() for line in _describe_redis(inventory, each, problems)]
     return lines + _describe_citus(inventory, current.get("__citus_check", {}), problems)
@@ -38,7 +38,7 @@ def _format_version(facts, package):
 
 
 def _describe_redis(inventory, deployment, problems):
-    mode, hosts = modes.of_deployment(deployment), [node["host"] for node in deployment["nodes"]]
+    mode, hosts = modes.get_deployment_mode(deployment), [node["host"] for node in deployment["nodes"]]
     members, results = {}, [_find_observation(inventory, host, "__redis_observed", "instance") for host in hosts]
     for host, result in zip(hosts, results):
         if version := _format_version(result.get("facts", {}), "redis-server"):
@@ -67,14 +67,23 @@ def _describe_redis(inventory, deployment, problems):
 
 def _format_redis_cli(inventory, deployment, host):
     variables, node = inventory[host], next(node for node in deployment["nodes"] if node["host"] == host)
-    mode, bound = modes.of_deployment(deployment), [str(each).removeprefix("-") for each in variables["redis_bind"]]
+    mode, bound = (
+        modes.get_deployment_mode(deployment),
+        [str(each).removeprefix("-") for each in variables["redis_bind"]],
+    )
     is_reachable = mode.linked or {node["address"], "*", "0.0.0.0", "::", "::*"} & {*bound}
-    words = ["redis-cli", "-h", node["address"] if is_reachable else connectable(bound[-1]), "-p", str(node["port"])]
+    words = [
+        "redis-cli",
+        "-h",
+        node["address"] if is_reachable else to_connect_address(bound[-1]),
+        "-p",
+        str(node["port"]),
+    ]
     if mode.has_slots:
         words += ["-c"]
-    if tls.links(deployment["tls"]):
-        words += ["--tls", "--cacert", f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"]
-        client = certificates.client(deployment["name"])
+    if tls.has_tls_links(deployment["tls"]):
+        words += ["--tls", "--cacert", f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"]
+        client = certificates.get_client_paths(deployment["name"])
         words += [] if deployment["clients"] == "no" else ["--cert", client["certificate"], "--key", client["key"]]
     if str(variables["redis_default_user"]).lower() in ("false", "no"):
         words += ["--user", users.ADMIN]

@@ -2,10 +2,14 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
 
 # Variables that must be identical for all inventory hosts on a machine.
-OF_THE_MACHINE = ("monitoring_node_port", "monitoring_redis_port", "monitoring_postgresql_port")
+MACHINE_VARIABLES = (
+    "monitoring_node_exporter_port",
+    "monitoring_redis_exporter_port",
+    "monitoring_postgresql_exporter_port",
+)
 LAYERS = ("monitoring_thresholds", "monitoring_route")
 
 
@@ -38,7 +42,7 @@ class Host(typing.NamedTuple):
         return str(self.values.get("monitoring_address") or self.fallback)
 
 
-def reachable(addresses):
+def format_connect_host(addresses):
     """Return the host part of a URL for a server's first bind address."""
-    first = connectable((addresses or ["127.0.0.1"])[0])
+    first = to_connect_address((addresses or ["127.0.0.1"])[0])
     return f"[{first}]" if ":" in first else first

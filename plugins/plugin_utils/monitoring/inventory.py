@@ -6,15 +6,15 @@ from urllib.parse import urlsplit
 
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import LOOPBACK, Endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import OF_THE_MACHINE
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import MACHINE_VARIABLES
 
 PORTS = (
     "monitoring_prometheus_port",
     "monitoring_alertmanager_port",
-    "monitoring_node_port",
-    "monitoring_redis_port",
-    "monitoring_postgresql_port",
+    "monitoring_node_exporter_port",
+    "monitoring_redis_exporter_port",
+    "monitoring_postgresql_exporter_port",
 )
 # Prometheus syntax for durations and sizes.
 TIME, SIZE = r"(\d+(y|w|d|h|m|s|ms))+", r"\d+(B|KB|MB|GB|TB)"
@@ -26,12 +26,12 @@ def check(hosts, options, thresholds):
     found: dict = {}
     for host in hosts:
         for text in (
-            *variables.problems(host, options, home="group_vars/all"),
+            *variables.validate_variables(host, options, home="group_vars/all"),
             *_validate_host(host, options, thresholds),
         ):
             found.setdefault(text, []).append(host.name)
-    for members in machines(hosts).values():
-        for variable in OF_THE_MACHINE:
+    for members in group_by_machine(hosts).values():
+        for variable in MACHINE_VARIABLES:
             if len({str(host.get(variable, options)) for host in members}) > 1:
                 text = (
                     f"[MONITORING_PORT_MISMATCH] {variable}: differs between inventory hosts on one machine; "
@@ -62,21 +62,21 @@ def _find_port_conflicts(members, options):
         servers = [(host.instance or {}).get("uri"), host.sentinel]
         used.update({urlsplit(uri).port: f"Redis at {uri}" for uri in servers if uri})
         if host.node:
-            used[integer(host.node["port"], 0)] = "citus_port"
+            used[to_integer(host.node["port"], 0)] = "citus_port"
     has_prometheus = any(host.watches for host in members)
     wanted = {
-        "monitoring_node_port": True,
+        "monitoring_node_exporter_port": True,
         "monitoring_prometheus_port": has_prometheus,
         "monitoring_alertmanager_port": has_prometheus,
     }
-    wanted["monitoring_redis_port"] = any(host.instance or host.sentinel for host in members)
-    wanted["monitoring_postgresql_port"] = any(host.node for host in members)
+    wanted["monitoring_redis_exporter_port"] = any(host.instance or host.sentinel for host in members)
+    wanted["monitoring_postgresql_exporter_port"] = any(host.node for host in members)
     for variable in [name for name, runs in wanted.items() if runs]:
         host = next((each for each in members if variable in each.values), members[0])
-        port = integer(host.get(variable, options), 0)
+        port = to_integer(host.get(variable, options), 0)
         if port in used:
             yield (
-                f"[MONITORING_PORT_CONFLICT] {label_of(host, variable)}: "
+                f"[MONITORING_PORT_CONFLICT] {format_label(host, variable)}: "
                 f"port {port} is already used by {used[port]} on this machine; choose another port"
             )
         used.setdefault(port, variable)
@@ -85,19 +85,20 @@ def _find_port_conflicts(members, options):
 def _validate_host(host, options, thresholds):
     if not _is_address(host.address()):
         yield (
-            f"[VAR_INVALID_ADDRESS] {label_of(host, 'monitoring_address')}: {host.address()!r} is not an IP address; "
+            f"[VAR_INVALID_ADDRESS] {format_label(host, 'monitoring_address')}: {host.address()!r} is not an IP "
+            "address; "
             "set the address at which Prometheus reaches this machine"
         )
     elif ipaddress.ip_address(host.address()).is_loopback:
-        label = label_of(host, "monitoring_address")
+        label = format_label(host, "monitoring_address")
         yield (
             f"[MONITORING_ADDRESS_LOOPBACK] {label}: {host.address()} is a loopback address; "
             "set an address that other machines can reach"
         )
     for variable in PORTS:
-        number = integer(host.get(variable, options), 1)
+        number = to_integer(host.get(variable, options), 1)
         if not 1 <= number <= 65535:
-            yield f"[VAR_OUT_OF_RANGE] {label_of(host, variable)}: must be from 1 to 65535, not {number}"
+            yield f"[VAR_OUT_OF_RANGE] {format_label(host, variable)}: must be from 1 to 65535, not {number}"
     for variable, pattern, example in (
         ("monitoring_scrape_interval", TIME, "15s"),
         ("monitoring_retention", TIME, "30d"),
@@ -105,11 +106,13 @@ def _validate_host(host, options, thresholds):
     ):
         value = host.get(variable, options)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
-            yield f"[VAR_INVALID_FORMAT] {label_of(host, variable)}: must be a value such as {example}, not {value!r}"
+            yield (
+                f"[VAR_INVALID_FORMAT] {format_label(host, variable)}: must be a value such as {example}, not {value!r}"
+            )
     bind = host.get("monitoring_bind", options)
     if isinstance(bind, str) and not _is_address(bind):
-        yield f"[VAR_INVALID_ADDRESS] {label_of(host, 'monitoring_bind')}: must be an IP address, not {bind!r}"
-    yield from variables.thresholds(host, "monitoring_thresholds", thresholds)
+        yield f"[VAR_INVALID_ADDRESS] {format_label(host, 'monitoring_bind')}: must be an IP address, not {bind!r}"
+    yield from variables.validate_thresholds(host, "monitoring_thresholds", thresholds)
     yield from _validate_receivers(host, options)
 
 
@@ -129,24 +132,26 @@ def _validate_receivers(host, options):
     for number, name in enumerate(names, 1):
         if not isinstance(name, str) or not name:
             yield (
-                f"[MONITORING_RECEIVER_UNNAMED] {label_of(host, 'monitoring_receivers')}: "
+                f"[MONITORING_RECEIVER_UNNAMED] {format_label(host, 'monitoring_receivers')}: "
                 f"entry {number} has no name; use Alertmanager's receiver format"
             )
         elif names.index(name) < number - 1:
-            yield f"[MONITORING_RECEIVER_DUPLICATE] {label_of(host, 'monitoring_receivers')}: {name!r} appears twice"
+            yield (
+                f"[MONITORING_RECEIVER_DUPLICATE] {format_label(host, 'monitoring_receivers')}: {name!r} appears twice"
+            )
     route = host.get("monitoring_route", options)
     wanted = route.get("receiver") if isinstance(route, dict) else None
     if wanted is not None and wanted not in names:
         yield (
-            f"[MONITORING_RECEIVER_UNKNOWN] {label_of(host, 'monitoring_route')}: "
+            f"[MONITORING_RECEIVER_UNKNOWN] {format_label(host, 'monitoring_route')}: "
             f"receiver {wanted!r} is not defined in monitoring_receivers"
         )
 
 
-def notes(hosts, playing):
+def list_warnings(hosts, playing):
     """Return warnings about unmonitored servers and skipped machines. `playing` lists the hosts in the play."""
     found = []
-    for members in machines(hosts).values():
+    for members in group_by_machine(hosts).values():
         prometheus_hosts = [host.name for host in members if host.watches]
         for host in members:
             if prometheus_hosts and host.name in playing and not set(prometheus_hosts) & set(playing):
@@ -162,7 +167,7 @@ def notes(hosts, playing):
     return found
 
 
-def machines(hosts):
+def group_by_machine(hosts):
     """Return {machine: its inventory hosts}, in the order of the inventory."""
     found: dict = {}
     for host in hosts:
@@ -170,14 +175,14 @@ def machines(hosts):
     return found
 
 
-def runs(hosts, options, playing):
+def assign_services(hosts, options, playing):
     """Return {host: the monitoring services on its machine}.
 
     One host in the play configures each machine (`is_owner`). On a Prometheus machine, it must be in the monitoring
     group.
     """
     found = {}
-    for members in machines(hosts).values():
+    for members in group_by_machine(hosts).values():
         candidates = [host.name for host in members if host.watches] or [host.name for host in members]
         owner = next((name for name in candidates if name in playing), None)
         uris = [host.instance["uri"] for host in members if host.instance]
@@ -199,10 +204,10 @@ def runs(hosts, options, playing):
     return found
 
 
-def targets(hosts, options):
+def build_scrape_targets(hosts, options):
     """Return {job: [{targets, labels}]} in Prometheus's file_sd format."""
     found: dict = {"node": [], "redis": [], "sentinel": [], "postgresql": []}
-    for members in machines(hosts).values():
+    for members in group_by_machine(hosts).values():
         # A machine is labelled with the name of its first inventory host.
         found["node"].append(_build_target(members[0], "node", options))
         found["redis"] += [

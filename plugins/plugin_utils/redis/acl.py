@@ -80,15 +80,15 @@ CATEGORIES = {
 Series = tuple[int, int]
 
 
-def commands(series: Series, modules: bool = False) -> set[str]:
+def list_commands(series: Series, modules: bool = False) -> set[str]:
     """Return the names of the commands in a release series, optionally including those of built-in modules."""
     tables = [COMMANDS, MODULE_COMMANDS] if modules else [COMMANDS]
     return {name for table in tables for since, names in table.items() if since <= series for name in names.split()}
 
 
-def wrong_renames(lines: list[list[str]], series: Series) -> str | None:
+def validate_renames(lines: list[list[str]], series: Series) -> str | None:
     """Return the first error in the rename-command lines, or None. It omits the new names, which are secrets."""
-    names = commands(series)
+    names = list_commands(series)
     for line in lines:
         if len(line) != 2:
             return "[REDIS_RENAME_MALFORMED] must be a command and its new name, or '' to disable the command"
@@ -106,7 +106,7 @@ def wrong_renames(lines: list[list[str]], series: Series) -> str | None:
     return None
 
 
-def wrong_users(lines: list[list[str]], series: Series, channels: bool, modules: bool) -> str | None:
+def validate_user_lines(lines: list[list[str]], series: Series, channels: bool, modules: bool) -> str | None:
     """Return the first error in the user lines, or None.
 
     `channels` is true if new users may access all channels. `modules` is true if modules may be loaded.
@@ -119,13 +119,13 @@ def wrong_users(lines: list[list[str]], series: Series, channels: bool, modules:
         if name in seen:
             return f"[ACL_USER_DUPLICATE] defines {name!r} twice"
         seen.add(name)
-        found = _Rules(series, channels, modules).find_error(line[1:])
+        found = _RuleValidator(series, channels, modules).find_error(line[1:])
         if found:
             return with_prefix(f"user {name!r}", found)
     return None
 
 
-class _Rules:
+class _RuleValidator:
     """The state that the server keeps while it reads the rules of one user or of one selector."""
 
     def __init__(self, series: Series, channels: bool, modules: bool):
@@ -178,7 +178,7 @@ class _Rules:
     def _check_selector(self, rule: str) -> str | None:
         if not rule.endswith(")"):
             return "[ACL_SELECTOR_UNCLOSED] has a selector that is not closed"
-        inner = _Rules(self.series, False, self.modules)
+        inner = _RuleValidator(self.series, False, self.modules)
         try:
             parts = split_arguments(rule[1:-1])
         except ValueError:
@@ -224,7 +224,7 @@ class _Rules:
         unknown = (
             f"[ACL_COMMAND_UNKNOWN] names {name!r}, which is not a command of Redis {self.series[0]}.{self.series[1]}"
         )
-        if command not in commands(self.series, modules=True):
+        if command not in list_commands(self.series, modules=True):
             # A module may provide commands whose names contain a dot.
             return None if self.modules and "." in command else unknown
         if not bar:

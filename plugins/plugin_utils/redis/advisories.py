@@ -3,16 +3,18 @@
 import functools
 import pathlib
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import holes, modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes, vulnerabilities
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 
 DATA = pathlib.Path(__file__).parent / "data/advisories.yml"
 # The next run performs a rolling restart of the instances that still run the old binary.
-UPGRADE = "apt-get install --only-upgrade {}"
-BUS = "restrict access to the cluster bus (cistern_firewall or redis_tls), and upgrade when a fix is available"
-OFFER = "make a newer version available first (apt-get update, or another redis_package_source), or set redis_tls: off"
+UPGRADE_COMMAND = "apt-get install --only-upgrade {}"
+BUS_REMEDY = "restrict access to the cluster bus (cistern_firewall or redis_tls), and upgrade when a fix is available"
+CANDIDATE_REMEDY = (
+    "make a newer version available first (apt-get update, or another redis_package_source), or set redis_tls: off"
+)
 # The `needs` value of vulnerabilities that require access to the cluster bus.
 PEER = "peer"
 
@@ -23,38 +25,42 @@ def load():
     return role_files.load(DATA)
 
 
-def open_in(version, closed, bus=True):
+def find_unfixed(version, closed, bus=True):
     """Return the advisories that a package has not fixed. `closed` contains the CVE IDs in its changelog.
 
     If `bus` is false, the cluster bus is not exposed, and advisories that require it are omitted.
     """
     known = [each for each in load()["advisories"] if bus or each["needs"] != PEER]
-    return holes.open_in(known, version, closed)
+    return vulnerabilities.find_unfixed(known, version, closed)
 
 
-def open_buses(deployments):
+def list_exposed_bus_hosts(deployments):
     """Return the hosts whose cluster bus is protected by neither the firewall role nor TLS."""
-    clusters = [each for each in deployments.values() if modes.of_deployment(each).has_slots]
-    plain = [each for each in clusters if not redis_tls.links(each.get("tls"))]
+    clusters = [each for each in deployments.values() if modes.get_deployment_mode(each).has_slots]
+    plain = [each for each in clusters if not redis_tls.has_tls_links(each.get("tls"))]
     return sorted(node["host"] for each in plain for node in each["nodes"] if not node["guarded"])
 
 
-def problems(host, buses=()):
+def find_vulnerabilities(host, buses=()):
     """Yield (is_error, message, hosts): an error if enabling TLS exposes a vulnerability, or else a warning.
 
     If Redis is not installed, the TLS check uses the apt candidate. `host` is an Instance, possibly with only a
     Sentinel. `buses` is the result of list_exposed_bus_hosts().
     """
     facts = host.facts or {}
-    name, version = installed(facts)
-    upgrade = f"upgrade it ({UPGRADE.format(name)})"
-    tls_vulnerability = opened_by_tls(facts)
-    if tls_vulnerability and host.tls() != "off" and (not version or host.tls_found in ("off", "")):
-        remedy = f"{upgrade} first" if version else OFFER
-        yield True, f"[TLS_VULNERABLE_REDIS] {label_of(host, 'redis_tls')}: {tls_vulnerability}; {remedy}", [host.name]
-    elif found := open_in(version, facts.get("closed"), host.name in buses):
+    name, version = get_installed_package(facts)
+    upgrade = f"upgrade it ({UPGRADE_COMMAND.format(name)})"
+    tls_vulnerability = describe_tls_vulnerability(facts)
+    if tls_vulnerability and host.tls() != "off" and (not version or host.observed_tls in ("off", "")):
+        remedy = f"{upgrade} first" if version else CANDIDATE_REMEDY
+        yield (
+            True,
+            f"[TLS_VULNERABLE_REDIS] {format_label(host, 'redis_tls')}: {tls_vulnerability}; {remedy}",
+            [host.name],
+        )
+    elif found := find_unfixed(version, facts.get("closed"), host.name in buses):
         details = "; ".join(f"{each['id']}: {each['what']}" for each in found)
-        fix = BUS if all(each["needs"] == PEER for each in found) else upgrade
+        fix = BUS_REMEDY if all(each["needs"] == PEER for each in found) else upgrade
         text = (
             f"[REDIS_KNOWN_VULNERABILITIES] {name} {version} has known vulnerabilities as of {load()['date']} "
             f"({details}); {fix}"
@@ -62,31 +68,31 @@ def problems(host, buses=()):
         yield False, text, [host.name]
 
 
-def is_unjudged(host):
+def needs_post_install_check(host):
     """Whether a server will start with TLS, and its package cannot be checked until it is installed."""
     facts = host.facts
-    if facts is None or host.tls() == "off" or installed(facts)[1]:
+    if facts is None or host.tls() == "off" or get_installed_package(facts)[1]:
         return False
-    return not _package(facts)[0] or facts.get("closed") is None
+    return not _select_package(facts)[0] or facts.get("closed") is None
 
 
-def opened_by_tls(facts):
+def describe_tls_vulnerability(facts):
     """Describe the vulnerability that TLS would expose in the installed or candidate package, or return ""."""
-    package, template = _package(facts)
-    by_tls = [each for each in open_in(package, facts.get("closed")) if each.get("tls")]
+    package, template = _select_package(facts)
+    by_tls = [each for each in find_unfixed(package, facts.get("closed")) if each.get("tls")]
     return f"with {template.format(package)}, {by_tls[0]['what']} ({by_tls[0]['id']})" if by_tls else ""
 
 
-def installed(facts):
+def get_installed_package(facts):
     """Return (name, version) of the server package. The version is "" if it is not installed."""
     packages = facts.get("packages", {})
-    name = next((each for each in holes.SERVERS if each in packages), holes.SERVERS[0])
+    name = next((each for each in vulnerabilities.SERVERS if each in packages), vulnerabilities.SERVERS[0])
     return name, packages.get(name, {}).get("version", "")
 
 
-def _package(facts):
+def _select_package(facts):
     """Return (installed version or else apt candidate, format string that describes it)."""
-    name, version = installed(facts)
+    name, version = get_installed_package(facts)
     if version:
         return version, f"the installed {name} {{}}"
     # The candidate is unknown if the run will change the repository or the version pin.

@@ -2,20 +2,20 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 
 # The maximum number of entries per list in the text report. The JSON document has all of them.
-SHOWN = 8
+MAX_LISTED = 8
 # {reason in ACL LOG: prefix of the rule that would allow the denied request}
-SIGNS = {"command": "+", "key": "~", "channel": "&"}
+RULE_PREFIXES = {"command": "+", "key": "~", "channel": "&"}
 # Commands that need a channel pattern.
-ON_CHANNELS = {"publish", "spublish", "subscribe", "ssubscribe", "psubscribe"}
+CHANNEL_COMMANDS = {"publish", "spublish", "subscribe", "ssubscribe", "psubscribe"}
 
 
-def together(deployments, audited):
+def combine_audits(deployments, audited):
     """Return {deployment: {instances, silent, users, differ, refused, calls, loses, shared, latency, proposed}}.
 
     `audited` is {host: result of redis_audit}. `silent` lists the hosts without a result, and `differ` the users that
@@ -42,22 +42,27 @@ def together(deployments, audited):
             "differ": sorted(
                 each for each, by_host in rules.items() if len(set(by_host.values())) > 1 or len(by_host) < len(results)
             ),
-            "refused": [each for each in _refused(results) if not _by_password(each, servers)],
-            **{part: _summed(result[part] for result in results.values()) for part in ("calls", "loses")},
+            "refused": [
+                each for each in _merge_denials(results) if not _is_expected_certificate_failure(each, servers)
+            ],
+            **{part: _sum_counts(result[part] for result in results.values()) for part in ("calls", "loses")},
             "latency": {host: result["latency"] for host, result in results.items() if result["latency"]},
         }
-        audit["shared"] = _shared({**audit["calls"], **audit["loses"]}, deployment["mode"])
-        audit["proposed"] = {**_instead_of_default(audit, deployment["mode"]), **_of_refused(audit)}
+        audit["shared"] = _find_shared_commands({**audit["calls"], **audit["loses"]}, deployment["mode"])
+        audit["proposed"] = {
+            **_suggest_default_replacement(audit, deployment["mode"]),
+            **_suggest_rules_for_denials(audit),
+        }
     return found
 
 
-def _by_password(refusal, servers):
+def _is_expected_certificate_failure(refusal, servers):
     """Whether this is a failed certificate login by a server or local service, which then sends a password."""
     user = refusal["user"]
     return refusal["reason"] == "tls-cert" and (user in servers or user.startswith("programs of "))
 
 
-def _refused(results):
+def _merge_denials(results):
     counts: dict = {}
     for host, result in results.items():
         for each in result["refused"]:
@@ -72,15 +77,15 @@ def _refused(results):
     ]
 
 
-def _shared(calls, mode):
+def _find_shared_commands(calls, mode):
     """Return {command: sender} for the commands that clients other than applications also send."""
-    others = {**redis_commands.needed(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
+    others = {**redis_commands.list_required(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
     # The only SCRIPT subcommand that Sentinel sends is KILL.
     parents = {name: name if name in ("script|load", "script|exists") else name.partition("|")[0] for name in calls}
     return {name: others[parents[name]] for name in calls if parents[name] in others}
 
 
-def _summed(parts):
+def _sum_counts(parts):
     found: dict = {}
     for part in parts:
         for name, count in part.items():
@@ -88,7 +93,7 @@ def _summed(parts):
     return dict(sorted(found.items(), key=lambda each: -each[1]))
 
 
-def remember(found, before, today):
+def update_last_seen(found, before, today):
     """Add `seen`, {user: date last seen connected}, and `since`, the date of the first audit, to each deployment.
 
     Redis keeps no login history, so the dates carry over from `before`, the previous audit's document.
@@ -100,80 +105,86 @@ def remember(found, before, today):
         audit["seen"] = {**last.get("seen", {}), **now}
 
 
-def lines(found):
+def format_report(found):
     """Return the lines of the text report for a result of combine_audits()."""
     text = []
     for name, each in found.items():
         silent = f", no response from {', '.join(each['silent'])}" if each["silent"] else ""
-        text += [f"{name} ({count_text(each['instances'], 'instance')}{silent})", "", *_users(each)]
-        text += _section("Denied requests", [_refusal(one) for one in each["refused"]])
-        text += _section("Commands in use that the cache permissions (cache: true) would deny", [*_losses(each)])
-        text += _section(
+        text += [f"{name} ({format_count(each['instances'], 'instance')}{silent})", "", *_format_users(each)]
+        text += _format_section("Denied requests", [_format_denial(one) for one in each["refused"]])
+        text += _format_section(
+            "Commands in use that the cache permissions (cache: true) would deny", [*_format_lost_commands(each)]
+        )
+        text += _format_section(
             "Latency spikes",
             [f"{host}: {event} {ms} ms" for host, events in each["latency"].items() for event, ms in events.items()],
         )
-        text += _proposal(each)
+        text += _format_suggestions(each)
         text.append("")
     return text
 
 
-def _users(each):
+def _format_users(each):
     width = max([len(user["name"]) for user in each["users"]], default=0) + 2
     for user in each["users"]:
         state = "" if user["on"] else "off; "
         state += "[ACL_USER_NOPASS] NO PASSWORD REQUIRED; " if user["open"] else ""
         state += "[ACL_USER_INCONSISTENT] differs between instances; " if user["name"] in each["differ"] else ""
-        activity = f"connected from {', '.join(user['connected'][:SHOWN])}" if user["connected"] else _away(each, user)
+        activity = (
+            f"connected from {', '.join(user['connected'][:MAX_LISTED])}"
+            if user["connected"]
+            else _format_last_seen(each, user)
+        )
         yield f"  {user['name']:<{width}}{state}{activity}"
         yield f"  {'':<{width}}{user['rules']}"
 
 
-def _away(each, user):
+def _format_last_seen(each, user):
     if seen := each.get("seen", {}).get(user["name"]):
         return f"not connected now, last seen on {seen}"
     return "not connected now" + (f", nor in any audit since {each['since']}" if "since" in each else "")
 
 
-def _refusal(one):
+def _format_denial(one):
     return f"{one['count']} x {one['what']} by {one['user']} from {one['from'] or 'localhost'} ({one['reason']})"
 
 
-def _losses(each):
+def _format_lost_commands(each):
     """Yield the commands that would be denied, starting with those that only applications send."""
     for name, count in sorted(each["loses"].items(), key=lambda loss: loss[0] in each["shared"]):
         also = f"; also sent by {each['shared'][name]}" if name in each["shared"] else ""
-        yield f"{name.upper()}: {count_text(count, 'call')}{also}"
+        yield f"{name.upper()}: {format_count(count, 'call')}{also}"
 
 
-def _section(title, entries):
-    more = [f"    and {len(entries) - SHOWN} more"] if len(entries) > SHOWN else []
-    return ["", f"  {title}:", *(f"    {entry}" for entry in entries[:SHOWN]), *more] if entries else []
+def _format_section(title, entries):
+    more = [f"    and {len(entries) - MAX_LISTED} more"] if len(entries) > MAX_LISTED else []
+    return ["", f"  {title}:", *(f"    {entry}" for entry in entries[:MAX_LISTED]), *more] if entries else []
 
 
-def _instead_of_default(each, mode):
+def _suggest_default_replacement(each, mode):
     """Return {"default": rules for the commands in use} if clients connect as default. Keys are placeholders."""
     user = next((user for user in each["users"] if user["name"] == redis_users.DEFAULT and user["connected"]), None)
     if not user or not each["calls"]:
         return {}
-    clients = [redis_commands.CLIENTS, *([redis_commands.CLIENTS_OF_CLUSTER] if modes.of(mode).has_slots else [])]
+    clients = [redis_commands.CLIENTS, *([redis_commands.CLIENTS_OF_CLUSTER] if modes.get_mode(mode).has_slots else [])]
     own = [f"+{name}" for name in sorted(each["calls"]) if name not in each["shared"]]
     # Channel rules do not exist before Redis 6.2.
-    channels = ["&<its channels>*"] if ON_CHANNELS & {*each["calls"]} and "&" in user["rules"] else []
+    channels = ["&<its channels>*"] if CHANNEL_COMMANDS & {*each["calls"]} and "&" in user["rules"] else []
     return {user["name"]: " ".join([*clients, *own, "~<its keys>*", *channels])}
 
 
-def _of_refused(each):
+def _suggest_rules_for_denials(each):
     """Return {user: rules that would allow the denied requests} for the users in redis_users."""
     found: dict = {}
     names = {user["name"] for user in each["users"] if not user["name"].startswith(redis_users.PREFIX)}
     for one in each["refused"]:
-        if one["reason"] in SIGNS and one["user"] in names - {redis_users.DEFAULT}:
-            what = one["what"] if one["reason"] == "command" else _pattern(one["what"])
-            found.setdefault(one["user"], set()).add(SIGNS[one["reason"]] + what)
+        if one["reason"] in RULE_PREFIXES and one["user"] in names - {redis_users.DEFAULT}:
+            what = one["what"] if one["reason"] == "command" else _generalize_name(one["what"])
+            found.setdefault(one["user"], set()).add(RULE_PREFIXES[one["reason"]] + what)
     return {user: " ".join(sorted(rules)) for user, rules in sorted(found.items())}
 
 
-def _pattern(name):
+def _generalize_name(name):
     """Return a glob pattern with "*" for the numbered parts of a name and "?" for characters invalid in a rule."""
     safe = re.sub(r"[\s*?\[\]\\\"']", "?", name)
     found = re.sub(r"(?<=:)[^:]*\d[^:]*|\d+", "*", safe)
@@ -181,7 +192,7 @@ def _pattern(name):
     return found if found.strip("*:") else safe
 
 
-def _proposal(each):
+def _format_suggestions(each):
     """Return the suggested rules in inventory syntax. The operator decides whether a denial was intended."""
     rules, text = dict(each["proposed"]), []
     by_default = rules.pop(redis_users.DEFAULT, "")

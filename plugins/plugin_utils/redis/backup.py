@@ -6,15 +6,19 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import unfit_for_backups, within
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import SHORTEST_PASSWORD, integer, label_of
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import by_deployment
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import is_within, validate_backup_path
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    MIN_PASSWORD_LENGTH,
+    format_label,
+    to_integer,
+)
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import group_by_deployment
 
 NAME = "redis_backup"
 # Repository prefixes that restic accepts (restic manual, "Preparing a new repository").
-CARRIERS = ("sftp:", "rest:http://", "rest:https://", "s3:", "swift:", "b2:", "azure:", "gs:", "rclone:")
+BACKEND_PREFIXES = ("sftp:", "rest:http://", "rest:https://", "s3:", "swift:", "b2:", "azure:", "gs:", "rclone:")
 # Environment variables that conflict with the keys `repository` and `password`.
-COMPUTED = (
+RESERVED_ENVIRONMENT = (
     "RESTIC_REPOSITORY",
     "RESTIC_REPOSITORY_FILE",
     "RESTIC_PASSWORD",
@@ -29,46 +33,49 @@ _SFTP = re.compile(
 )
 
 
-def shown(repository):
+def redact_repository(repository):
     """Return a repository address without its credentials, for logs and world-readable files."""
-    return _ADDRESS.sub(_without_login, repository, count=1)
+    return _ADDRESS.sub(_strip_credentials, repository, count=1)
 
 
-def _without_login(found):
+def _strip_credentials(found):
     backend, scheme, login = found.groups("")
     return backend + scheme + (login if backend == "sftp:" and not scheme and ":" not in login else "")
 
 
-def problems(instance):
+def validate_backup(instance):
     """Yield the errors in an instance's redis_backup that the argument specification does not detect."""
     declared = instance.values.get(NAME)
     if not isinstance(declared, dict) or not declared:
         return
-    where = label_of(instance, NAME)
+    where = format_label(instance, NAME)
     for key in ("repository", "password"):
         if not declared.get(key):
             yield f"[VAR_MISSING_KEY] {where}: has no {key}"
     if isinstance(declared.get("repository"), str) and declared["repository"]:
-        yield from (with_context(where, text) for text in _repository(declared, instance))
+        yield from (with_context(where, text) for text in _validate_repository(declared, instance))
     password = declared.get("password")
-    if isinstance(password, str) and 0 < len(password) < SHORTEST_PASSWORD:
+    if isinstance(password, str) and 0 < len(password) < MIN_PASSWORD_LENGTH:
         yield (
             f"[VAR_PASSWORD_TOO_SHORT] {where}: password has {len(password)} characters. "
-            f"Use at least {SHORTEST_PASSWORD}"
+            f"Use at least {MIN_PASSWORD_LENGTH}"
         )
     if isinstance(password, str) and re.search(r"[\n\r\0]", password):
         yield f"[VAR_LINE_BREAK] {where}: password contains a line break. Remove it"
-    yield from (with_context(where, text) for text in [*_environment(declared), *_times(declared), *_keep(declared)])
+    yield from (
+        with_context(where, text)
+        for text in [*_validate_environment(declared), *_validate_schedules(declared), *_validate_retention(declared)]
+    )
 
 
-def _repository(declared, instance):
+def _validate_repository(declared, instance):
     repository = declared["repository"]
     if repository.startswith("/"):
-        yield from (with_context("repository", text) for text in unfit_for_backups(repository, instance.data_dir()))
-    elif not repository.startswith(CARRIERS):
+        yield from (with_context("repository", text) for text in validate_backup_path(repository, instance.data_dir()))
+    elif not repository.startswith(BACKEND_PREFIXES):
         yield (
             "[BACKUP_REPOSITORY_UNSUPPORTED] repository: must be an absolute path or begin with "
-            f"{', '.join(CARRIERS)}, not '{shown(repository)}'"
+            f"{', '.join(BACKEND_PREFIXES)}, not '{redact_repository(repository)}'"
         )
     elif re.search(r"[\s'\"]", repository):
         yield "[BACKUP_PATH_INVALID_CHARACTER] repository: must not contain spaces or quotes"
@@ -76,7 +83,7 @@ def _repository(declared, instance):
         if not _SFTP.fullmatch(repository):
             yield (
                 "[BACKUP_SFTP_ADDRESS_INVALID] repository: must be sftp:user@host:/path or "
-                f"sftp://user@host:port//path, not '{shown(repository)}'"
+                f"sftp://user@host:port//path, not '{redact_repository(repository)}'"
             )
         for key in ("ssh_key", "known_hosts"):
             if not declared.get(key):
@@ -86,10 +93,10 @@ def _repository(declared, instance):
                 )
 
 
-def _environment(declared):
+def _validate_environment(declared):
     values = declared.get("environment")
     for name, value in values.items() if isinstance(values, dict) else ():
-        if name in COMPUTED:
+        if name in RESERVED_ENVIRONMENT:
             yield f"[BACKUP_ENVIRONMENT_RESERVED] environment: {name} is reserved. Use the keys repository and password"
         elif not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", str(name)):
             yield f"[BACKUP_ENVIRONMENT_NAME_INVALID] environment: {name!r} is not a valid variable name"
@@ -97,7 +104,7 @@ def _environment(declared):
             yield f"[VAR_WRONG_TYPE] environment: {name} must be a string (in quotes)"
 
 
-def _times(declared):
+def _validate_schedules(declared):
     for key in ("schedule", "verify"):
         value = declared.get(key)
         if key == "verify" and value == "":
@@ -109,22 +116,22 @@ def _times(declared):
             )
 
 
-def _keep(declared):
+def _validate_retention(declared):
     keep = declared.get("keep")
     if not isinstance(keep, dict):
         return
-    counts = {name: integer(count, 1) for name, count in keep.items()}
+    counts = {name: to_integer(count, 1) for name, count in keep.items()}
     for name in [name for name, count in counts.items() if count < 0]:
         yield f"[VAR_OUT_OF_RANGE] keep: {name} must be 0 or more, not {counts[name]}"
     if not any(counts.values()):
         yield "[BACKUP_RETENTION_EMPTY] keep: retains no backups. Keep at least one, such as {daily: 7}"
 
 
-def check(instances):
+def check_repositories(instances):
     """Yield (is_error, message, hosts) about repositories that are inconsistent, shared or local."""
     declared: dict = {}
     spread_clusters = set()
-    for name, members in by_deployment(instances).items():
+    for name, members in group_by_deployment(instances).items():
         written = [each.values.get(NAME) or {} for each in members]
         hosts = [each.name for each in members]
         if any(each != written[0] for each in written):
@@ -136,15 +143,15 @@ def check(instances):
             )
         if isinstance(written[0], dict) and isinstance(written[0].get("repository"), str):
             declared[name] = (written[0]["repository"], hosts)
-        if modes.of(members[0].mode()).has_slots and len({each.machine for each in members}) > 1:
+        if modes.get_mode(members[0].mode()).has_slots and len({each.machine for each in members}) > 1:
             spread_clusters.add(name)
-    paths = {name: _path(repository) for name, (repository, _hosts) in declared.items()}
+    paths = {name: _normalize_repository(repository) for name, (repository, _hosts) in declared.items()}
     for name, (repository, hosts) in declared.items():
         for other in list(declared)[: list(declared).index(name)]:
-            if within(paths[name], paths[other]) or within(paths[other], paths[name]):
+            if is_within(paths[name], paths[other]) or is_within(paths[other], paths[name]):
                 text = (
                     f"[BACKUP_REPOSITORY_SHARED] deployments {other} and {name}: share the repository "
-                    f"{shown(repository)}. Use a separate repository for each"
+                    f"{redact_repository(repository)}. Use a separate repository for each"
                 )
                 yield True, text, [*declared[other][1], *hosts]
         if repository.startswith("/") and name in spread_clusters:
@@ -161,9 +168,9 @@ def check(instances):
             yield False, text + "losing a machine also loses its backups", hosts
 
 
-def _path(repository):
+def _normalize_repository(repository):
     """Return a repository's location as a normalized path, so that different address forms compare equal."""
     # An absolute path does not depend on the user.
     text = re.sub(r"^sftp://([^/]*?)(?::22)?/", r"sftp:\1:", repository)
     text = re.sub(r"^sftp:[^/]*@(?=[^/]*:/)", "sftp:", text)
-    return posixpath.normpath(re.sub(r"^(\w+:)https?://", r"\1", shown(text)))
+    return posixpath.normpath(re.sub(r"^(\w+:)https?://", r"\1", redact_repository(text)))

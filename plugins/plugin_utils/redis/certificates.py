@@ -1,35 +1,38 @@
 """The TLS files of a Redis server: its certificate, the client certificate of local services, and trusted CAs."""
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, issued
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import certificate_names, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    validate_certificate_names,
+)
 
 # A run renews a certificate that expires within this many days.
-DAYS_LEFT = 30
+RENEWAL_DAYS = 30
 HEADER = "# Written by Cistern (redis_tls, redis_tls_port): the TLS endpoints of the deployment {}.\n"
 
 
-def of_server(authority, deployment, server, names, rotate=False, signed="", clients="no"):
+def describe_server_certificate(authority, deployment, server, names, rotate=False, signed="", clients="no"):
     """Return a server's certificate options for module_utils/host/certificate.py.
 
     `authority` is a result of read_authority(), plus the `host` whose certificate may be in issued/. `signed` is a
     newly signed PEM certificate. `clients` is the value of tls-auth-clients.
     """
-    folder = f"{trust.FOLDER}/{deployment}"
-    external = issued.certificate(authority["dir"], authority.get("host", ""))
-    signing_ca = certificates.signing_authority(authority["dir"], authority.get("certificate"))
+    directory = f"{trust.DIRECTORY}/{deployment}"
+    external = external_certificates.read_certificate(authority["dir"], authority.get("host", ""))
+    signing_ca = certificates.read_signing_ca(authority["dir"], authority.get("certificate"))
     return {
-        "ca": f"{folder}/{trust.AUTHORITIES}",
-        "certificate": f"{folder}/{server}.crt",
-        "key": f"{folder}/{server}.key",
-        "ca_content": signing_ca + certificates.trusted_authorities(authority["dir"]),
+        "ca": f"{directory}/{trust.CA_FILE}",
+        "certificate": f"{directory}/{server}.crt",
+        "key": f"{directory}/{server}.key",
+        "ca_content": signing_ca + certificates.read_trusted_cas(authority["dir"]),
         "authority": signing_ca,
         "names": names,
-        "days_left": DAYS_LEFT,
+        "days_left": RENEWAL_DAYS,
         "rotate": rotate,
         "certificate_content": external or signed,
         "issued": bool(external),
-        "client": None if clients == "no" else client(deployment),
+        "client": None if clients == "no" else get_client_paths(deployment),
     }
 
 
@@ -39,57 +42,66 @@ def to_settings(certificate):
     return {directive: certificate[key] for directive, key in files.items()}
 
 
-def problems(instance):
+def find_certificate_errors(instance):
     """Yield the errors in an instance's certificate names and in its externally issued certificate."""
     if instance.tls() == "off":
         return
-    yield from certificate_names(instance, "redis_certificate_names")
+    yield from validate_certificate_names(instance, "redis_certificate_names")
     # The cluster bus always requires a client certificate (clusterAcceptHandler in src/cluster.c).
-    is_client = modes.of(instance.mode()).has_slots or (instance.linked() and instance.shown_by_clients() != "password")
+    is_client = modes.get_mode(instance.mode()).has_slots or (
+        instance.linked() and instance.get_client_authentication() != "password"
+    )
     address = str(instance.address())
-    yield from issued.problems(instance.authority, instance.name, address, "redis", instance.values, is_client)
+    yield from external_certificates.find_certificate_errors(
+        instance.authority, instance.name, address, "redis", instance.values, is_client
+    )
 
 
-def risks(hosts):
+def find_certificate_warnings(hosts):
     """Yield (is_error, message, hosts) about expiring CAs, unused certificates and mTLS without TLS."""
     by_authority: dict = {}
     for host in hosts:
         if host.tls() != "off":
             by_authority.setdefault(host.locate_authority(), []).append(host.name)
-        elif host.shown_by_clients() != "password":
+        elif host.get_client_authentication() != "password":
             problem = "has no effect while redis_tls is off. Set redis_tls: required"
             yield (
                 False,
-                f"[TLS_CLIENT_AUTH_INACTIVE] {label_of(host, 'redis_tls_clients')}: {problem}, or remove this variable",
+                f"[TLS_CLIENT_AUTH_INACTIVE] {format_label(host, 'redis_tls_clients')}: {problem}, or remove "
+                "this variable",
                 [host.name],
             )
     explicit = {host.authority for host in hosts if "redis_ca_dir" in host.values}
-    for (folder, certificate), names in by_authority.items():
-        ca_warnings = certificates.risks(
-            folder, "redis_ca_dir", is_default=folder not in explicit, certificate=certificate
+    for (directory, certificate), names in by_authority.items():
+        ca_warnings = certificates.find_ca_warnings(
+            directory, "redis_ca_dir", is_default=directory not in explicit, certificate=certificate
         )
-        for text in [*ca_warnings, *issued.unused(folder, names, "redis")]:
+        for text in [*ca_warnings, *external_certificates.find_unused_certificates(directory, names, "redis")]:
             yield False, text, names
 
 
-def moved_in_part(declared, observed, left_out):
+def check_partial_ca_change(declared, observed, left_out):
     """Yield an error for each deployment that changes its CA while --limit excludes some of its hosts.
 
     `observed` is {host: result of the observe module}.
     """
     for deployment in declared.values():
         hosts = dict.fromkeys(each["host"] for each in [*deployment["nodes"], *deployment["sentinels"]])
-        reasons = [reason for host in hosts for reason in _whys(observed.get(host) or {})]
+        reasons = [reason for host in hosts for reason in _list_renewal_reasons(observed.get(host) or {})]
         if deployment["tls"] != "off":
-            yield from certificates.moved_in_part("redis_ca_dir", reasons, [host for host in hosts if host in left_out])
+            yield from certificates.check_partial_ca_change(
+                "redis_ca_dir", reasons, [host for host in hosts if host in left_out]
+            )
 
 
-def client(deployment, name=trust.CLIENT):
+def get_client_paths(deployment, name=trust.CLIENT):
     """Return the paths {certificate, key} of the client certificate that local services use for a deployment."""
-    return {kind: f"{trust.FOLDER}/{deployment}/{name}.{end}" for kind, end in (("certificate", "crt"), ("key", "key"))}
+    return {
+        kind: f"{trust.DIRECTORY}/{deployment}/{name}.{end}" for kind, end in (("certificate", "crt"), ("key", "key"))
+    }
 
 
-def shown(host, declared):
+def find_client_certificate(host, declared):
     """Return the path of a host's client certificate and key without the extension, or "" without mTLS.
 
     `declared` contains the deployments. The instance's certificate takes precedence over the Sentinel's, which belongs
@@ -99,24 +111,21 @@ def shown(host, declared):
     for part in ("nodes", "sentinels"):
         here = [each for each in with_tls if host in [one["host"] for one in each[part]]]
         if any(each["clients"] != "no" for each in here):
-            return f"{trust.FOLDER}/{here[0]['name']}/{trust.CLIENT}"
+            return f"{trust.DIRECTORY}/{here[0]['name']}/{trust.CLIENT}"
     return ""
 
 
-def shared(deployment, authority, at_start=False):
+def list_trust_files(deployment, authority, at_start=False):
     """Return the world-readable files on each machine of a deployment: its trusted CAs and its TLS endpoints.
 
     `at_start` is true if the service reads the CAs only at startup, so that a change requires a restart.
     """
-    folder = f"{trust.FOLDER}/{deployment['name']}"
-    signing_ca = certificates.signing_authority(authority["dir"], authority.get("certificate"))
+    directory = f"{trust.DIRECTORY}/{deployment['name']}"
+    signing_ca = certificates.read_signing_ca(authority["dir"], authority.get("certificate"))
     endpoints = HEADER.format(deployment["name"]) + "".join(f"{each}\n" for each in deployment["tls_endpoints"])
-    contents = {
-        trust.AUTHORITIES: signing_ca + certificates.trusted_authorities(authority["dir"]),
-        trust.ENDPOINTS: endpoints,
-    }
+    contents = {trust.CA_FILE: signing_ca + certificates.read_trusted_cas(authority["dir"]), trust.ENDPOINTS: endpoints}
     own = {"owner": "root", "group": "root", "mode": "0644"}
-    found = [{"path": f"{folder}/{name}", "content": content, **own} for name, content in contents.items()]
+    found = [{"path": f"{directory}/{name}", "content": content, **own} for name, content in contents.items()]
     return [{**found[0], "unit": True}, *found[1:]] if at_start else found
 
 
@@ -134,7 +143,7 @@ def check_presence(declared, authorities, observed):
         for host, part, authority in servers:
             reason = (observed[host].get(part) or {}).get("certificate", "") if host in observed else None
             reports.setdefault(authority, []).append((host, reason))
-            host_copies[authority] = f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"
+            host_copies[authority] = f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"
     errors, warnings = [], []
     for (directory, certificate), host_copy in host_copies.items():
         reasons = reports[directory, certificate]
@@ -144,5 +153,5 @@ def check_presence(declared, authorities, observed):
     return errors, warnings
 
 
-def _whys(observed):
+def _list_renewal_reasons(observed):
     return [(observed.get(part) or {}).get("certificate") for part in ("instance", "sentinel")]

@@ -4,55 +4,60 @@ The server accepts any syntactically valid setting, even one that locks out all 
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.plugin_utils.common import issued
+from ansible_collections.cistern.core.plugins.plugin_utils.common import external_certificates
 
 # The directives that a Sentinel inherits from the instances that it monitors.
-SHARED = ("tls-protocols", "tls-ciphers", "tls-ciphersuites")
+DIRECTIVES = ("tls-protocols", "tls-ciphers", "tls-ciphersuites")
 # The protocols that Cistern's clients on the hosts support.
 PROTOCOLS = ("TLSv1.2", "TLSv1.3")
 # The TLS 1.3 cipher suites that clients offer by default, then all of them.
-USUAL = ("TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256")
-SUITES = (*USUAL, "TLS_AES_128_CCM_SHA256", "TLS_AES_128_CCM_8_SHA256")
+DEFAULT_SUITES = ("TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256")
+SUITES = (*DEFAULT_SUITES, "TLS_AES_128_CCM_SHA256", "TLS_AES_128_CCM_8_SHA256")
 
 
-def problems(instance):
+def validate_ciphers(instance):
     """Yield the errors in an instance's TLS protocols and ciphers."""
     settings = instance.directives()
     # The directive check reports values that are not strings.
-    protocols, ciphers, suites = (settings[name] if isinstance(settings.get(name), str) else "" for name in SHARED)
+    protocols, ciphers, suites = (settings[name] if isinstance(settings.get(name), str) else "" for name in DIRECTIVES)
     # Protocol names are case-insensitive.
     enabled = [name for name in PROTOCOLS if name.lower() in (protocols or " ".join(PROTOCOLS)).lower().split()]
     if not enabled:
         yield (
-            f"[TLS_PROTOCOLS_UNUSABLE] {instance.where(SHARED[0])[0]}: Cistern supports none of these protocols. "
+            f"[TLS_PROTOCOLS_UNUSABLE] {instance.where(DIRECTIVES[0])[0]}: Cistern supports none of these protocols. "
             "Add TLSv1.2 or TLSv1.3"
         )
     named = suites.split(":") if suites else []
     unknown = [name for name in named if name not in SUITES]
     if unknown:
         yield (
-            f"[TLS_CIPHERSUITE_UNKNOWN] {instance.where(SHARED[2])[0]}: {unknown[0]} is not a TLS 1.3 cipher suite. "
+            f"[TLS_CIPHERSUITE_UNKNOWN] {instance.where(DIRECTIVES[2])[0]}: {unknown[0]} is not a TLS 1.3 "
+            "cipher suite. "
             f"Use a colon-separated list from {', '.join(SUITES)}"
         )
-    elif named and "TLSv1.3" in enabled and not {*named} & {*USUAL}:
+    elif named and "TLSv1.3" in enabled and not {*named} & {*DEFAULT_SUITES}:
         # Allowing TLS 1.2 as well does not help, because the version is negotiated first.
         yield (
-            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.where(SHARED[2])[0]}: clients offer none of these by default. "
-            f"Add {USUAL[0]}"
+            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.where(DIRECTIVES[2])[0]}: clients offer none of these by default. "
+            f"Add {DEFAULT_SUITES[0]}"
         )
     if ciphers:
-        error = _wrong(ciphers, enabled == ["TLSv1.2"], bool(issued.certificate(instance.authority, instance.name)))
+        error = _validate_tls12_ciphers(
+            ciphers,
+            enabled == ["TLSv1.2"],
+            bool(external_certificates.read_certificate(instance.authority, instance.name)),
+        )
         if error:
-            yield with_context(instance.where(SHARED[1])[0], error)
+            yield with_context(instance.where(DIRECTIVES[1])[0], error)
 
 
-def shared(instance):
+def get_cipher_settings(instance):
     """Return the protocol and cipher directives that are set for an instance."""
     settings = instance.directives()
-    return {name: settings[name] for name in SHARED if settings.get(name)}
+    return {name: settings[name] for name in DIRECTIVES if settings.get(name)}
 
 
-def _wrong(ciphers, are_needed, has_external_certificate):
+def _validate_tls12_ciphers(ciphers, are_needed, has_external_certificate):
     """Return the error in the TLS 1.2 ciphers, or "". `are_needed` is true if TLS 1.3 is disabled."""
     # The import takes 20 ms, so do it only if ciphers are configured.
     import ssl

@@ -4,41 +4,42 @@ from __future__ import annotations
 
 import collections
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
+from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import name_key
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import BUS
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import BUS_PORT_OFFSET
 
 # Fewer primaries have no majority after one of them fails.
-FEWEST = 3
-HIGHEST = 65535
+MIN_PRIMARIES = 3
+MAX_PORT = 65535
 # In milliseconds. A fork, a slow command or CPU contention can block a server for several hundred.
-SHORTEST_TIMEOUT = 1000
+MIN_FAILURE_TIMEOUT_MS = 1000
 
 
-def problems(deployment, members, options):
+def validate_cluster(deployment, members, options):
     """Yield (is_error, message) about a cluster. `members` are its Instances."""
     nodes, replicas = deployment["nodes"], deployment["replicas"]
-    where = label_of(members[0], "redis_cluster_replicas")
+    where = format_label(members[0], "redis_cluster_replicas")
     if replicas < 0:
         yield True, f"[VAR_OUT_OF_RANGE] {where}: must be 0 or more, not {replicas}"
         return
-    yield from _instances(deployment, members, options)
-    wanted = placement.count(len(nodes), replicas)
-    if wanted < FEWEST:
-        need = FEWEST * (replicas + 1)
+    yield from _validate_instances(deployment, members, options)
+    wanted = placement.count_primaries(len(nodes), replicas)
+    if wanted < MIN_PRIMARIES:
+        need = MIN_PRIMARIES * (replicas + 1)
         yield (
             True,
-            f"[CLUSTER_TOO_FEW_PRIMARIES] {where}: {len(nodes)} instances with {_replicas(replicas)} per primary "
+            f"[CLUSTER_TOO_FEW_PRIMARIES] {where}: {len(nodes)} instances with "
+            f"{_format_replica_count(replicas)} per primary "
             f"give {wanted} primaries, too few for a failover majority. "
             f"Use at least {need} instances, or fewer replicas",
         )
         return
-    yield from _placed(nodes, wanted, replicas)
+    yield from _validate_placement(nodes, wanted, replicas)
     settings = members[0].directives()
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
         yield (
@@ -47,11 +48,11 @@ def problems(deployment, members, options):
             "A primary that restarts within cluster-node-timeout comes back empty, "
             "and its replicas then lose their data too. Keep a save point",
         )
-    for text in too_short(integer(settings.get("cluster-node-timeout"), SHORTEST_TIMEOUT)):
+    for text in check_failure_timeout(to_integer(settings.get("cluster-node-timeout"), MIN_FAILURE_TIMEOUT_MS)):
         yield False, with_context(members[0].where("cluster-node-timeout")[0], text)
     ports = sorted({str(node["bus_port"]) for node in nodes if not node["guarded"]})
     # With TLS, joining requires a certificate from the CA (clusterAcceptHandler in src/cluster.c).
-    if ports and not redis_tls.links(deployment["tls"]):
+    if ports and not redis_tls.has_tls_links(deployment["tls"]):
         yield (
             False,
             "[CLUSTER_BUS_UNPROTECTED] the cluster bus has no authentication, "
@@ -67,71 +68,72 @@ def problems(deployment, members, options):
         )
 
 
-def too_short(timeout):
+def check_failure_timeout(timeout):
     """Yield a warning if a failure detection timeout, in milliseconds, is too short."""
-    if timeout < SHORTEST_TIMEOUT:
+    if timeout < MIN_FAILURE_TIMEOUT_MS:
         yield (
             f"[REDIS_FAILURE_TIMEOUT_SHORT] a primary that is busy for {timeout} ms would be considered down. "
-            f"Use {SHORTEST_TIMEOUT} or more"
+            f"Use {MIN_FAILURE_TIMEOUT_MS} or more"
         )
 
 
-def _replicas(count):
+def _format_replica_count(count):
     return f"{count} replica{'' if count == 1 else 's'}"
 
 
-def _instances(deployment, members, options):
+def _validate_instances(deployment, members, options):
     """Yield (is_error, message) about individual instances."""
     for each, node in zip(members, deployment["nodes"]):
-        settings, replaced = each.directives(), each.values.get("redis_replace")
-        if name_key(node["address"]) != "localhost" and literal(node["address"]) is None:
+        settings, replaced = each.directives(), each.values.get("redis_cluster_replaces")
+        if normalize_host_name(node["address"]) != "localhost" and normalize_ip(node["address"]) is None:
             yield (
                 True,
                 f"[CLUSTER_ADDRESS_NOT_IP] {each.where('redis_address')[0]}: "
                 f"{each.name} has the host name {node['address']}, but cluster nodes "
                 "identify each other by IP address. Use the IP address",
             )
-        if node["bus_port"] > HIGHEST:
+        if node["bus_port"] > MAX_PORT:
             yield (
                 True,
                 f"[CLUSTER_BUS_PORT_INVALID] {each.where('redis_port')[0]}: "
                 f"the cluster bus port of {each.name} would be {node['bus_port']}, "
-                f"its port plus 10000. Use a port up to {HIGHEST - BUS}, or set cluster-port (Redis 7.0 or later)",
+                f"its port plus 10000. Use a port up to {MAX_PORT - BUS_PORT_OFFSET}, or set cluster-port "
+                "(Redis 7.0 or later)",
             )
-        if integer(settings.get("databases"), 1) != 1:
+        if to_integer(settings.get("databases"), 1) != 1:
             yield (
                 True,
                 f"[CLUSTER_MULTIPLE_DATABASES] {each.where('databases')[0]}: Redis Cluster supports only database 0. "
                 "Remove this setting, and separate applications by key prefix or by deployment",
             )
-        min_replicas = integer(settings.get("min-replicas-to-write"), 0)
+        min_replicas = to_integer(settings.get("min-replicas-to-write"), 0)
         if min_replicas > deployment["replicas"]:
             yield (
                 True,
                 f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] {each.where('min-replicas-to-write')[0]}: "
-                f"is {min_replicas}, but each primary has {_replicas(deployment['replicas'])} "
+                f"is {min_replicas}, but each primary has {_format_replica_count(deployment['replicas'])} "
                 "(redis_cluster_replicas), so all writes would be rejected",
             )
         if replaced and replaced not in deployment["gone"]:
             yield (
                 True,
-                f"[CLUSTER_REPLACED_HOST_UNKNOWN] {each.where('redis_replace')[0]}: "
+                f"[CLUSTER_REPLACED_HOST_UNKNOWN] {each.where('redis_cluster_replaces')[0]}: "
                 f"{replaced} is not another host of this deployment. Set it to the host that "
                 f"{each.name} replaces, or remove it if the replacement is complete",
             )
 
 
-def _placed(nodes, wanted, replicas):
-    primaries = placement.primaries(nodes, wanted)
+def _validate_placement(nodes, wanted, replicas):
+    primaries = placement.select_primaries(nodes, wanted)
     machines = collections.Counter(node["machine"] for node in nodes if node["endpoint"] in primaries)
     machine, most = machines.most_common(1)[0]
     name = machine.split(" ")[0]
-    if len(machines) < FEWEST:
+    if len(machines) < MIN_PRIMARIES:
         yield (
             True,
             f"[CLUSTER_TOO_FEW_MACHINES] its {wanted} primaries are on {len(machines)} "
             f"machine{'s' if len(machines) > 1 else ''}, so no failover is possible if "
-            f"{name} fails. Spread the hosts over at least {FEWEST} machines",
+            f"{name} fails. Spread the hosts over at least {MIN_PRIMARIES} machines",
         )
         return
     if 2 * most >= wanted:
@@ -140,13 +142,13 @@ def _placed(nodes, wanted, replicas):
             f"[CLUSTER_PRIMARIES_CONCENTRATED] {name} has {most} of {wanted} primaries, "
             "so no failover is possible if it fails. Spread the hosts over more machines",
         )
-    follows = placement.replicas(nodes, primaries, replicas, {})
+    follows = placement.assign_replicas(nodes, primaries, replicas, {})
     hosts = {node["endpoint"]: node["host"] for node in nodes}
     for is_error, code, domain, remedy in (
         (True, "[CLUSTER_REPLICA_SAME_MACHINE]", "machine", "Spread the hosts over more machines"),
         (False, "[CLUSTER_REPLICA_SAME_ZONE]", "zone", "Spread the hosts over more zones (redis_zone)"),
     ):
-        colocated = placement.beside(nodes, follows, domain)
+        colocated = placement.find_colocated(nodes, follows, domain)
         if colocated:
             pairs = ", ".join(f"{hosts[replica]} of {hosts[primary]}" for replica, primary in colocated[:4])
             percent = round(100 * len({primary for _replica, primary in colocated}) / wanted)
@@ -158,13 +160,14 @@ def _placed(nodes, wanted, replicas):
             return
 
 
-def misplaced(instances):
-    """Yield (is_error, message, hosts) for redis_replace outside a cluster."""
+def find_misplaced_variables(instances):
+    """Yield (is_error, message, hosts) for redis_cluster_replaces outside a cluster."""
     for each in instances:
-        if each.values.get("redis_replace") and not modes.of(each.mode()).has_slots:
+        if each.values.get("redis_cluster_replaces") and not modes.get_mode(each.mode()).has_slots:
             yield (
                 True,
-                f"[REDIS_REPLACE_NEEDS_CLUSTER] {each.where('redis_replace')[0]}: requires redis_mode: cluster. "
+                f"[REDIS_REPLACE_NEEDS_CLUSTER] {each.where('redis_cluster_replaces')[0]}: requires redis_mode: "
+                "cluster. "
                 "In other modes, add the new host and remove the old one with playbooks/redis_remove.yml",
                 [each.name],
             )

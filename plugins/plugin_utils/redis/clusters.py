@@ -9,23 +9,23 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import functions, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import as_configured
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import Silent, plan
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import strangers
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import find_unknown_nodes
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import predict_configured_nodes
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import NodesUnreachable, plan
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
 
 
-def declared(members, nodes, options):
+def describe_cluster(members, nodes, options):
     """Return a cluster's additional deployment keys, {nodes, replicas, rebalance, leaving, gone}, or else {}."""
     first = members[0]
-    if not modes.of(first.get("redis_mode", options)).has_slots:
+    if not modes.get_mode(first.get("redis_mode", options)).has_slots:
         return {}
     rebalance = first.get("redis_cluster_rebalance", options)
     return {
         "nodes": [
             {
                 **node,
-                "bus_port": _bus_port(each, options),
+                "bus_port": _get_announced_bus_port(each, options),
                 "machine": " ".join(map(str, each.machine)),
                 "zone": str(each.get("redis_zone", options) or ""),
                 "maxmemory": each.maxmemory(),
@@ -33,7 +33,7 @@ def declared(members, nodes, options):
             }
             for each, node in zip(members, nodes)
         ],
-        "replicas": integer(first.get("redis_cluster_replicas", options), 1),
+        "replicas": to_integer(first.get("redis_cluster_replicas", options), 1),
         # Variable validation reports values that are not booleans.
         "rebalance": boolean(rebalance, strict=False),
         # The nodes to remove, and the names of all removed or replaced hosts.
@@ -42,44 +42,47 @@ def declared(members, nodes, options):
     }
 
 
-def replaced(instances):
-    """Return the names of the hosts that another host of their cluster replaces (redis_replace)."""
+def find_replaced_hosts(instances):
+    """Return the names of the hosts that another host of their cluster replaces (redis_cluster_replaces)."""
     known = {each.name: each for each in instances}
-    pairs = [(each, known.get(str(each.values.get("redis_replace") or ""))) for each in instances]
+    pairs = [(each, known.get(str(each.values.get("redis_cluster_replaces") or ""))) for each in instances]
     return {
         old.name
         for each, old in pairs
         if old
-        and modes.of(each.mode()).has_slots
+        and modes.get_mode(each.mode()).has_slots
         and each.values.get("redis_deployment") == old.values.get("redis_deployment")
         # A host cannot replace itself, or a host that is itself a replacement.
-        and not old.values.get("redis_replace")
+        and not old.values.get("redis_cluster_replaces")
     }
 
 
-def _bus_port(instance, options):
+def _get_announced_bus_port(instance, options):
     """Return the cluster bus port that other nodes connect to."""
-    return integer(instance.directives().get("cluster-announce-bus-port"), 0) or instance.bus_port(options)
+    return to_integer(instance.directives().get("cluster-announce-bus-port"), 0) or instance.bus_port(options)
 
 
-def differing(deployments, observed):
+def compare_clusters(deployments, observed):
     """Return (names of the clusters that differ from the inventory, errors, warnings).
 
     `observed` is {host: result of the observe module}. A cluster with an unobserved node is skipped.
     """
     changing, errors, warnings = [], [], []
     for name, deployment in deployments.items():
-        if not modes.of_deployment(deployment).has_slots:
+        if not modes.get_deployment_mode(deployment).has_slots:
             continue
         views = {
-            node["endpoint"]: redis_tls.node_by_one_door(_view(node, observed[node["host"]]), deployment["nodes"])
+            node["endpoint"]: redis_tls.normalize_node_endpoints(
+                _get_node_view(node, observed[node["host"]]), deployment["nodes"]
+            )
             for node in deployment["nodes"]
             if observed.get(node["host"])
         }
         if not all(node["endpoint"] in views for node in deployment["nodes"]):
             continue
         warnings += [
-            with_context(f"deployment {name}", _stranger(each)) for each in strangers(deployment, {"nodes": views})
+            with_context(f"deployment {name}", _describe_unknown_node(each))
+            for each in find_unknown_nodes(deployment, {"nodes": views})
         ]
         if libraries := functions.find_inconsistent({"nodes": views}):
             warnings.append(
@@ -91,13 +94,13 @@ def differing(deployments, observed):
             changing.append(name)
             continue
         try:
-            have = as_configured(deployment, {"nodes": views})
+            have = predict_configured_nodes(deployment, {"nodes": views})
             if steps := plan(deployment, have):
                 # The first node's host runs the module, so its confirmations apply.
                 first = observed[deployment["nodes"][0]["host"]].get("instance") or {}
                 hazards.guard(steps, deployment, have, first.get("confirm", ()))
                 changing.append(name)
-        except Silent:
+        except NodesUnreachable:
             # The run may start the unresponsive nodes.
             changing.append(name)
         except Refused as error:
@@ -105,7 +108,7 @@ def differing(deployments, observed):
     return changing, errors, warnings
 
 
-def left_alone(deployments, playing):
+def check_partial_removal(deployments, playing):
     """Return an error for each cluster that loses nodes while none of its remaining nodes is in the run."""
     return [
         f"[CLUSTER_REMOVAL_PARTIAL] deployment {name}: none of its remaining hosts is in this run, "
@@ -115,7 +118,7 @@ def left_alone(deployments, playing):
     ]
 
 
-def _stranger(node):
+def _describe_unknown_node(node):
     where = ":".join(node.endpoint.rsplit(" ", 1))
     if node.lost:
         detail = (
@@ -123,7 +126,7 @@ def _stranger(node):
             "then remove it with playbooks/redis_remove.yml"
         )
     else:
-        serves = f"serves {redis_slots.shown(node.slots)}" if node.slots else "serves no slots"
+        serves = f"serves {redis_slots.format_ranges(node.slots)}" if node.slots else "serves no slots"
         detail = (
             f"[CLUSTER_UNKNOWN_NODE] {serves}. Add its host to the inventory, "
             "or see docs/redis-cluster.md if you do not recognize it"
@@ -131,6 +134,6 @@ def _stranger(node):
     return with_prefix(f"the cluster node {where} is not in the inventory and", detail)
 
 
-def _view(node, result):
+def _get_node_view(node, result):
     stopped = {"answers": False, "why": "the server is not running"}
     return (result.get("instance") or {}).get("node") or stopped

@@ -12,13 +12,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files imp
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema, tls, variables
 
 # Modules recognize a managed file by MARK.
-HEADER = f"# {redis_conf.MARK} from redis_conf_template. The next run reverts manual changes.\n"
+HEADER = f"# {redis_conf.HEADER_MARKER} from redis_conf_template. The next run reverts manual changes.\n"
 # Cistern sets these directives, or derives ports, paths and logins from their values in the inventory.
 RESERVED = {
-    *variables.COMPUTED,
-    *redis_include.NOT_THERE,
+    *variables.MANAGED_DIRECTIVES,
+    *redis_include.FORBIDDEN_DIRECTIVES,
     *data_files.DEFAULTS,
-    *tls.COMPUTED,
+    *tls.MANAGED_DIRECTIVES,
     *("tls-protocols", "tls-ciphers", "tls-ciphersuites", "include", "masteruser", "unixsocket"),
     *("cluster-port", "cluster-announce-bus-port", "cluster-announce-tls-port"),
 }
@@ -30,7 +30,7 @@ def build(action, name: str, template_vars: dict, baseline) -> tuple[str, list[s
         text = render(action, name, template_vars)
     except AnsibleError as error:
         return "", [f"[REDIS_TEMPLATE_FAILED] redis_conf_template: Cannot render {name}: {error}"]
-    text = ("" if redis_conf.MARK in text else HEADER) + text.removesuffix("\n") + "\n"
+    text = ("" if redis_conf.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
     return text, find_errors(text, template_vars["settings"], baseline)
 
 
@@ -56,7 +56,7 @@ def find_errors(text: str, settings: dict, baseline) -> list[str]:
     known = schema.load()
     required = {name: value for name, value in settings.items() if name not in baseline}
     expected, actual = _parse("\n".join(directives.to_lines(required, known))), _parse(text)
-    names = {directives.canonical(name, known) for name in required}
+    names = {directives.get_canonical_name(name, known) for name in required}
     errors = []
     for name in sorted(names):
         if not _is_equal(name, expected.get(name, []), actual.get(name, [])):
@@ -65,7 +65,7 @@ def find_errors(text: str, settings: dict, baseline) -> list[str]:
                 f"file, but must be {_format(name, expected)}. Write it from `settings` with cistern.core.redis_lines."
             )
     for name in sorted(RESERVED & actual.keys() - names):
-        default = directives.default(name, known, None) if name in known else None
+        default = directives.get_default(name, known, None) if name in known else None
         if default is None or any(row != [default] for row in actual[name]):
             errors.append(
                 f"[REDIS_TEMPLATE_RESERVED_DIRECTIVE] redis_conf_template: The template must not add {name}. "
@@ -77,8 +77,8 @@ def find_errors(text: str, settings: dict, baseline) -> list[str]:
 def _parse(text):
     """Return {directive: the arguments of each of its lines}. A line with unbalanced quotes has no arguments."""
     found: dict = {}
-    for name, arguments, _line in redis_conf.directives(text):
-        found.setdefault(directives.canonical(name, schema.load()), []).append(arguments or [])
+    for name, arguments, _line in redis_conf.parse_directives(text):
+        found.setdefault(directives.get_canonical_name(name, schema.load()), []).append(arguments or [])
     return found
 
 
@@ -90,11 +90,14 @@ def _is_equal(name, expected, actual):
 def _format(name, parsed):
     if name not in parsed:
         return "absent"
-    return secrets.shown(name, ", ".join(f"'{' '.join(row)}'" for row in parsed[name]))
+    return secrets.mask_setting(name, ", ".join(f"'{' '.join(row)}'" for row in parsed[name]))
 
 
 def _find_order_errors(text, protected):
-    names = [directives.canonical(name, schema.load()) for name, _arguments, _line in redis_conf.directives(text)]
+    names = [
+        directives.get_canonical_name(name, schema.load())
+        for name, _arguments, _line in redis_conf.parse_directives(text)
+    ]
     includes = [index for index, name in enumerate(names) if name == "include"]
     if not includes:
         return []

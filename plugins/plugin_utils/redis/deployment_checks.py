@@ -6,59 +6,64 @@ import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable, is_loopback
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback, to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import cluster_checks as redis_cluster_checks
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import links as redis_links
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import replication_checks as redis_links
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import by_deployment, linked
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import group_by_deployment, select_linked
 
 # These variables must be equal on all hosts of a deployment.
-SHARED = (
+DEPLOYMENT_VARIABLES = (
     *("redis_mode", "redis_password", "redis_initial_primary", "redis_sentinel_quorum", "redis_sentinel_config"),
     *("redis_cluster_replicas", "redis_cluster_rebalance", "redis_users", "redis_users_policy"),
     *("redis_tls", "redis_tls_clients", "redis_ca_dir", "redis_default_user", "redis_sentinel_master_name"),
     *("redis_ca_certificate", "redis_ca_key"),
 )
-DIFFERS = "[VAR_DIFFERS_BETWEEN_HOSTS] {} differs between its hosts. Set it once, in the deployment's group_vars"
+MISMATCH_MESSAGE = (
+    "[VAR_DIFFERS_BETWEEN_HOSTS] {} differs between its hosts. Set it once, in the deployment's group_vars"
+)
 SENTINEL_SETTINGS = ("down-after-milliseconds", "failover-timeout", "parallel-syncs", "master-reboot-down-after-period")
 
 
-def check(instances, sentinel_hosts, deployments, options):
+def validate_deployments(instances, sentinel_hosts, deployments, options):
     """Yield (is_error, message, hosts) for all deployments."""
     by_name = {each.name: each for each in [*instances, *sentinel_hosts]}
-    for name, members in by_deployment(instances).items():
+    for name, members in group_by_deployment(instances).items():
         deployment, hosts = deployments[name], [each.name for each in members]
-        mode = modes.of_deployment(deployment)
+        mode = modes.get_deployment_mode(deployment)
         if not mode.linked:
             # An invalid redis_mode is reported separately.
             if any(each.linked() for each in members) and not any("redis_mode" in each.broken for each in members):
-                yield True, with_context(f"deployment {name}", DIFFERS.format("redis_mode")), hosts
+                yield True, with_context(f"deployment {name}", MISMATCH_MESSAGE.format("redis_mode")), hosts
             continue
         for text in [
-            *_differing(members, options),
-            *_members(deployment, members, options),
-            *redis_links.problems(members, deployment["mode"]),
+            *_find_mismatched_variables(members, options),
+            *_validate_members(deployment, members, options),
+            *redis_links.validate_replication(members, deployment["mode"]),
         ]:
             yield True, with_context(f"deployment {name}", text), hosts
         if mode.has_slots:
-            for is_error, text in redis_cluster_checks.problems(deployment, members, options):
+            for is_error, text in redis_cluster_checks.validate_cluster(deployment, members, options):
                 yield is_error, with_context(f"deployment {name}", text), hosts
             continue
-        for text in [*_risks(deployment, members), *redis_links.risks(members, deployment["mode"])]:
+        for text in [
+            *_find_risks(deployment, members),
+            *redis_links.find_replication_risks(members, deployment["mode"]),
+        ]:
             yield False, with_context(f"deployment {name}", text), hosts
         if mode.has_sentinels:
-            for is_error, text in _sentinels(deployment, members, by_name):
+            for is_error, text in _validate_sentinels(deployment, members, by_name):
                 yield is_error, with_context(f"deployment {name}", text), hosts
-    yield from redis_tls.of_deployments(by_deployment(instances), deployments)
-    yield from redis_cluster_checks.misplaced(instances)
-    yield from _endpoints(deployments)
+    yield from redis_tls.validate_across_deployments(group_by_deployment(instances), deployments)
+    yield from redis_cluster_checks.find_misplaced_variables(instances)
+    yield from _find_duplicate_endpoints(deployments)
     yield from _find_duplicate_monitors(deployments)
     for each in sentinel_hosts:
         for name in each.values.get("redis_sentinel_deployments") or []:
-            if name not in deployments or not modes.of_deployment(deployments[name]).has_sentinels:
-                where = label_of(each, "redis_sentinel_deployments")
+            if name not in deployments or not modes.get_deployment_mode(deployments[name]).has_sentinels:
+                where = format_label(each, "redis_sentinel_deployments")
                 yield (
                     True,
                     f"[SENTINEL_DEPLOYMENT_UNKNOWN] {where}: {name} is not a deployment with redis_mode: sentinel",
@@ -66,35 +71,37 @@ def check(instances, sentinel_hosts, deployments, options):
                 )
 
 
-def _differing(members, options):
-    for variable in SHARED:
+def _find_mismatched_variables(members, options):
+    for variable in DEPLOYMENT_VARIABLES:
         values = {str(each.get(variable, options)) for each in members if variable not in each.broken}
         if variable == "redis_ca_dir" and len(values) == 1:
             # The default depends on the inventory source of the host.
             values = {each.authority for each in members if each.tls() != redis_tls.OFF}
         if len(values) > 1:
-            yield DIFFERS.format(variable)
+            yield MISMATCH_MESSAGE.format(variable)
 
 
-def _members(deployment, members, options):
+def _validate_members(deployment, members, options):
     if deployment["initial"] is None:
-        where = label_of(members[0], "redis_initial_primary")
+        where = format_label(members[0], "redis_initial_primary")
         yield (
             f"[REDIS_INITIAL_PRIMARY_UNKNOWN] {where}: {deployment['initial_primary']} is not a host of this "
             "deployment. Use the inventory name of one of its hosts"
         )
     for each in members:
-        if is_loopback(connectable(each.address())):
+        if is_loopback(to_connect_address(each.address())):
             yield (
                 f"[REDIS_ADDRESS_LOOPBACK] {each.name} has the address {each.address()}, which other hosts cannot "
                 "reach. Set its redis_address"
             )
         elif all(is_loopback(address.lstrip("-")) for address in each.bind()):
             yield (
-                f"[REDIS_BIND_LOOPBACK_ONLY] {label_of(each, 'redis_bind')}: "
+                f"[REDIS_BIND_LOOPBACK_ONLY] {format_label(each, 'redis_bind')}: "
                 f"{each.name} listens only on loopback. Add {each.address()}"
             )
-        elif "redis_bind" not in each.values and not _is_ip(each.address()) and not modes.of(each.mode()).has_slots:
+        elif (
+            "redis_bind" not in each.values and not _is_ip(each.address()) and not modes.get_mode(each.mode()).has_slots
+        ):
             yield (
                 f"[REDIS_BIND_REQUIRED] {each.name} uses the host name {each.address()}. Set redis_bind to "
                 "the IP addresses to listen on"
@@ -108,18 +115,18 @@ def _members(deployment, members, options):
                 f"{limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold all data. "
                 "Use the same value for both"
             )
-    min_replicas = max(integer(each.directives().get("min-replicas-to-write"), 0) for each in members)
-    if min_replicas > len(members) - 1 and not modes.of_deployment(deployment).has_slots:
+    min_replicas = max(to_integer(each.directives().get("min-replicas-to-write"), 0) for each in members)
+    if min_replicas > len(members) - 1 and not modes.get_deployment_mode(deployment).has_slots:
         yield (
             f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] min-replicas-to-write is {min_replicas}, "
             f"but there are {len(members) - 1} replicas, so all writes would be rejected"
         )
 
 
-def _risks(deployment, members):
+def _find_risks(deployment, members):
     if len(members) == 1:
         yield "[REDIS_SINGLE_INSTANCE] has only one instance, so no failover is possible. Add a host to its group"
-    if len(members) == 2 and integer(members[0].directives().get("min-replicas-to-write"), 0) == 1:
+    if len(members) == 2 and to_integer(members[0].directives().get("min-replicas-to-write"), 0) == 1:
         yield (
             "[REDIS_MIN_REPLICAS_NO_SPARE] has one replica and min-replicas-to-write is 1, "
             "so writes are rejected whenever that replica is down. "
@@ -134,11 +141,11 @@ def _risks(deployment, members):
         )
 
 
-def _sentinels(deployment, members, by_name):
+def _validate_sentinels(deployment, members, by_name):
     """Yield (is_error, message) about the Sentinels of a deployment."""
     hosts = [by_name[each["host"]] for each in deployment["sentinels"]]
     count, quorum = len(hosts), deployment["quorum"]
-    where = label_of(members[0], "redis_sentinel_quorum")
+    where = format_label(members[0], "redis_sentinel_quorum")
     if not 1 <= quorum <= count:
         yield (
             True,
@@ -191,7 +198,8 @@ def _sentinels(deployment, members, by_name):
             yield (
                 True,
                 (
-                    f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {label_of(members[0], variable)}: contains a space or a "
+                    f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {format_label(members[0], variable)}: contains a "
+                    "space or a "
                     "quote. Sentinel saves passwords unquoted and could not read its configuration file again. "
                     "Use a password without these characters"
                 ),
@@ -220,17 +228,17 @@ def _sentinels(deployment, members, by_name):
     if any(each.sentinel_password() is None for each in hosts):
         yield True, "[VAR_MISSING] one of its Sentinels has no redis_sentinel_password. Set it in group_vars/all"
     for key, value in (members[0].values.get("redis_sentinel_config") or {}).items():
-        origin = label_of(members[0], "redis_sentinel_config")
+        origin = format_label(members[0], "redis_sentinel_config")
         if key not in SENTINEL_SETTINGS:
             yield (
                 True,
                 f"[VAR_UNKNOWN_KEY] {origin}: {key} is not a supported monitor setting. "
                 f"Use {', '.join(SENTINEL_SETTINGS)}",
             )
-        elif integer(value, 0) < 1 or isinstance(value, bool):
+        elif to_integer(value, 0) < 1 or isinstance(value, bool):
             yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be an integer of at least 1, not {value!r}"
         elif key == "down-after-milliseconds":
-            for text in redis_cluster_checks.too_short(integer(value, 0)):
+            for text in redis_cluster_checks.check_failure_timeout(to_integer(value, 0)):
                 yield False, with_context(f"{origin}: {key}", text)
 
 
@@ -251,9 +259,9 @@ def _find_duplicate_monitors(deployments):
             )
 
 
-def _endpoints(deployments):
+def _find_duplicate_endpoints(deployments):
     by_endpoint: dict = {}
-    for deployment in linked(deployments).values():
+    for deployment in select_linked(deployments).values():
         for node in deployment["nodes"]:
             by_endpoint.setdefault(node["endpoint"], []).append(node["host"])
     for where, hosts in by_endpoint.items():

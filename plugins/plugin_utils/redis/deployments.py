@@ -1,11 +1,11 @@
 """Group instances and Sentinels into deployments, and validate the targets of operations."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable, name_key
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name, to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
-from ansible_collections.cistern.core.plugins.plugin_utils.common.due import due
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.affected_hosts import select_affected_hosts
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers as redis_ciphers
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as r
 LOOPBACK = ("127.0.0.1", "::1")
 
 
-def deployments(instances, sentinel_hosts, options):
+def build_deployments(instances, sentinel_hosts, options):
     """Return {name: {name, monitor, mode, tls, clients, quorum, initial, initial_primary, nodes, sentinels}}.
 
     `tls` is the level (see redis/tls.py) that this run applies, and `clients` is the value of tls-auth-clients.
@@ -22,14 +22,19 @@ def deployments(instances, sentinel_hosts, options):
     `sentinel_hosts` are the hosts of the group redis_sentinel. A deployment that none of them monitors gets one
     Sentinel on each of its own machines.
     """
-    declared, members_of = {}, by_deployment(instances)
-    sentinels_of = _watching(instances, sentinel_hosts, members_of, options)
-    levels = redis_tls.levels(members_of, sentinels_of)
+    declared, members_of = {}, group_by_deployment(instances)
+    sentinels_of = _assign_sentinels(instances, sentinel_hosts, members_of, options)
+    levels = redis_tls.plan_levels(members_of, sentinels_of)
     for name, members in members_of.items():
         first, level = members[0], levels[name]
         primary = first.values.get("redis_initial_primary") or first.name
         nodes = [
-            _reached(each, level, _port(each, "redis_announce_port", "redis_port", options), each.tls_port(options))
+            _describe_endpoint(
+                each,
+                level,
+                _get_announced_port(each, "redis_announce_port", "redis_port", options),
+                each.tls_port(options),
+            )
             for each in members
         ]
         declared[name] = {
@@ -37,57 +42,59 @@ def deployments(instances, sentinel_hosts, options):
             "monitor": str(first.values.get("redis_sentinel_master_name") or name),
             "mode": first.get("redis_mode", options),
             "tls": level,
-            "clients": redis_tls.clients(members),
+            "clients": redis_tls.plan_client_authentication(members),
             "initial_primary": primary,
             "initial": next((node["endpoint"] for node in nodes if node["host"] == primary), None),
             "nodes": nodes,
             "sentinels": [],
             "quorum": 0,
-            **redis_clusters.declared(members, nodes, options),
+            **redis_clusters.describe_cluster(members, nodes, options),
         }
     for name, hosts in sentinels_of.items():
         declared[name]["sentinels"] = [
-            _reached(
+            _describe_endpoint(
                 each,
                 levels[name],
-                _port(each, "redis_sentinel_announce_port", "redis_sentinel_port", options),
+                _get_announced_port(each, "redis_sentinel_announce_port", "redis_sentinel_port", options),
                 each.sentinel_tls_port(options),
             )
             for each in hosts
         ]
-        quorum = integer(members_of[name][0].values.get("redis_sentinel_quorum"), 0)
+        quorum = to_integer(members_of[name][0].values.get("redis_sentinel_quorum"), 0)
         declared[name]["quorum"] = quorum or len(hosts) // 2 + 1
     for name, members in members_of.items():
         if levels[name] != redis_tls.OFF:
-            declared[name]["tls_endpoints"] = _tls_endpoints(members, sentinels_of.get(name, []), options)
-            declared[name]["tls_settings"] = redis_ciphers.shared(members[0])
+            declared[name]["tls_endpoints"] = _list_tls_endpoints(members, sentinels_of.get(name, []), options)
+            declared[name]["tls_settings"] = redis_ciphers.get_cipher_settings(members[0])
     return declared
 
 
-def _tls_endpoints(members, sentinel_hosts, options):
+def _list_tls_endpoints(members, sentinel_hosts, options):
     """Return the TLS endpoints of a deployment. A loopback endpoint is followed by the address of its host."""
     listeners = [(each, each.tls_port(options), each.bind()) for each in members]
     listeners += [(each, each.sentinel_tls_port(options), each.sentinel_bind()) for each in sentinel_hosts]
     found = set()
     for each, port, addresses in listeners:
-        for address in {*map(connectable, [each.address(), *addresses]), *LOOPBACK}:
+        for address in {*map(to_connect_address, [each.address(), *addresses]), *LOOPBACK}:
             own = [str(each.address())] if address in LOOPBACK else []
             found.add(" ".join([endpoint_key(address, port), *own]))
     return sorted(found)
 
 
-def _watching(instances, sentinel_hosts, members_of, options):
+def _assign_sentinels(instances, sentinel_hosts, members_of, options):
     """Return {deployment: hosts whose Sentinels monitor it}.
 
     A host of redis_sentinel monitors the deployments that it names, or else those on its machine, or else all. Any
     other deployment uses the Sentinels of its own machines. A machine has one Sentinel for all of its deployments.
     """
     monitored = [
-        name for name, members in members_of.items() if modes.of(members[0].get("redis_mode", options)).has_sentinels
+        name
+        for name, members in members_of.items()
+        if modes.get_mode(members[0].get("redis_mode", options)).has_sentinels
     ]
     owners: dict = {}
     for each in instances:
-        if modes.of(each.get("redis_mode", options)).has_sentinels:
+        if modes.get_mode(each.get("redis_mode", options)).has_sentinels:
             owners.setdefault(each.machine, each)
     machines = {name: dict.fromkeys(each.machine for each in members_of[name]) for name in monitored}
     local: dict = {}
@@ -112,16 +119,16 @@ def list_members(instances, declared):
             "instances": [each.name for each in members],
             "sentinels": [each["host"] for each in declared.get(name, {}).get("sentinels", [])],
         }
-        for name, members in by_deployment(instances).items()
+        for name, members in group_by_deployment(instances).items()
     }
 
 
-def linked(declared):
+def select_linked(declared):
     """Return the deployments whose instances connect to each other: all except standalone ones."""
-    return {name: each for name, each in declared.items() if modes.of_deployment(each).linked}
+    return {name: each for name, each in declared.items() if modes.get_deployment_mode(each).linked}
 
 
-def sentinels(declared):
+def list_sentinels(declared):
     """Return {host: {address, port, deployments}} of the hosts that run a Sentinel."""
     found: dict = {}
     for name, deployment in declared.items():
@@ -135,19 +142,20 @@ def split_removed(instances, sentinel_hosts, names, options):
     """Return (remaining, leaving) after the removal of `names`, which are inventory hosts or deployments.
 
     `remaining` is {instances, sentinel_hosts, deployments}, and `leaving` is {instances, sentinels}. A replaced host
-    (redis_replace) is in neither, because it is not stopped. A Sentinel leaves if its machine no longer needs one.
+    (redis_cluster_replaces) is in neither, because it is not stopped. A Sentinel leaves if its machine no longer needs
+    one.
     """
-    before = deployments(instances, sentinel_hosts, options)
+    before = build_deployments(instances, sentinel_hosts, options)
     removed_deployments = [before[name] for name in names if name in before]
     named = {*names, *(node["host"] for each in removed_deployments for node in each["nodes"])}
-    gone = named | redis_clusters.replaced(instances)
+    gone = named | redis_clusters.find_replaced_hosts(instances)
     staying: dict = {
         "instances": [each for each in instances if each.name not in gone],
         "sentinel_hosts": [each for each in sentinel_hosts if each.name not in gone or removed_deployments],
     }
-    staying["deployments"] = deployments(staying["instances"], staying["sentinel_hosts"], options)
+    staying["deployments"] = build_deployments(staying["instances"], staying["sentinel_hosts"], options)
     for deployment in staying["deployments"].values():
-        if modes.of_deployment(deployment).has_slots:
+        if modes.get_deployment_mode(deployment).has_slots:
             leaving = [node for node in before[deployment["name"]]["nodes"] if node["host"] in gone]
             # A new host may reuse the address of the host that it replaces.
             endpoints = {node["endpoint"] for node in deployment["nodes"]}
@@ -158,7 +166,7 @@ def split_removed(instances, sentinel_hosts, names, options):
             first = deployment["nodes"][0]
             deployment.update(initial_primary=first["host"], initial=first["endpoint"])
     machines = {each.name: each.machine for each in [*instances, *sentinel_hosts]}
-    needed = {machines[host] for host in sentinels(staying["deployments"])}
+    needed = {machines[host] for host in list_sentinels(staying["deployments"])}
     return staying, {
         "instances": {
             node["host"]: {**node, "deployment": deployment["name"], "monitor": deployment["monitor"]}
@@ -166,7 +174,7 @@ def split_removed(instances, sentinel_hosts, names, options):
             for node in deployment["nodes"]
             if node["host"] in named
         },
-        "sentinels": [host for host in sentinels(before) if machines[host] not in needed],
+        "sentinels": [host for host in list_sentinels(before) if machines[host] not in needed],
     }
 
 
@@ -186,7 +194,7 @@ def validate_target(variable, value, declared, hosts=False, modes=None):
         )
 
 
-def rotated_in_part(value, declared, applications, playing):
+def check_partial_rotation(value, declared, applications, playing):
     """Yield an error if a password rotation includes only some of the hosts that share a password.
 
     `applications` is {host: its deployment, or None if there is only one}. Deployments that share a Sentinel must be
@@ -197,7 +205,7 @@ def rotated_in_part(value, declared, applications, playing):
         for each in [*deployment["nodes"], *deployment["sentinels"]]:
             serves.setdefault(each["host"], []).append(name)
     hosts = {host: {"due": host in playing or value in names, "shares": names} for host, names in serves.items()}
-    missing = [host for host in due(hosts) if host not in playing]
+    missing = [host for host in select_affected_hosts(hosts) if host not in playing]
     if missing:
         yield (
             f"[REDIS_ROTATION_PARTIAL] redis_rotate: --limit excludes {', '.join(missing)}, "
@@ -208,7 +216,7 @@ def rotated_in_part(value, declared, applications, playing):
 def find_split_by_serial(declared, batch, playing):
     """Yield an error for each deployment whose members depend on each other and are in different batches of a play."""
     batch, playing = set(batch), set(playing)
-    for name, deployment in linked(declared).items():
+    for name, deployment in select_linked(declared).items():
         members = {each["host"] for each in [*deployment["nodes"], *deployment["sentinels"]]} & playing
         if members & batch and members - batch:
             yield (
@@ -217,7 +225,7 @@ def find_split_by_serial(declared, batch, playing):
             )
 
 
-def by_deployment(instances):
+def group_by_deployment(instances):
     """Return {name: its instances, in the order of the inventory}."""
     found: dict = {}
     for each in instances:
@@ -226,17 +234,17 @@ def by_deployment(instances):
     return found
 
 
-def _port(instance, announced, port, options):
-    return integer(instance.values.get(announced), 0) or instance.get(port, options)
+def _get_announced_port(instance, announced, port, options):
+    return to_integer(instance.values.get(announced), 0) or instance.get(port, options)
 
 
-def _reached(instance, level, plain, with_tls):
+def _describe_endpoint(instance, level, plain, with_tls):
     """Return a server's {host, address, port, endpoint} as its peers see it.
 
     With TLS, `other` is the endpoint of its other port, which peers may still use during a TLS transition.
     """
     # Normalize the name: Sentinel would treat two variants of it as two replicas.
-    address, ports = name_key(instance.address()), [integer(plain, 0), integer(with_tls, 0)]
-    port, other = reversed(ports) if redis_tls.links(level) else ports
+    address, ports = normalize_host_name(instance.address()), [to_integer(plain, 0), to_integer(with_tls, 0)]
+    port, other = reversed(ports) if redis_tls.has_tls_links(level) else ports
     found = {"host": instance.name, "address": address, "port": port, "endpoint": endpoint_key(address, port)}
     return found if level == redis_tls.OFF else {**found, "other": endpoint_key(address, other)}

@@ -12,10 +12,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host import secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 
-from .acl import wrong_renames, wrong_users
-from .rules import wrong_together
-from .text import as_text, quote, rows, size_in_bytes
-from .values import wrong_kind, wrong_value
+from .acl import validate_renames, validate_user_lines
+from .conf_syntax import format_scalar, quote, size_in_bytes, split_into_lines
+from .rules import find_conflicts
+from .values import validate_arguments, validate_yaml_type
 
 __all__ = [
     "Problem",
@@ -30,7 +30,7 @@ __all__ = [
     "to_lines",
 ]
 
-COVERED = ("6.0", "6.2", "7.0", "7.2", "7.4", "valkey 8.0", "8.0")
+SUPPORTED_VERSIONS = ("6.0", "6.2", "7.0", "7.2", "7.4", "valkey 8.0", "8.0")
 
 
 class Problem(NamedTuple):
@@ -42,7 +42,7 @@ class Problem(NamedTuple):
 
 
 # Matches the major and minor number in a version string.
-SHAPE = re.compile(r"(?:^|[: -])v?(\d+)\.(\d+)")
+VERSION_PATTERN = re.compile(r"(?:^|[: -])v?(\d+)\.(\d+)")
 
 
 class Version(NamedTuple):
@@ -54,7 +54,7 @@ class Version(NamedTuple):
     @classmethod
     def of(cls, text: str) -> "Version":
         """Parse a version string, or raise ValueError. Valkey 8 counts as Redis 7.2, from which it was forked."""
-        found = SHAPE.search(text)
+        found = VERSION_PATTERN.search(text)
         if not found:
             raise ValueError(f"[REDIS_VERSION_INVALID] {text!r} is not a version such as 7.0.15")
         valkey = "valkey" in text.lower()
@@ -63,47 +63,47 @@ class Version(NamedTuple):
     @classmethod
     def reads(cls, text: str) -> bool:
         """Whether a string contains a version. A pin such as "5:*" does not."""
-        return bool(SHAPE.search(text))
+        return bool(VERSION_PATTERN.search(text))
 
     def __str__(self) -> str:
         return "Valkey" if self.valkey else f"{self.series[0]}.{self.series[1]}"
 
 
-def _series(text: str) -> tuple[int, int]:
+def _parse_series(text: str) -> tuple[int, int]:
     major, minor = text.split(".")
     return int(major), int(minor)
 
 
-def _at(value: object, version: Version) -> object:
+def _resolve_for_version(value: object, version: Version) -> object:
     """Resolve a schema value that may depend on the version."""
     if not isinstance(value, dict):
         return value
     if version.valkey and "valkey" in value:
         return value["valkey"]
-    fits = [series for series in value if series != "valkey" and _series(series) <= version.series]
-    return value[max(fits, key=_series)] if fits else None
+    fits = [series for series in value if series != "valkey" and _parse_series(series) <= version.series]
+    return value[max(fits, key=_parse_series)] if fits else None
 
 
-def _newest(version: str | None) -> Version:
-    return Version.of(version or COVERED[-1])
+def _parse_or_newest(version: str | None) -> Version:
+    return Version.of(version or SUPPORTED_VERSIONS[-1])
 
 
-def canonical(name: str, schema: dict) -> str:
+def get_canonical_name(name: str, schema: dict) -> str:
     """Return the canonical name of a directive, which may be an alias."""
     return schema.get(name, {}).get("alias", name)
 
 
-def entry(name: str, schema: dict, version: str | None) -> dict:
+def get_entry(name: str, schema: dict, version: str | None) -> dict:
     """Return a directive's schema entry for one version, following an alias. Raises KeyError if it is unknown."""
-    line, target = schema[name], schema[canonical(name, schema)]
+    line, target = schema[name], schema[get_canonical_name(name, schema)]
     own = {key: line[key] for key in ("since", "until", "valkey") if key in line}
     facts = {key: value for key, value in target.items() if line is target or key not in ("since", "until", "valkey")}
-    known = {**facts, "live": _live(target), **own}
-    newest = _newest(version)
-    return {key: _at(value, newest) for key, value in known.items()}
+    known = {**facts, "live": _get_live_flag(target), **own}
+    newest = _parse_or_newest(version)
+    return {key: _resolve_for_version(value, newest) for key, value in known.items()}
 
 
-def _live(line: dict) -> object:
+def _get_live_flag(line: dict) -> object:
     """Return the entry's `live` value: a boolean, or {series: boolean} if it depends on the version."""
     live = line["live"]
     return {"6.0": False, live: True} if isinstance(live, str) else live
@@ -111,25 +111,29 @@ def _live(line: dict) -> object:
 
 def is_live(name: str, schema: dict, version: str | None) -> bool:
     """Whether CONFIG SET can change the directive while the server runs."""
-    return name in schema and _at(_live(schema[canonical(name, schema)]), _newest(version)) is True
+    return (
+        name in schema
+        and _resolve_for_version(_get_live_flag(schema[get_canonical_name(name, schema)]), _parse_or_newest(version))
+        is True
+    )
 
 
 def is_secret(name: str, schema: dict) -> bool:
     """Whether the value of the directive must not be shown."""
-    return bool(schema.get(canonical(name, schema), {}).get("secret"))
+    return bool(schema.get(get_canonical_name(name, schema), {}).get("secret"))
 
 
-def default(name: str, schema: dict, version: str | None) -> str | None:
+def get_default(name: str, schema: dict, version: str | None) -> str | None:
     """Return the server's default as CONFIG GET reports it, or None if there is none."""
-    return entry(name, schema, version).get("default")
+    return get_entry(name, schema, version).get("default")
 
 
 def is_known(name: str, schema: dict, version: str | None) -> bool:
     """Whether this version supports the directive."""
-    return name in schema and _wrong_version(name, schema, _newest(version)) is None
+    return name in schema and _check_version_support(name, schema, _parse_or_newest(version)) is None
 
 
-def _wrong_version(name: str, schema: dict, version: Version) -> str | None:
+def _check_version_support(name: str, schema: dict, version: Version) -> str | None:
     """Return an error if this version does not support the directive, or None."""
     line = schema[name]
     if line.get("valkey") == "only":
@@ -137,7 +141,7 @@ def _wrong_version(name: str, schema: dict, version: Version) -> str | None:
     if version.valkey and line.get("valkey"):
         return None
     has = "but the host has " + str(version)
-    if "since" in line and version.series < _series(line["since"]):
+    if "since" in line and version.series < _parse_series(line["since"]):
         old = [
             other
             for other, facts in schema.items()
@@ -146,12 +150,12 @@ def _wrong_version(name: str, schema: dict, version: Version) -> str | None:
         return f"[REDIS_DIRECTIVE_TOO_NEW] needs Redis {line['since']} or later, {has}" + (
             f". Use {old[0]} in that version" if old else ""
         )
-    if "until" in line and version.series > _series(line["until"]):
+    if "until" in line and version.series > _parse_series(line["until"]):
         return f"[REDIS_DIRECTIVE_REMOVED] is supported only up to Redis {line['until']}, {has}"
     return None
 
 
-def _unknown(name: str, config: dict, schema: dict) -> str | None:
+def _check_unknown_name(name: str, config: dict, schema: dict) -> str | None:
     """Return the error for a directive that is not in the schema, or None if it may belong to a module."""
     if name == "sentinel":
         return "[REDIS_DIRECTIVE_SENTINEL_ONLY] is valid only in sentinel.conf"
@@ -162,66 +166,68 @@ def _unknown(name: str, config: dict, schema: dict) -> str | None:
     )
 
 
-def _wrong_one(name: str, value: object, spec: dict) -> str | None:
+def _validate_directive(name: str, value: object, spec: dict) -> str | None:
     """Return the error in one directive's value, ignoring other directives, or None."""
     items = value if isinstance(value, (list, tuple)) else [value]
     try:
-        lines = rows(value, spec)
+        lines = split_into_lines(value, spec)
     except ValueError as error:
         return with_default("[VAR_INVALID_FORMAT]", error)
-    found = [wrong_kind(item, spec) for item in items] + [wrong_value(line, spec) for line in lines]
+    found = [validate_yaml_type(item, spec) for item in items] + [validate_arguments(line, spec) for line in lines]
     return next((message for message in found if message), None)
 
 
-def _problems(config: dict, schema: dict, text: str, vendor: bool, together: bool) -> list[Problem]:
+def _find_version_problems(config: dict, schema: dict, text: str, vendor: bool, together: bool) -> list[Problem]:
     """Return all problems for the version string `text`."""
     version = Version.of(text)
     found: list[tuple[str, str]] = []
     valid: dict[str, list[list[str]]] = {}
     for name, value in config.items():
         if not isinstance(name, str) or name not in schema:
-            message = _unknown(str(name), config, schema)
+            message = _check_unknown_name(str(name), config, schema)
             found += [(name, message)] if message else []
             continue
         if value is None:
             continue
-        spec = entry(name, schema, text)
-        message = _wrong_version(name, schema, version) or _wrong_one(name, value, spec)
-        if not message and spec.get("package") == "vendor" and not vendor and as_text(value).lower() == "yes":
+        spec = get_entry(name, schema, text)
+        message = _check_version_support(name, schema, version) or _validate_directive(name, value, spec)
+        if not message and spec.get("package") == "vendor" and not vendor and format_scalar(value).lower() == "yes":
             message = (
                 "[REDIS_DIRECTIVE_NEEDS_JEMALLOC] is not supported by the distribution's package, "
                 "which is built without Redis's bundled jemalloc"
             )
-        same = canonical(name, schema)
+        same = get_canonical_name(name, schema)
         if not message and same in valid:
             message = (
                 "[REDIS_DIRECTIVE_DUPLICATE] is the same directive as "
-                f"{next(other for other in config if canonical(other, schema) == same)}"
+                f"{next(other for other in config if get_canonical_name(other, schema) == same)}"
             )
         if message:
             found.append((name, message))
         else:
-            valid[same] = rows(value, spec)
+            valid[same] = split_into_lines(value, spec)
     if "rename-command" in valid:
-        message = wrong_renames(valid["rename-command"], version.series)
+        message = validate_renames(valid["rename-command"], version.series)
         found += [("rename-command", message)] if message else []
     if "user" in valid:
-        pubsub = valid.get("acl-pubsub-default") or [[str(entry("acl-pubsub-default", schema, text).get("default"))]]
-        message = wrong_users(
+        pubsub = valid.get("acl-pubsub-default") or [
+            [str(get_entry("acl-pubsub-default", schema, text).get("default"))]
+        ]
+        message = validate_user_lines(
             valid["user"],
             version.series,
             str(pubsub[-1][0]).lower() == "allchannels",
             bool(config.get("loadmodule") or config.get("include")),
         )
         found += [("user", message)] if message else []
-    found += wrong_together(valid, version.series) if together else []
+    found += find_conflicts(valid, version.series) if together else []
     return [
         Problem(name, secrets.HIDDEN if is_secret(name, schema) else config.get(name), message)
         for name, message in found
     ]
 
 
-def problems(
+def find_problems(
     config: dict, schema: dict, version: str | None, vendor: bool = False, together: bool = True
 ) -> list[Problem]:
     """Return the settings that the server would reject or silently misinterpret.
@@ -230,8 +236,8 @@ def problems(
     skips the rules between directives, for a partial configuration.
     """
     if version is not None and Version.reads(version):
-        return _problems(config, schema, version, vendor, together)
-    each = [_problems(config, schema, text, True, together) for text in COVERED]
+        return _find_version_problems(config, schema, version, vendor, together)
+    each = [_find_version_problems(config, schema, text, True, together) for text in SUPPORTED_VERSIONS]
     always = set.intersection(*({problem.key for problem in one} for one in each))
     return [problem for problem in each[-1] if problem.key in always]
 
@@ -248,6 +254,6 @@ def to_lines(config: dict, schema: dict) -> list[str]:
         if config[name] is None:
             continue
         # A module's directive is not in the schema, so its value is split into arguments without validation.
-        spec = entry(name, schema, None) if name in schema else {"type": "module", "many": True}
-        out += [" ".join([name, *map(quote, line)]) for line in rows(config[name], spec)]
+        spec = get_entry(name, schema, None) if name in schema else {"type": "module", "many": True}
+        out += [" ".join([name, *map(quote, line)]) for line in split_into_lines(config[name], spec)]
     return out

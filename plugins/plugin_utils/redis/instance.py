@@ -4,14 +4,14 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import default_ca_dir
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.text import size_in_bytes
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.conf_syntax import size_in_bytes
 
 # The default offset of the cluster bus port from redis_port.
-BUS = 10000
+BUS_PORT_OFFSET = 10000
 # The default offset of the TLS port from the plain port.
-TLS = 1000
+TLS_PORT_OFFSET = 1000
 LAYERS = ("redis_config", "redis_group_config", "redis_host_config")
 SENTINEL_UNIT, SENTINEL_CONF = "redis-sentinel.service", "/etc/redis/sentinel.conf"
 
@@ -39,9 +39,9 @@ def read(inventory, name, facts=None, observed=None):
         name=name,
         machine=inventory.machine(name),
         **own,
-        **redis_schema.baselines(),
+        **redis_schema.load_baselines(),
         facts=facts,
-        tls_found=instance.get("tls"),
+        observed_tls=instance.get("tls"),
         follows=instance.get("follows", True),
         plain=instance.get("plain", []),
         sentinel=sentinel if "watches" in sentinel else {},
@@ -83,7 +83,7 @@ class Instance(typing.NamedTuple):
     facts: typing.Optional[dict] = None
     guarded: bool = False
     cached: bool = True
-    tls_found: typing.Optional[str] = None
+    observed_tls: typing.Optional[str] = None
     follows: bool = True
     plain: list = []
     sentinel: dict = {}
@@ -130,7 +130,7 @@ class Instance(typing.NamedTuple):
         return self.values.get("redis_mode", modes.STANDALONE.name)
 
     def linked(self):
-        return modes.of(self.mode()).linked
+        return modes.get_mode(self.mode()).linked
 
     def tls(self):
         """Return redis_tls as a string. YAML reads an unquoted `off` as false."""
@@ -140,32 +140,38 @@ class Instance(typing.NamedTuple):
         """Return (CA directory, redis_ca_certificate or "")."""
         return self.authority, self.values.get("redis_ca_certificate") or ""
 
-    def shown_by_clients(self):
+    def get_client_authentication(self):
         """Return how TLS clients authenticate: the value of redis_tls_clients."""
         return str(self.values.get("redis_tls_clients") or "password")
 
-    def knows_certificates(self):
+    def has_certificate_login(self):
         """Whether a client certificate authenticates the ACL user in its common name."""
-        return self.shown_by_clients() == "certificate" and self.tls() != "off"
+        return self.get_client_authentication() == "certificate" and self.tls() != "off"
 
     def tls_port(self, options):
         """Return the TLS port, which applies only if TLS is enabled."""
-        return integer(self.values.get("redis_tls_port"), integer(self.get("redis_port", options), 0) + TLS)
+        return to_integer(
+            self.values.get("redis_tls_port"), to_integer(self.get("redis_port", options), 0) + TLS_PORT_OFFSET
+        )
 
-    def own_port(self, options):
+    def local_port(self, options):
         """Return the port that local services connect to."""
-        return self.tls_port(options) if self.tls() == "required" else integer(self.get("redis_port", options), 6379)
+        return self.tls_port(options) if self.tls() == "required" else to_integer(self.get("redis_port", options), 6379)
 
     def sentinel_tls_port(self, options):
-        return integer(
-            self.values.get("redis_sentinel_tls_port"), integer(self.get("redis_sentinel_port", options), 0) + TLS
+        return to_integer(
+            self.values.get("redis_sentinel_tls_port"),
+            to_integer(self.get("redis_sentinel_port", options), 0) + TLS_PORT_OFFSET,
         )
 
     def bus_port(self, options):
         """Return the cluster bus port, or 0 outside cluster mode."""
-        if not modes.of(self.mode()).has_slots:
+        if not modes.get_mode(self.mode()).has_slots:
             return 0
-        return integer(self.directives().get("cluster-port"), 0) or integer(self.get("redis_port", options), 0) + BUS
+        return (
+            to_integer(self.directives().get("cluster-port"), 0)
+            or to_integer(self.get("redis_port", options), 0) + BUS_PORT_OFFSET
+        )
 
     def maxmemory(self):
         """Return maxmemory in bytes. An invalid value, which the validation of settings reports, counts as 0."""
@@ -184,10 +190,10 @@ class Instance(typing.NamedTuple):
     def where(self, name):
         """Return (label with file and line, whether it is set) for a variable or a directive."""
         if name in self.values:
-            return label_of(self, name), True
+            return format_label(self, name), True
         for layer in reversed(LAYERS):
             if name in self.layers().get(layer, {}):
-                return label_of(self, (layer, name), f"{name} in {layer}"), True
+                return format_label(self, (layer, name), f"{name} in {layer}"), True
         return name, False
 
     def directives(self):

@@ -1,16 +1,16 @@
 """Complete the module options from the model with rendered files and the schema of directives."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import rendered
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
 
 
-def instance(action, task_vars, args):
+def build_instance_args(action, task_vars, args):
     """Return the options of an instance; its files have `template`.
 
     `conf` has the default template and `vars: {settings}`. `conf_template` is the operator's template, or "".
     `baseline` contains the baseline settings whose directives the inventory does not set.
     """
-    [conf] = rendered(action, task_vars, [{**args["conf"], "secret": True}], "redis")
+    [conf] = render_files(action, task_vars, [{**args["conf"], "secret": True}], "redis")
     errors: list[str] = []
     if args["conf_template"]:
         text, errors = conf_template.build(action, args["conf_template"], args["conf"]["vars"], args["baseline"])
@@ -21,14 +21,14 @@ def instance(action, task_vars, args):
         "conf": conf,
         "template_errors": errors,
         "baseline": directives.to_lines(args["baseline"], schema.load()),
-        "files": rendered(action, task_vars, args["files"], "redis"),
-        "immutable": schema.immutable(),
-        "aliases": schema.aliases(),
-        "since": schema.since(),
+        "files": render_files(action, task_vars, args["files"], "redis"),
+        "immutable": schema.list_immutable_directives(),
+        "aliases": schema.get_aliases(),
+        "since": schema.get_baseline_min_versions(),
     }
 
 
-def sentinel(action, task_vars, args):
+def build_sentinel_args(action, task_vars, args):
     """Return the options of a Sentinel."""
-    [conf] = rendered(action, task_vars, [{**args["conf"], "secret": True}], "redis")
-    return {**args, "conf": conf, "files": rendered(action, task_vars, args["files"], "redis")}
+    [conf] = render_files(action, task_vars, [{**args["conf"], "secret": True}], "redis")
+    return {**args, "conf": conf, "files": render_files(action, task_vars, args["files"], "redis")}

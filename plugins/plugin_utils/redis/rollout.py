@@ -7,7 +7,7 @@ the Sentinels as they were observed. `observed` maps each host of the run to the
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages, tls
 
 
@@ -20,7 +20,7 @@ def find_obstacles(instances, deployments, observed, left_out=()) -> list[str]:
     ]
     variables = {each.name: each.values for each in instances}
     for name, deployment in deployments.items():
-        if modes.of_deployment(deployment).replicated:
+        if modes.get_deployment_mode(deployment).replicated:
             rollout = _Rollout(deployment, observed)
             found = [*rollout.check_sentinels()] or [*rollout.check_moves(left_out), *rollout.check_restarts(variables)]
             errors += [with_context(f"deployment {name}", text) for text in found]
@@ -39,7 +39,7 @@ def _list_endpoints(*members) -> set[str]:
 
 def _has_moved(member, state) -> bool:
     address, port = state["announced"]
-    return bool(address and integer(port, 0)) and endpoint_key(address, port) not in _list_endpoints(member)
+    return bool(address and to_integer(port, 0)) and endpoint_key(address, port) not in _list_endpoints(member)
 
 
 class _Rollout:
@@ -116,7 +116,9 @@ class _Rollout:
         is_forced = own.get("redis_restart") == self.name
         installed = self.results[self.primary].get("facts", {}).get("packages", {})
         version = str(own.get("redis_version") or "")
-        is_pending = state["restarts"] or (version and packages.wanted(["redis-server"], installed, version))
+        is_pending = state["restarts"] or (
+            version and packages.list_packages_to_install(["redis-server"], installed, version)
+        )
         is_rolling = own.get("redis_restart_policy", "rolling") == "rolling" and "redis_restart" not in own
         if is_forced or (is_pending and is_rolling):
             remedy = "" if is_forced else " To apply the other changes first, run with -e redis_restart_policy=report."
@@ -153,7 +155,7 @@ class _Rollout:
         if not state["running"] or not monitor:
             return f"does not monitor {self.deployment['monitor']}" if state["running"] else "is not running"
         unknown = sorted({*monitor["replicas"]} - self.endpoints)
-        changes_tls = state["tls"] != tls.links(self.deployment["tls"])
+        changes_tls = state["tls"] != tls.has_tls_links(self.deployment["tls"])
         problems = {
             "has no quorum": not monitor["has_quorum"],
             "has a pending password change": not (state["accepts_login"] and monitor["has_credentials"]),

@@ -4,27 +4,33 @@ Series = tuple[int, int]
 Rows = dict[str, list[list[str]]]
 
 
-def wrong_together(config: Rows, series: Series) -> list[tuple[str, str]]:
+def find_conflicts(config: Rows, series: Series) -> list[tuple[str, str]]:
     """Return (directive, error) for each violated rule. `config` contains only individually valid directives."""
-    return [*_users(config), *_cluster(config, series), *_ports(config), *_tls(config), *_threads(config, series)]
+    return [
+        *_check_user_sources(config),
+        *_check_cluster(config, series),
+        *_check_listeners(config),
+        *_check_tls_files(config),
+        *_check_io_threads(config, series),
+    ]
 
 
-def _last(config: Rows, name: str, default: str = "") -> str:
+def _get_value(config: Rows, name: str, default: str = "") -> str:
     """Return a directive's effective value: that of its last line."""
     rows = config.get(name)
     return rows[-1][0] if rows and rows[-1] else default
 
 
-def _is(config: Rows, name: str) -> bool:
-    return _last(config, name, "no").lower() == "yes"
+def _is_enabled(config: Rows, name: str) -> bool:
+    return _get_value(config, name, "no").lower() == "yes"
 
 
-def _number(config: Rows, name: str, default: int = 0) -> int:
-    return int(_last(config, name, str(default)))
+def _get_integer(config: Rows, name: str, default: int = 0) -> int:
+    return int(_get_value(config, name, str(default)))
 
 
-def _users(config: Rows) -> list[tuple[str, str]]:
-    both = config.get("user") and _last(config, "aclfile")
+def _check_user_sources(config: Rows) -> list[tuple[str, str]]:
+    both = config.get("user") and _get_value(config, "aclfile")
     return (
         [
             (
@@ -37,8 +43,8 @@ def _users(config: Rows) -> list[tuple[str, str]]:
     )
 
 
-def _cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
-    if not _is(config, "cluster-enabled"):
+def _check_cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
+    if not _is_enabled(config, "cluster-enabled"):
         return []
     out = []
     if "replicaof" in config:
@@ -49,9 +55,9 @@ def _cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
                 "the cluster assigns replicas itself",
             )
         )
-    tls = _is(config, "tls-cluster")
-    port = _number(config, "tls-port") if tls else _number(config, "port", 6379)
-    if not _number(config, "cluster-port") and port > 55535:
+    tls = _is_enabled(config, "tls-cluster")
+    port = _get_integer(config, "tls-port") if tls else _get_integer(config, "port", 6379)
+    if not _get_integer(config, "cluster-port") and port > 55535:
         out.append(
             (
                 "tls-port" if tls else "port",
@@ -64,40 +70,40 @@ def _cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
     return out
 
 
-def _ports(config: Rows) -> list[tuple[str, str]]:
-    ports = {name: _number(config, name, 6379 if name == "port" else 0) for name in ("port", "tls-port")}
-    if not any(ports.values()) and not _last(config, "unixsocket"):
+def _check_listeners(config: Rows) -> list[tuple[str, str]]:
+    ports = {name: _get_integer(config, name, 6379 if name == "port" else 0) for name in ("port", "tls-port")}
+    if not any(ports.values()) and not _get_value(config, "unixsocket"):
         return [("port", "[REDIS_NO_LISTENER] must not be 0 without tls-port or unixsocket: nothing would listen")]
-    if config.get("bind") == [[""]] and not _last(config, "unixsocket"):
+    if config.get("bind") == [[""]] and not _get_value(config, "unixsocket"):
         return [("bind", "[REDIS_NO_LISTENER] must not be empty without unixsocket: nothing would listen")]
     if ports["port"] and ports["port"] == ports["tls-port"]:
         return [("tls-port", f"[TLS_PORT_CONFLICT] is {ports['port']}, which is also the plain port")]
     return []
 
 
-def _tls(config: Rows) -> list[tuple[str, str]]:
+def _check_tls_files(config: Rows) -> list[tuple[str, str]]:
     """Return an error for each certificate directive that a TLS server needs in order to start."""
-    own = _is(config, "tls-cluster") or _is(config, "tls-replication")
+    own = _is_enabled(config, "tls-cluster") or _is_enabled(config, "tls-replication")
     reason = next(
-        (name for name in ("tls-cluster", "tls-replication") if _is(config, name)),
-        "tls-port" if _number(config, "tls-port") else "",
+        (name for name in ("tls-cluster", "tls-replication") if _is_enabled(config, name)),
+        "tls-port" if _get_integer(config, "tls-port") else "",
     )
     if not reason:
         return []
     out = [
         (reason, f"[TLS_DIRECTIVE_MISSING] needs {name}")
         for name in ("tls-cert-file", "tls-key-file")
-        if not _last(config, name)
+        if not _get_value(config, name)
     ]
-    peers = own or _last(config, "tls-auth-clients", "yes").lower() != "no"
-    if peers and not (_last(config, "tls-ca-cert-file") or _last(config, "tls-ca-cert-dir")):
+    peers = own or _get_value(config, "tls-auth-clients", "yes").lower() != "no"
+    if peers and not (_get_value(config, "tls-ca-cert-file") or _get_value(config, "tls-ca-cert-dir")):
         out.append((reason, "[TLS_DIRECTIVE_MISSING] needs tls-ca-cert-file or tls-ca-cert-dir"))
     return out
 
 
-def _threads(config: Rows, series: Series) -> list[tuple[str, str]]:
+def _check_io_threads(config: Rows, series: Series) -> list[tuple[str, str]]:
     """Since Redis 8.0, each I/O thread uses three file descriptors, and the server reserves maxclients + 128."""
-    threads, clients = _number(config, "io-threads", 1), _number(config, "maxclients", 10000)
+    threads, clients = _get_integer(config, "io-threads", 1), _get_integer(config, "maxclients", 10000)
     if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:
         return []
     return [("maxclients", f"[REDIS_MAXCLIENTS_TOO_LOW] must be at least {3 * threads - 64} with {threads} io-threads")]

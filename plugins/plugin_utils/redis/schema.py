@@ -6,7 +6,7 @@ import pathlib
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
 
-SERIES = tuple(text for text in redis_directives.COVERED if "valkey" not in text)
+SERIES = tuple(text for text in redis_directives.SUPPORTED_VERSIONS if "valkey" not in text)
 DATA = pathlib.Path(__file__).parent / "data/directives.yml"
 
 
@@ -16,24 +16,24 @@ def load():
     return role_files.load(DATA)["__redis_directives"]
 
 
-def options():
+def load_options():
     """Return the role's variables."""
-    return role_files.options("redis")
+    return role_files.load_options("redis")
 
 
-def baselines():
+def load_baselines():
     """Return {baseline, mode_baseline} for Instance: the common settings, and {mode: overrides}."""
-    derived = role_files.derived("redis")
+    derived = role_files.load_vars("redis")
     return {"baseline": derived["__redis_baseline"], "mode_baseline": derived["__redis_mode_baseline"]}
 
 
 def merge_monitor_settings(settings):
     """Return the settings of a Sentinel monitor, given redis_sentinel_config."""
-    return {**role_files.derived("redis")["__redis_monitor_baseline"], **settings}
+    return {**role_files.load_vars("redis")["__redis_monitor_baseline"], **settings}
 
 
 @functools.cache
-def immutable():
+def list_immutable_directives():
     """Return {series: directives that require a restart in this series}."""
     schema = load()
     return {
@@ -42,17 +42,23 @@ def immutable():
 
 
 @functools.cache
-def since():
+def get_baseline_min_versions():
     """Return {directive: first series that supports it} for the baselines. Older servers omit these directives."""
-    found = baselines()
+    found = load_baselines()
     names = {*found["baseline"], *(name for each in found["mode_baseline"].values() for name in each)}
     return {name: load()[name]["since"] for name in sorted(names) if "since" in load()[name]}
 
 
-def aliases():
+def get_aliases():
     """Return {alias: canonical name}."""
     return {name: rule["alias"] for name, rule in load().items() if "alias" in rule}
 
 
 # Fill the caches on import. Ansible imports an action before it forks, so the workers inherit them.
-immutable(), options(), since(), baselines(), role_files.options("cache")
+(
+    list_immutable_directives(),
+    load_options(),
+    get_baseline_min_versions(),
+    load_baselines(),
+    role_files.load_options("cache"),
+)

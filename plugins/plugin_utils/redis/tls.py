@@ -11,34 +11,34 @@ Adjacent levels are compatible, so the servers of a deployment can change in any
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import LEVELS, LINKED
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import trusted_authorities
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import TLS
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import TLS_PORT_OFFSET
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import HIGHEST_PORT
 
 OFF, BOTH, REQUIRED = LEVELS[0], LEVELS[1], LEVELS[-1]
 # Cistern manages these directives unless redis_tls is off.
-COMPUTED = (
+MANAGED_DIRECTIVES = (
     *("tls-port", "tls-cert-file", "tls-key-file", "tls-ca-cert-file", "tls-ca-cert-dir", "tls-auth-clients"),
     *("tls-replication", "tls-cluster", "tls-client-cert-file", "tls-client-key-file", "tls-auth-clients-user"),
 )
 ROTATE = "redis_rotate_certificates"
 # The state after a run, by level.
-REACHED = {
+LEVEL_MESSAGES = {
     OFF: "[TLS_ROLLOUT_OFF] its servers accept only plaintext",
     BOTH: "[TLS_ROLLOUT_BOTH] its instances accept both TLS and plaintext",
     LINKED: "[TLS_ROLLOUT_LINKED] its servers use TLS with each other but still accept plaintext clients",
     REQUIRED: "[TLS_ROLLOUT_REQUIRED] its servers accept only TLS",
 }
-SHOWN = 5
+MAX_LISTED_CLIENTS = 5
 # The first series with cluster-port, which keeps the cluster bus port fixed when TLS is enabled.
-BUS_SINCE = (7, 0)
+CLUSTER_TLS_MIN_VERSION = (7, 0)
 # The first series with tls-auth-clients-user, which authenticates a user by certificate.
-USERS_SINCE = (8, 6)
+CERTIFICATE_LOGIN_MIN_VERSION = (8, 6)
 
 
-def levels(members_of, sentinel_hosts):
+def plan_levels(members_of, sentinel_hosts):
     """Return {deployment: TLS level that this run applies}.
 
     `members_of` is {deployment: instances}, and `sentinel_hosts` is {deployment: hosts whose Sentinels monitor it}. A
@@ -46,49 +46,49 @@ def levels(members_of, sentinel_hosts):
     of them needs it to use TLS.
     """
     found = {}
-    for names in _together(members_of, _names(sentinel_hosts)):
+    for names in _group_by_shared_sentinel(members_of, _get_host_names(sentinel_hosts)):
         members = [each for name in names for each in members_of[name]]
         targets = {each.tls() for each in members}
-        are_independent = REQUIRED not in targets and not any(links(each.tls_found) for each in members)
+        are_independent = REQUIRED not in targets and not any(has_tls_links(each.observed_tls) for each in members)
         for group in [[name] for name in names] if are_independent else [names]:
-            found.update(dict.fromkeys(group, _level(group, members_of, sentinel_hosts)))
+            found.update(dict.fromkeys(group, _plan_group_level(group, members_of, sentinel_hosts)))
     return found
 
 
-def _level(names, members_of, sentinel_hosts):
+def _plan_group_level(names, members_of, sentinel_hosts):
     """Return the level for deployments that move together. They advance only once the previous step is complete."""
     members = [each for name in names for each in members_of[name]]
-    target = max((each.tls() for each in members), key=_number)
+    target = max((each.tls() for each in members), key=_get_level_index)
     # A standalone server has no peers, so it skips the level "linked".
     found = [
-        LINKED if (each.tls_found, target, each.linked()) == (BOTH, REQUIRED, False) else each.tls_found
+        LINKED if (each.observed_tls, target, each.linked()) == (BOTH, REQUIRED, False) else each.observed_tls
         for each in members
     ]
     present = {*filter(None, found)}
-    if len(present) == 1 and not _is_whole(names, members, sentinel_hosts, links(*present)):
+    if len(present) == 1 and not _is_step_complete(names, members, sentinel_hosts, has_tls_links(*present)):
         return present.pop()
-    reached = step(target, found)
+    reached = get_next_level(target, found)
     # Keep the plain port open while clients are connected to it.
     return LINKED if reached == REQUIRED and any(each.plain for each in members) else reached
 
 
-def _is_whole(names, members, sentinel_hosts, by_tls):
+def _is_step_complete(names, members, sentinel_hosts, by_tls):
     """Whether all observed replicas are connected, and all observed Sentinels monitor with the expected transport."""
     known = [(name, each.sentinel) for name in names for each in sentinel_hosts.get(name, ()) if each.sentinel]
     is_monitored = all(sentinel["tls"] == by_tls and name in sentinel["watches"] for name, sentinel in known)
     return is_monitored and all(each.follows for each in members)
 
 
-def _number(level):
+def _get_level_index(level):
     return LEVELS.index(level) if level in LEVELS else 0
 
 
-def step(target, found):
+def get_next_level(target, found):
     """Return the next level on the way to `target`.
 
     `found` has the current level of each server: "" if it does not run yet, and None if it was not observed.
     """
-    wanted, known = _number(target), [LEVELS.index(each) for each in found if each]
+    wanted, known = _get_level_index(target), [LEVELS.index(each) for each in found if each]
     if not known or {*known} == {wanted}:
         return LEVELS[wanted]
     lowest, highest = min(known), max(known)
@@ -98,7 +98,7 @@ def step(target, found):
     return LEVELS[lowest + 1 if wanted > lowest else highest - 1]
 
 
-def _names(sentinel_hosts):
+def _get_host_names(sentinel_hosts):
     return {name: {each.name for each in hosts} for name, hosts in sentinel_hosts.items()}
 
 
@@ -106,11 +106,11 @@ def _identify_authority(instance, deployment):
     """Return a value that is equal for deployments that sign with the same CA and trust the same CAs."""
     directory, certificate = instance.locate_authority()
     if certificate:
-        return certificate.rstrip("\n"), trusted_authorities(directory)
+        return certificate.rstrip("\n"), read_trusted_cas(directory)
     return str(instance.values.get("redis_ca_dir", deployment))
 
 
-def _together(members_of, sentinels_of):
+def _group_by_shared_sentinel(members_of, sentinels_of):
     """Return lists of deployment names, grouped by shared Sentinels."""
     groups: list = []
     for name in members_of:
@@ -123,16 +123,20 @@ def _together(members_of, sentinels_of):
     return [names for names, _hosts in groups]
 
 
-def on_the_way(members_of, deployments):
+def describe_pending_steps(members_of, deployments):
     """Yield a warning for each TLS or mTLS transition that needs another run."""
     for name, members in members_of.items():
         level, target = deployments[name]["tls"], members[0].tls()
         plain = sorted({address for each in members for address in each.plain}) if level == LINKED else []
         if level != target:
             yield (
-                with_prefix(f"deployment {name}: redis_tls is {target}; after this run", REACHED[level])
+                with_prefix(f"deployment {name}: redis_tls is {target}; after this run", LEVEL_MESSAGES[level])
                 + ". Run again to continue"
-                + (f" once these clients use TLS: {', '.join(plain[:SHOWN])}" if plain and target == REQUIRED else "")
+                + (
+                    f" once these clients use TLS: {', '.join(plain[:MAX_LISTED_CLIENTS])}"
+                    if plain and target == REQUIRED
+                    else ""
+                )
             )
         if deployments[name].get("clients") == "optional":
             yield (
@@ -141,77 +145,77 @@ def on_the_way(members_of, deployments):
             )
 
 
-def clients(members):
+def plan_client_authentication(members):
     """Return the value of tls-auth-clients: "no", "optional" or "yes".
 
     It is "optional" until every machine of the deployment has a client certificate. The next run sets it to "yes".
     """
-    if members[0].tls() == OFF or members[0].shown_by_clients() == "password":
+    if members[0].tls() == OFF or members[0].get_client_authentication() == "password":
         return "no"
     # Before the hosts are observed, assume the final state, so that they are compared with it.
-    is_ready = all(each.tls_found == "" or each.shows for each in members) or all(
+    is_ready = all(each.observed_tls == "" or each.shows for each in members) or all(
         each.shows is None for each in members
     )
     return "yes" if is_ready or any(each.demands for each in members) else "optional"
 
 
-def links(level):
+def has_tls_links(level):
     """Whether replication, Sentinels and the cluster bus use TLS at a level."""
     return level in (LINKED, REQUIRED)
 
 
-def problems(instance, options, version=None):
+def validate_tls(instance, options, version=None):
     """Yield the errors in an instance's TLS variables. `version` is None if it is unknown."""
     if instance.tls() == OFF:
         return
     for layer, values in instance.layers().items():
-        for name in COMPUTED:
+        for name in MANAGED_DIRECTIVES:
             if name in values:
-                where = label_of(instance, (layer, name), f"{name} in {layer}")
+                where = format_label(instance, (layer, name), f"{name} in {layer}")
                 yield (
                     f"[REDIS_DIRECTIVE_MANAGED] {where}: is managed by Cistern when redis_tls is {instance.tls()}. "
                     "Remove it, or set redis_tls: off"
                 )
-    yield from ciphers.problems(instance)
+    yield from ciphers.validate_ciphers(instance)
     port = instance.tls_port(options)
-    if port == integer(instance.get("redis_port", options), 0):
+    if port == to_integer(instance.get("redis_port", options), 0):
         yield (
             f"[TLS_PORT_CONFLICT] {instance.where('redis_tls_port')[0]}: is {port}, which is also the plain port. "
             "Use a different port"
         )
-    yield from _beyond_the_last_port(instance, options)
-    if instance.tls() == REQUIRED and integer(instance.values.get("redis_announce_port"), 0):
+    yield from _check_default_ports(instance, options)
+    if instance.tls() == REQUIRED and to_integer(instance.values.get("redis_announce_port"), 0):
         yield (
-            f"[TLS_ANNOUNCE_PORT_CONFLICT] {label_of(instance, 'redis_announce_port')}: applies to the plain port, "
+            f"[TLS_ANNOUNCE_PORT_CONFLICT] {format_label(instance, 'redis_announce_port')}: applies to the plain port, "
             "which redis_tls: required closes. Remove it, and set redis_tls_port to the port that other hosts use"
         )
-    series = tuple(int(part) for part in version.split(".")[:2]) if version else USERS_SINCE
-    if instance.knows_certificates() and series < USERS_SINCE:
-        where = label_of(instance, "redis_tls_clients")
+    series = tuple(int(part) for part in version.split(".")[:2]) if version else CERTIFICATE_LOGIN_MIN_VERSION
+    if instance.has_certificate_login() and series < CERTIFICATE_LOGIN_MIN_VERSION:
+        where = format_label(instance, "redis_tls_clients")
         yield (
             f"[TLS_CERT_LOGIN_UNSUPPORTED] {where}: certificate authentication requires Redis 8.6 or later, "
             f"but the server is {version}. Use the value both"
         )
-    if modes.of(instance.mode()).has_slots and series < BUS_SINCE:
-        where = label_of(instance, "redis_tls")
+    if modes.get_mode(instance.mode()).has_slots and series < CLUSTER_TLS_MIN_VERSION:
+        where = format_label(instance, "redis_tls")
         yield (
             f"[TLS_CLUSTER_UNSUPPORTED] {where}: TLS in a cluster requires Redis 7.0 or later, which has cluster-port, "
             f"but the server is {version}"
         )
 
 
-def _beyond_the_last_port(instance, options):
+def _check_default_ports(instance, options):
     """Yield an error if a default TLS port exceeds 65535. Explicit ports are validated with the other variables."""
     ports = {"redis_tls_port": instance.tls_port(options)}
-    if instance.tls() == REQUIRED and modes.of(instance.mode()).has_sentinels:
+    if instance.tls() == REQUIRED and modes.get_mode(instance.mode()).has_sentinels:
         ports["redis_sentinel_tls_port"] = instance.sentinel_tls_port(options)
     for name, port in ports.items():
         if port > HIGHEST_PORT and name not in instance.values:
-            reason = f"{name.replace('_tls', '')} plus {TLS}, but the highest port is {HIGHEST_PORT}"
+            reason = f"{name.replace('_tls', '')} plus {TLS_PORT_OFFSET}, but the highest port is {HIGHEST_PORT}"
             yield f"[TLS_DEFAULT_PORT_INVALID] {name}: defaults to {port}, {reason}. Set it to a free port"
 
 
-def of_deployments(members_of, deployments):
+def validate_across_deployments(members_of, deployments):
     """Yield (is_error, message, hosts) about TLS settings across deployments.
 
     Deployments that share a Sentinel must agree on TLS and on the CA, and redis_rotate_certificates must name a
@@ -227,7 +231,7 @@ def of_deployments(members_of, deployments):
             [*wanted],
         )
     sentinels_of = {name: {each["host"] for each in deployments[name]["sentinels"]} for name in members_of}
-    for names in _together(members_of, sentinels_of):
+    for names in _group_by_shared_sentinel(members_of, sentinels_of):
         declared = {name: members_of[name][0].tls() for name in names}
         hosts = [each.name for name in names for each in members_of[name]]
         group_with_tls = [name for name in names if declared[name] != OFF]

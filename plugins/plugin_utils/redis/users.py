@@ -8,15 +8,15 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import cod
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import version_of
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import get_version
 
 VARIABLE = "redis_users"
 # ub-common-name of RFC 5280.
 LONGEST_COMMON_NAME = 64
 # Rules that change passwords, which only the key `password` may set. `reset` would remove them.
-_OF_A_LOGIN = re.compile(r"[><#!].*|nopass|resetpass|reset", re.IGNORECASE)
+_PASSWORD_RULE = re.compile(r"[><#!].*|nopass|resetpass|reset", re.IGNORECASE)
 # Directives that affect which ACL rules are valid.
 _DEPENDS_ON = ("acl-pubsub-default", "loadmodule", "include")
 
@@ -24,7 +24,7 @@ _DEPENDS_ON = ("acl-pubsub-default", "loadmodule", "include")
 # The users that replace `default` for replicas, cluster nodes and Sentinels, with the minimal permissions that work on
 # every version (src/replication.c, src/sentinel.c).
 REPLICA, SENTINEL = redis_users.REPLICA, redis_users.SENTINEL
-LINKS = {
+INTERNAL_USER_RULES = {
     REPLICA: "+psync +replconf +ping",
     SENTINEL: (
         "allchannels +multi +exec +slaveof +ping +info +role +publish +subscribe +config|rewrite +client|setname "
@@ -33,24 +33,24 @@ LINKS = {
 }
 
 
-def link_password(password, user):
+def derive_link_password(password, user):
     """Derive the password of a replication or Sentinel user. It does not reveal redis_password."""
     return hashlib.sha256(f"{user} {password}".encode()).hexdigest()
 
 
-def of_links(password, mode):
+def build_internal_users(password, mode):
     """Return the users that replace `default` in this mode, in the format of the modules."""
-    kind = modes.of(mode)
+    kind = modes.get_mode(mode)
     needed = [*([REPLICA] if kind.linked else []), *([SENTINEL] if kind.has_sentinels else [])]
     found = [(redis_users.ADMIN, "~* &* +@all", password)]
-    found += [(name, LINKS[name], link_password(password, name)) for name in needed]
+    found += [(name, INTERNAL_USER_RULES[name], derive_link_password(password, name)) for name in needed]
     return [
         {"name": name, "rules": rules, "digests": [hashlib.sha256(secret.encode()).hexdigest()]}
         for name, rules, secret in found
     ]
 
 
-def present(declared):
+def select_present(declared):
     """Return the users whose state is present."""
     return [user for user in declared or [] if user.get("state", "present") == "present"]
 
@@ -60,13 +60,13 @@ def has_cache(user):
     return boolean(user.get("cache"), strict=False)
 
 
-def former(declared, policy):
+def list_users_to_remove(declared, policy):
     """Return the names of the users to remove. With the policy "exact", a wildcard stands for all undeclared users."""
     gone = [user["name"] for user in declared or [] if user.get("state") == "absent"]
     return [redis_users.ALL] if policy == "exact" else gone
 
 
-def wanted(declared, of_cache=""):
+def build_user_args(declared, of_cache=""):
     """Return [{name, rules, digests}] for the modules. Passwords appear only as SHA-256 hashes.
 
     `of_cache` contains the rules for users with `cache: true`. They precede the user's own rules.
@@ -81,11 +81,11 @@ def wanted(declared, of_cache=""):
                 if user.get(key)
             ],
         }
-        for user in present(declared)
+        for user in select_present(declared)
     ]
 
 
-def problems(instance, schema):
+def validate_users(instance, schema):
     """Yield the errors in an instance's users that the argument specification does not detect."""
     is_default_disabled = not boolean(instance.values.get("redis_default_user", True), strict=False)
     for name in ("aclfile", "masteruser") if is_default_disabled else ():
@@ -98,14 +98,14 @@ def problems(instance, schema):
     # Variable validation reports a value that is not a list of mappings.
     if not isinstance(declared, list) or not all(map(_has_name, declared)):
         return
-    where, names = label_of(instance, VARIABLE), [each["name"] for each in declared]
+    where, names = format_label(instance, VARIABLE), [each["name"] for each in declared]
     for user, name in zip(declared, names):
-        text = _wrong_name(name, names)
-        if not text and present([user]):
-            text = _wrong(instance, user) or _wrong_rules(instance, user, schema)
+        text = _validate_name(name, names)
+        if not text and select_present([user]):
+            text = _validate_user(instance, user) or _validate_rules(instance, user, schema)
         if text:
             yield with_prefix(f"{where}: {name!r}", text)
-    yield from _missing(instance, present(declared), where)
+    yield from _find_removed_server_users(instance, select_present(declared), where)
 
 
 def _has_name(user):
@@ -113,7 +113,7 @@ def _has_name(user):
     return isinstance(user, dict) and isinstance(user.get("name"), str)
 
 
-def missed(members_of, applications):
+def find_removed_application_users(members_of, applications):
     """Yield an error for each user that the run would remove although an application connects as it.
 
     `members_of` is {deployment: instances}. `applications()` returns {host: {app_env_deployment, app_env_redis_user}}
@@ -122,19 +122,19 @@ def missed(members_of, applications):
     for deployment, members in members_of.items():
         declared, policy = (members[0].values.get(name) for name in (VARIABLE, "redis_users_policy"))
         users = [each for each in declared or () if _has_name(each)]
-        stay, gone = {user["name"] for user in present(users)}, former(users, policy)
+        stay, gone = {user["name"] for user in select_present(users)}, list_users_to_remove(users, policy)
         for host, uses in applications().items() if gone else ():
             name = uses.get("app_env_redis_user")
             is_here = uses.get("app_env_deployment") in (None, "", deployment)
             if is_here and name and name not in stay and {name, redis_users.ALL} & {*gone}:
                 yield (
-                    f"[ACL_USER_NEEDED_BY_APP] {label_of(members[0], VARIABLE)}: {name!r} would be removed, "
+                    f"[ACL_USER_NEEDED_BY_APP] {format_label(members[0], VARIABLE)}: {name!r} would be removed, "
                     f"but {host} connects as this user. "
                     "Change its app_env_redis_user and run playbooks/app_env.yml first"
                 )
 
 
-def _wrong_name(name, names):
+def _validate_name(name, names):
     if not re.fullmatch(r"[\w.:@+-]+", name):
         return "[ACL_USER_NAME_INVALID] is not a valid user name. Use letters, digits and . : @ + - _"
     if names.count(name) > 1:
@@ -149,19 +149,19 @@ def _wrong_name(name, names):
     return ""
 
 
-def _wrong(instance, user):
+def _validate_user(instance, user):
     password = user.get("password")
-    if not password and not instance.knows_certificates():
+    if not password and not instance.has_certificate_login():
         return "[ACL_PASSWORD_MISSING] has no password. Set one from the vault, or set state: absent"
     if not password and len(user["name"]) > LONGEST_COMMON_NAME:
         limit = f"at most {LONGEST_COMMON_NAME} characters"
         return f"[ACL_USER_NAME_TOO_LONG] must fit a certificate's common name, which has {limit}. Use a shorter name"
     if password and not isinstance(password, str):
         return ""
-    if password and len(password) < validation.SHORTEST_PASSWORD:
+    if password and len(password) < validation.MIN_PASSWORD_LENGTH:
         return (
             f"[VAR_PASSWORD_TOO_SHORT] has a password of {len(password)} characters. "
-            f"Use at least {validation.SHORTEST_PASSWORD}"
+            f"Use at least {validation.MIN_PASSWORD_LENGTH}"
         )
     if re.search(r"[\n\r\0]", f"{password}{user.get('former_password')}"):
         return "[VAR_LINE_BREAK] has a password that contains a line break. Remove the line break"
@@ -174,7 +174,7 @@ def _wrong(instance, user):
         return "[ACL_RULES_MISSING] has no permissions. Set rules, or cache: true"
     if has_cache(user) and not instance.cached:
         return "[ACL_CACHE_DISABLED] has cache: true, but the deployment has cache_families: null. Set rules instead"
-    login = next((rule for rule in str(user.get("rules", "")).split() if _OF_A_LOGIN.fullmatch(rule)), "")
+    login = next((rule for rule in str(user.get("rules", "")).split() if _PASSWORD_RULE.fullmatch(rule)), "")
     # Mask the password or hash that follows the prefix.
     return (
         f"[ACL_RULE_SETS_PASSWORD] has the rule {re.sub('(?<=^[><#!]).*', '...', login)}, which changes passwords. "
@@ -184,7 +184,7 @@ def _wrong(instance, user):
     )
 
 
-def _wrong_rules(instance, user, schema):
+def _validate_rules(instance, user, schema):
     if not isinstance(user.get("rules", ""), str):
         return ""
     rules = " ".join(user.get("rules", "").split())
@@ -196,8 +196,8 @@ def _wrong_rules(instance, user, schema):
         )
     depends_on = {name: value for name, value in instance.directives().items() if name in _DEPENDS_ON}
     line = f"{user['name']} {rules}".strip()
-    found = redis_directives.problems(
-        {**depends_on, "user": [line]}, schema, version_of(instance), vendor=True, together=False
+    found = redis_directives.find_problems(
+        {**depends_on, "user": [line]}, schema, get_version(instance), vendor=True, together=False
     )
     message = next((each.message for each in found if each.key == "user"), "")
     # The caller adds the user name, so keep only the text after it.
@@ -205,7 +205,7 @@ def _wrong_rules(instance, user, schema):
     return f"[{code_of(message)}] {detail}" if detail else message
 
 
-def _missing(instance, users, where):
+def _find_removed_server_users(instance, users, where):
     """Yield an error if redis_users_policy: exact would remove a user that replicas or Sentinels connect as."""
     if instance.values.get("redis_users_policy") != "exact":
         return

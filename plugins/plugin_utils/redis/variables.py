@@ -7,13 +7,13 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import links as redis_links
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import replication_checks as redis_links
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import LAYERS
 
 # {directive that Cistern manages: remedy}
-COMPUTED = {
+MANAGED_DIRECTIVES = {
     "bind": "use redis_bind",
     "port": "use redis_port",
     "requirepass": "use redis_password",
@@ -40,17 +40,17 @@ PORTS = ("redis_port", "redis_tls_port", "redis_sentinel_port", "redis_sentinel_
 HIGHEST_PORT = 65535
 VERSION = r"\d+\.\d+(\.\d+)?"
 # The packaged unit hides these directories from the server.
-HIDDEN_FOLDERS = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
+HIDDEN_DIRECTORIES = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
 
 
-def problems(instance, options):
-    yield from variables.problems(instance, options, home="group_vars/<deployment>")
+def validate_instance(instance, options):
+    yield from variables.validate_variables(instance, options, home="group_vars/<deployment>")
     for name in ("redis_password", "redis_sentinel_password"):
-        yield from variables.password(instance, name)
-    yield from _formats(instance, options)
+        yield from variables.validate_password(instance, name)
+    yield from _validate_formats(instance, options)
 
 
-def _formats(instance, options):
+def _validate_formats(instance, options):
     for name, pattern, problem in (
         ("redis_instance", r"([a-z0-9][a-z0-9-]*)?", "lower-case letters, digits and hyphens"),
         ("redis_deployment", r"[a-z0-9][a-z0-9_-]*", "lower-case letters, digits, hyphens and underscores"),
@@ -65,32 +65,32 @@ def _formats(instance, options):
     ):
         value = instance.values.get(name)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
-            yield f"[VAR_INVALID_FORMAT] {label_of(instance, name)}: must be {problem}, not '{value}'"
+            yield f"[VAR_INVALID_FORMAT] {format_label(instance, name)}: must be {problem}, not '{value}'"
     for name, low, high in (
         *((port, 1, HIGHEST_PORT) for port in PORTS),
         # 0 means the server's own port.
         *((f"{part}_announce_port", 0, HIGHEST_PORT) for part in ("redis", "redis_sentinel")),
         ("redis_oom_score_adjust", -1000, 1000),
-        ("redis_memory_headroom", 0, 300),
+        ("redis_memory_headroom_percent", 0, 300),
         ("redis_certificate_days", 31, 3650),
-        ("redis_rotate_seconds", 0, 7 * 86400),
+        ("redis_rotate_grace_seconds", 0, 7 * 86400),
     ):
-        number = integer(instance.values.get(name), low)
+        number = to_integer(instance.values.get(name), low)
         if not low <= number <= high:
-            yield f"[VAR_OUT_OF_RANGE] {label_of(instance, name)}: must be from {low} to {high}, not {number}"
+            yield f"[VAR_OUT_OF_RANGE] {format_label(instance, name)}: must be from {low} to {high}, not {number}"
     if instance.get("redis_package_source", options) == "repository":
         repository = instance.values.get("redis_apt_repository") or {}
         missing = [key for key in ("uri", "suite", "components", "key") if not repository.get(key)]
         if missing:
-            where = label_of(instance, "redis_apt_repository")
+            where = format_label(instance, "redis_apt_repository")
             yield f"[VAR_MISSING_KEY] {where}: needs {', '.join(missing)} when redis_package_source is repository"
     if instance.values.get("redis_bind") == []:
-        yield f"[VAR_EMPTY] {label_of(instance, 'redis_bind')}: is empty. Specify at least one address"
+        yield f"[VAR_EMPTY] {format_label(instance, 'redis_bind')}: is empty. Specify at least one address"
 
 
-def settings(instance, schema):
+def validate_settings(instance, schema):
     """Yield the errors in an instance's directives: first in each layer, then in the merged settings."""
-    version = version_of(instance)
+    version = get_version(instance)
     # Builds from packages.redis.io support more features than those of the distributions.
     vendor = instance.values.get("redis_package_source", "distribution") != "distribution"
     written = {name for layer in instance.layers().values() for name in layer}
@@ -106,52 +106,52 @@ def settings(instance, schema):
         values = instance.values.get(layer)
         for key, value in values.items() if isinstance(values, dict) else ():
             messages = (
-                [f"[REDIS_DIRECTIVE_MANAGED] is managed by Cistern; {COMPUTED[key]}"]
-                if key in COMPUTED
+                [f"[REDIS_DIRECTIVE_MANAGED] is managed by Cistern; {MANAGED_DIRECTIVES[key]}"]
+                if key in MANAGED_DIRECTIVES
                 else [
                     problem.message
-                    for problem in redis_directives.problems({key: value}, schema, version, vendor, together=False)
+                    for problem in redis_directives.find_problems({key: value}, schema, version, vendor, together=False)
                 ]
             )
             if key == "rename-command" and not messages and value is not None:
-                messages += filter(None, [redis_links.renamed(value, instance.mode())])
+                messages += filter(None, [redis_links.check_renamed_commands(value, instance.mode())])
             if messages:
                 merged.pop(key, None)
             for text in messages:
-                yield with_context(label_of(instance, (layer, key), f"{key} in {layer}"), text)
-    for problem in redis_directives.problems(merged, schema, version, vendor):
+                yield with_context(format_label(instance, (layer, key), f"{key} in {layer}"), text)
+    for problem in redis_directives.find_problems(merged, schema, version, vendor):
         found = next((name for name, values in reversed(instance.layers().items()) if problem.key in values), None)
-        where = label_of(instance, (found, problem.key), f"{problem.key} in {found}") if found else problem.key
+        where = format_label(instance, (found, problem.key), f"{problem.key} in {found}") if found else problem.key
         yield with_context(where, problem.message)
 
 
-def downgrade(instance):
+def check_downgrade(instance):
     """Yield an error for a downgrade, because an older server may be unable to read the data files."""
-    pinned, installed = _pinned(instance), instance.facts and instance.facts["packages"].get("redis-server")
+    pinned, installed = _get_pinned_version(instance), instance.facts and instance.facts["packages"].get("redis-server")
     if not pinned or not installed:
         return
     current = re.findall(r"^(?:\d+:)?([\d.]+)", installed["version"])[0]
     parts = [int(part) for part in pinned.split(".")]
     if [int(part) for part in current.split(".")][: len(parts)] > parts:
         yield (
-            f"[REDIS_DOWNGRADE_REFUSED] {label_of(instance, 'redis_version')}: "
+            f"[REDIS_DOWNGRADE_REFUSED] {format_label(instance, 'redis_version')}: "
             f"{pinned} is older than the installed {current}, and may be unable to read its data files. "
             f"Use {current} or later"
         )
 
 
-def version_of(instance):
+def get_version(instance):
     """Return the installed or candidate version, or else the pinned version, or None if it is unknown."""
-    return (instance.facts and _server_version(instance.facts)) or _pinned(instance)
+    return (instance.facts and _get_package_version(instance.facts)) or _get_pinned_version(instance)
 
 
-def _pinned(instance):
+def _get_pinned_version(instance):
     """Return redis_version, or None if it is empty or invalid."""
     version = instance.values.get("redis_version")
     return version if isinstance(version, str) and re.fullmatch(VERSION, version) else None
 
 
-def _server_version(facts):
+def _get_package_version(facts):
     """Return the upstream version of the installed or candidate package: 7.0.15 for 5:7.0.15-1~deb12u1."""
     # The candidate is unknown if the run will change the repository or the version pin.
     offered = "" if facts.get("differing_files") else facts.get("offered", "")
@@ -160,17 +160,17 @@ def _server_version(facts):
     return found.group(1) if found else None
 
 
-def folders(instance, options):
+def validate_paths(instance, options):
     for name in ("redis_data_dir", "redis_log_file"):
         path = instance.values.get(name)
         if not isinstance(path, str) or path == "":
             continue
         if not path.startswith("/"):
-            yield f"[VAR_PATH_NOT_ABSOLUTE] {label_of(instance, name)}: must start with /, not '{path}'"
-        for folder in HIDDEN_FOLDERS:
-            if f"{path}/".startswith(f"{folder}/"):
-                where = label_of(instance, name)
+            yield f"[VAR_PATH_NOT_ABSOLUTE] {format_label(instance, name)}: must start with /, not '{path}'"
+        for directory in HIDDEN_DIRECTORIES:
+            if f"{path}/".startswith(f"{directory}/"):
+                where = format_label(instance, name)
                 yield (
-                    f"[REDIS_PATH_OUTSIDE_SANDBOX] {where}: the systemd unit hides {folder} from the server. "
+                    f"[REDIS_PATH_OUTSIDE_SANDBOX] {where}: the systemd unit hides {directory} from the server. "
                     "Use another directory, such as /srv/redis"
                 )

@@ -47,19 +47,19 @@ argument_specs:
         description: Maximum number of keys that warming writes per second. 0 is unlimited.
         type: int
         default: 20000
-      cache_warm_memory:
+      cache_warm_maxmemory_ratio:
         description: Fraction of C(maxmemory) at which warming stops. Ignored if C(maxmemory) is 0.
         type: float
         default: 0.9
-      cache_warm_seconds:
+      cache_warm_timeout:
         description: Timeout for a warming run, in seconds.
         type: int
         default: 3600
-      cache_warm_query_seconds:
+      cache_warm_query_timeout:
         description: PostgreSQL statement timeout for warming queries, in seconds.
         type: int
         default: 300
-      cache_metrics_every:
+      cache_metrics_interval:
         description:
           - Interval between the end of one metrics scan and the start of the next, as a systemd time span. The timer runs on every
             instance, but only one instance per shard is scanned.
@@ -121,7 +121,7 @@ argument_specs:
         description: Maximum number of keys scanned per second. A primary is scanned at a quarter of this rate.
         type: int
         default: 20000
-      cache_report_seconds:
+      cache_report_sample_seconds:
         description: Minimum number of seconds over which lookups and evictions are sampled.
         type: int
         default: 5

@@ -45,6 +45,6 @@
 
     - name: Copy the data files for cache warming
       cistern.core.cache_warm_files:
-        folder: "{{ __cache_data_files.folder }}"
+        directory: "{{ __cache_data_files.directory }}"
         files: "{{ __cache_data_files.files }}"
       when: __cache_data_files.files != []

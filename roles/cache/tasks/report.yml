@@ -11,7 +11,7 @@
     instances: "{{ __cache_check.instances }}"
     deployment: "{{ cache_report | default('') }}"
     rate: "{{ cache_report_rate | default(20000) | int(default=0) }}"
-    seconds: "{{ cache_report_seconds | default(5) | int(default=0) }}"
+    seconds: "{{ cache_report_sample_seconds | default(5) | int(default=0) }}"
     password: "{{ redis_password }}"
   register: __cache_reported
   # The report lists unreachable hosts.

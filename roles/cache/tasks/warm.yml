@@ -21,7 +21,7 @@
 
 - name: Copy the data files for cache warming
   cistern.core.cache_warm_files:
-    folder: "{{ __cache_data_files.folder }}"
+    directory: "{{ __cache_data_files.directory }}"
     files: "{{ __cache_data_files.files }}"
   when: __cache_warm_request.applies and __cache_warm_request.files != {}
   tags: [cache, cache_warm]
@@ -36,10 +36,10 @@
     families: "{{ __cache_warm_request.families }}"
     files: "{{ __cache_warm_request.files }}"
     database: "{{ __cache_warm_connection.database }}"
-    data_dir: "{{ __cache_data_files.folder }}"
+    data_dir: "{{ __cache_data_files.directory }}"
     rate: "{{ cache_warm_rate }}"
-    memory: "{{ cache_warm_memory }}"
-    seconds: "{{ cache_warm_seconds }}"
+    memory: "{{ cache_warm_maxmemory_ratio }}"
+    seconds: "{{ cache_warm_timeout }}"
     stop: "{{ cache_warm_stop | default(false) }}"
   register: __cache_warmed
   when: __cache_warm_request.applies

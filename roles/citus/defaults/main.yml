@@ -20,15 +20,15 @@ citus_node_state: present
 
 # Database and client access
 citus_database: chat
-citus_role: chat_app
-citus_clients: []
-citus_client_connections: 100
+citus_user: chat_app
+citus_client_networks: []
+citus_max_client_connections: 100
 citus_hba: []
 
 # Table distribution
 citus_tables: {}
 citus_rebalance: false
-citus_move_seconds: 3600
+citus_shard_move_timeout: 3600
 
 # Backups, disabled by default
 citus_backup: {}

@@ -89,7 +89,7 @@ argument_specs:
         description: Name of the application's database.
         type: str
         default: chat
-      citus_role:
+      citus_user:
         description: The application's database user (PostgreSQL login role). It owns the database.
         type: str
         default: chat_app
@@ -97,14 +97,14 @@ argument_specs:
         description: Password of the application's database user. It needs at least 16 characters of any kind. Keep it in Ansible Vault.
         type: str
         required: true
-      citus_clients:
+      citus_client_networks:
         description:
           - Networks, in CIDR notation, from which the application may connect with TLS and its password. If empty, it cannot connect over the
             network.
         type: list
         elements: str
         default: []
-      citus_client_connections:
+      citus_max_client_connections:
         description: Maximum number of application connections per node.
         type: int
         default: 100
@@ -134,7 +134,7 @@ argument_specs:
         description: Whether to rebalance existing shards when a worker joins. Otherwise, the worker receives only shards of new tables.
         type: bool
         default: false
-      citus_move_seconds:
+      citus_shard_move_timeout:
         description: Timeout for shard moves in seconds. When it expires, the moves are cancelled and the run fails.
         type: int
         default: 3600
@@ -261,7 +261,7 @@ argument_specs:
         description: Whether to take full backups instead of differential ones.
         type: bool
         default: false
-      citus_backup_point:
+      citus_backup_restore_point:
         description: Name of the restore point, such as V(before-migration). If empty, the name is derived from the current time.
         type: str
         default: ''
@@ -344,7 +344,7 @@ argument_specs:
       - Waits for clients to switch to the new password.
       - Used by C(playbooks/citus_rotate.yml).
     options:
-      citus_rotate_seconds:
+      citus_rotate_grace_seconds:
         description:
           - Grace period in seconds during which the old password is still accepted after the applications receive the new one. If not set explicitly,
             it ends early once C(app_env_restart) has restarted all applications and no client uses the old password.

@@ -23,7 +23,7 @@
       cistern.core.citus_backup:
         unit: "{{ __citus_node.backup_unit }}"
         state: "{{ __citus_node.backup_state_dir }}"
-        verb: "{{ 'full' if citus_backup_full | default(false) | bool else 'differential' }}"
+        operation: "{{ 'full' if citus_backup_full | default(false) | bool else 'differential' }}"
       when: __citus_node.is_present
       tags: [citus, citus_backup]
 
@@ -31,8 +31,8 @@
       cistern.core.citus_backup:
         unit: "{{ __citus_node.backup_unit }}"
         state: "{{ __citus_node.backup_state_dir }}"
-        verb: point
-        name: "{{ citus_backup_point | default('') }}"
+        operation: point
+        name: "{{ citus_backup_restore_point | default('') }}"
         confirm: "{{ cistern_confirm | default([]) }}"
       when: __citus_node.is_coordinator
       tags: [citus, citus_backup]

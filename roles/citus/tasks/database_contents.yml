@@ -20,7 +20,7 @@
 - name: Create the database
   community.postgresql.postgresql_db:
     name: "{{ citus_database }}"
-    owner: "{{ citus_role }}"
+    owner: "{{ citus_user }}"
     encoding: UTF8
     template: template0
     login_unix_socket: "{{ __citus_node.socket_dir }}"

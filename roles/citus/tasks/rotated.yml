@@ -1,6 +1,6 @@
 ---
 # Second part of playbooks/citus_rotate.yml. Waits until the old password can be revoked: at the end of the grace period, or earlier
-# if all applications were restarted and citus_rotate_seconds is not set.
+# if all applications were restarted and citus_rotate_grace_seconds is not set.
 
 - name: Wait for clients to adopt the new password
   any_errors_fatal: true
@@ -20,7 +20,7 @@
       ansible.builtin.debug:
         msg: >-
           [CITUS_ROTATION_GRACE_PERIOD] The old password is accepted for {{ __citus_rotation_plan.seconds }} s more,
-          {{ 'as set by citus_rotate_seconds' if __citus_rotation_plan.is_timed else 'since not every application was restarted by app_env_restart' }}.
+          {{ 'as set by citus_rotate_grace_seconds' if __citus_rotation_plan.is_timed else 'since not every application was restarted by app_env_restart' }}.
       run_once: true
       when: not __citus_rotation_plan.ends_early
       tags: [citus, citus_rotate]

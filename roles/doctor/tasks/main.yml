@@ -24,7 +24,7 @@
 # An unreachable or slow host is reported as a finding and does not fail the play.
 - name: Inspect the hosts
   cistern.core.doctor_probe:
-  register: __doctor_probed
+  register: __doctor_probe_result
   timeout: "{{ doctor_seconds }}"
   ignore_unreachable: true
   failed_when: false

@@ -5,7 +5,7 @@ __doctor_services: "{{ lookup('cistern.core.spec', 'doctor.services') }}"
 # The default thresholds of the findings. Each name ends in its unit; a share is a fraction of 1.
 __doctor_thresholds:
   # used_memory / maxmemory
-  memory_share: 0.9
+  memory_ratio: 0.9
   # The machine's available memory / total memory
   machine_memory_share: 0.05
   # used_memory_rss / used_memory, and the minimum difference between them

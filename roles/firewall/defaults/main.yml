@@ -3,5 +3,5 @@
 
 # cistern_firewall has no default: unset and false differ on a machine that has rules.
 firewall_allow: []
-firewall_addresses: []
-firewall_strangers: refuse
+firewall_source_addresses: []
+firewall_on_blocked_clients: refuse

@@ -21,13 +21,13 @@ argument_specs:
         type: list
         elements: str
         default: []
-      firewall_addresses:
+      firewall_source_addresses:
         description:
           - Source IP addresses of this machine's outgoing connections. Set it if the inventory has only a host name, or other addresses.
         type: list
         elements: str
         default: []
-      firewall_strangers:
+      firewall_on_blocked_clients:
         description:
           - What to do if the new rules would block a client that is connected now. V(refuse) fails without changes and lists
             the clients. V(drop) applies the rules; existing connections stay open, and new ones are rejected.

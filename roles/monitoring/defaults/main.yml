@@ -3,12 +3,12 @@
 
 # -- exporters
 monitoring_address: ''
-monitoring_node_port: 9100
-monitoring_redis_port: 9121
-monitoring_postgresql_port: 9187
+monitoring_node_exporter_port: 9100
+monitoring_redis_exporter_port: 9121
+monitoring_postgresql_exporter_port: 9187
 
 # -- Prometheus and Alertmanager
-monitoring_sentinels: true
+monitoring_scrape_sentinels: true
 monitoring_bind: 127.0.0.1
 monitoring_prometheus_port: 9090
 monitoring_alertmanager_port: 9093

@@ -20,19 +20,19 @@ argument_specs:
           - If empty, the first of O(cistern.core.redis#role:main:redis_address), C(citus_address) and C(ansible_host) that is set.
         type: str
         default: ''
-      monitoring_node_port:
+      monitoring_node_exporter_port:
         description: Port of the node exporter.
         type: int
         default: 9100
-      monitoring_redis_port:
+      monitoring_redis_exporter_port:
         description: Port of the Redis exporter, which covers all Redis instances and the Sentinel on the machine.
         type: int
         default: 9121
-      monitoring_postgresql_port:
+      monitoring_postgresql_exporter_port:
         description: Port of the PostgreSQL exporter.
         type: int
         default: 9187
-      monitoring_sentinels:
+      monitoring_scrape_sentinels:
         description:
           - Whether to scrape the host's Sentinel. Before Redis 6.2, as on Ubuntu 22.04, Sentinel has no ACL users for the exporter.
             Set V(false) on such hosts, or the Sentinel alerts fire permanently.

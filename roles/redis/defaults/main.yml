@@ -62,7 +62,7 @@ redis_sentinel_reconfig_script: ''
 # -- Redis Cluster
 redis_cluster_replicas: 1
 redis_cluster_rebalance: true
-redis_replace: ''
+redis_cluster_replaces: ''
 redis_zone: ''
 
 # -- Restarts
@@ -73,7 +73,7 @@ redis_start_guard_timeout: 60
 redis_backup: {}
 
 # -- Memory and kernel
-redis_memory_policy: refuse
-redis_memory_headroom: 30
-redis_kernel: true
+redis_insufficient_memory_action: refuse
+redis_memory_headroom_percent: 30
+redis_tune_kernel: true
 redis_oom_score_adjust: -500

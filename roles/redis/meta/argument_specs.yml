@@ -307,7 +307,7 @@ argument_specs:
           - Whether a run automatically moves slots to new primaries and away from surplus ones. The cluster stays available meanwhile.
         type: bool
         default: true
-      redis_replace:
+      redis_cluster_replaces:
         description:
           - Set this on a new cluster host to the name of the lost host that it replaces. The lost host's slots are reassigned, and
             all nodes forget it. Afterwards remove the lost host and this variable from the inventory.
@@ -377,18 +377,18 @@ argument_specs:
             description: Schedule (C(OnCalendar)) for verifying the newest backup by restoring it into a temporary server. Empty disables it.
             type: str
             default: weekly
-      redis_memory_policy:
+      redis_insufficient_memory_action:
         description:
           - What to do if the instances of a machine could need more memory than it has. V(refuse) fails the run, and V(warn) continues.
           - This is not the eviction policy. Set C(maxmemory-policy) in O(redis_config) for that.
         type: str
         choices: [refuse, warn]
         default: refuse
-      redis_memory_headroom:
+      redis_memory_headroom_percent:
         description: Memory to allow for copy-on-write during snapshots and for client buffers, as a percentage of C(maxmemory).
         type: int
         default: 30
-      redis_kernel:
+      redis_tune_kernel:
         description:
           - Sets C(vm.overcommit_memory), C(net.core.somaxconn) and transparent huge pages, now and at boot.
           - A container cannot change these settings, so the role only reports differences there.
@@ -429,7 +429,7 @@ argument_specs:
         description: The deployment to restore into.
         type: str
         required: true
-      redis_restore_from:
+      redis_restore_to:
         description:
           - The recovery point. Use V(latest), a backup ID, or a UTC time such as V(2026-11-28 20:15) for the newest backup up to that time.
           - Empty lists the available backups.
@@ -462,13 +462,13 @@ argument_specs:
     short_description: Test a restore and measure the recovery time
     description:
       - Restores the newest backup of a deployment into a scratch deployment.
-      - Used by C(playbooks/redis_drill.yml).
+      - Used by C(playbooks/redis_restore_test.yml).
     options:
-      redis_drill:
-        description: The scratch deployment to restore into. Its hosts must be in the group C(redis_drill).
+      redis_restore_test:
+        description: The scratch deployment to restore into. Its hosts must be in the group C(redis_restore_test).
         type: str
         required: true
-      redis_drill_source:
+      redis_restore_test_source:
         description: The deployment whose newest backup is restored.
         type: str
         required: true
@@ -511,7 +511,7 @@ argument_specs:
       - Waits for clients that may still use an old password.
       - Used by C(playbooks/redis_rotate.yml).
     options:
-      redis_rotate_seconds:
+      redis_rotate_grace_seconds:
         description: >-
           Grace period in seconds during which the old passwords are still accepted after the applications received the new ones. If it is not
           set, the period ends early once C(app_env_restart) has restarted every application and all old connections have closed.

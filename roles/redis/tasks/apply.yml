@@ -10,12 +10,12 @@
 
 - name: Converge the instance
   ansible.builtin.include_tasks: converge.yml
-  when: inventory_hostname in __redis_due.due.instances
+  when: inventory_hostname in __redis_plan.due.instances
   tags: [always]
 
 - name: Converge the Sentinel
   ansible.builtin.include_tasks: sentinel.yml
-  when: inventory_hostname in __redis_due.due.sentinels and not __redis_sentinel_rollout.is_halted
+  when: inventory_hostname in __redis_plan.due.sentinels and not __redis_sentinel_rollout.is_halted
   tags: [always]
 
 - name: Converge the backup jobs

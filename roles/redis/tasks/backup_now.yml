@@ -8,14 +8,14 @@
 
 - name: Record one timestamp for all shards
   ansible.builtin.set_fact:
-    __redis_backup_moment: "{{ now().timestamp() | int }}"
+    __redis_backup_timestamp: "{{ now().timestamp() | int }}"
   run_once: true
 
 - name: Take the backup on the elected instance
   cistern.core.redis_backup:
     unit: "{{ __redis_backup.unit }}@now.service"
     result: "{{ __redis_backup.state }}/now.json"
-    moment: "{{ __redis_backup_moment if __redis_server.is_cluster else omit }}"
+    moment: "{{ __redis_backup_timestamp if __redis_server.is_cluster else omit }}"
     confirm: "{{ cistern_confirm | default([]) }}"
   register: __redis_backup_taken
   when: redis_deployment == redis_backup_now and redis_backup | default({}, true) != {}
@@ -35,7 +35,7 @@
   ansible.builtin.assert:
     that: >-
       ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.snapshot.id', 'defined')
-      | selectattr('__redis_backup_taken.snapshot.id', 'equalto', '%08x' | format(__redis_backup_moment | int)) | list != []
+      | selectattr('__redis_backup_taken.snapshot.id', 'equalto', '%08x' | format(__redis_backup_timestamp | int)) | list != []
     fail_msg: >-
       [BACKUP_INCOMPLETE] The backup of {{ redis_backup_now }} is incomplete, because a shard was not copied. See the results above.
       A restore uses the newest complete backup.

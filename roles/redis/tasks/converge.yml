@@ -9,8 +9,8 @@
   tags: [redis, redis_install]
 
 - name: Check the new package for vulnerabilities
-  ansible.builtin.include_tasks: {file: packages_judged.yml, apply: {tags: [redis, redis_install]}}
-  when: inventory_hostname in __redis_due.unjudged and not ansible_check_mode
+  ansible.builtin.include_tasks: {file: packages_vulnerabilities.yml, apply: {tags: [redis, redis_install]}}
+  when: inventory_hostname in __redis_plan.unjudged and not ansible_check_mode
   tags: [redis, redis_install]
 
 - name: Issue the certificates of the instance
@@ -23,7 +23,7 @@
   cistern.core.redis_config:
     phase: change
     instance: "{{ __redis_instance }}"
-  when: inventory_hostname in __redis_due.due.moved_primaries.values() and not ansible_check_mode and __redis_rollout.configures
+  when: inventory_hostname in __redis_plan.due.moved_primaries.values() and not ansible_check_mode and __redis_rollout.configures
   tags: [redis, redis_configure]
 
 # The module inspects the server again at the end, and fails if any difference remains.

@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_drill.yml: restores a backup into a scratch deployment.
+# The entry point of playbooks/redis_restore_test.yml: restores a backup into a scratch deployment.
 
 - name: Validate the request
   ansible.builtin.assert:
@@ -16,7 +16,7 @@
 - name: Report the restore duration
   ansible.builtin.debug:
     msg: >-
-      [RESTORE_TEST_SUCCEEDED] Backup {{ __redis_restored.snapshot.id }} of {{ redis_drill_source }} ({{ __redis_restored.snapshot['keys'] }} keys,
-      {{ __redis_restored.snapshot.bytes | human_readable }}) was restored into {{ redis_drill }} in {{ __redis_restored.seconds }} s
+      [RESTORE_TEST_SUCCEEDED] Backup {{ __redis_restored.snapshot.id }} of {{ redis_restore_test_source }} ({{ __redis_restored.snapshot['keys'] }} keys,
+      {{ __redis_restored.snapshot.bytes | human_readable }}) was restored into {{ redis_restore_test }} in {{ __redis_restored.seconds }} s
   when: __redis_restored.seconds is defined and not ansible_check_mode
-  tags: [redis, redis_drill]
+  tags: [redis, redis_restore_test]

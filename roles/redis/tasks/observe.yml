@@ -8,6 +8,6 @@
 - name: Check the desired state against the hosts
   cistern.core.redis_check:
     machines: true
-  register: __redis_due
+  register: __redis_plan
   run_once: true
   check_mode: false

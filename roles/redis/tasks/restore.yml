@@ -20,7 +20,7 @@
   ansible.builtin.import_tasks: lock.yml
   vars:
     __redis_lock_targets: ["{{ redis_restore }}"]
-  when: redis_restore_from | default('', true) != ''
+  when: redis_restore_to | default('', true) != ''
 
 - name: Skip hosts of other deployments
   ansible.builtin.meta: end_role
@@ -32,7 +32,7 @@
   vars:
     __redis_restore_action: list the backups
     __redis_restore_selector: ''
-  when: redis_restore_from | default('', true) == '' or __redis_restore.is_per_member
+  when: redis_restore_to | default('', true) == '' or __redis_restore.is_per_member
   tags: [redis, redis_restore]
 
 - name: Collect the backup lists of all members
@@ -44,7 +44,7 @@
   ansible.builtin.debug:
     msg: "{{ lookup('cistern.core.spec', 'redis.backup_listing') }}"
   when:
-    - redis_restore_from | default('', true) == ''
+    - redis_restore_to | default('', true) == ''
     - __redis_restore.prints_listing
   tags: [redis, redis_restore]
 
@@ -53,11 +53,11 @@
     file: restore_transfer.yml
     apply:
       tags: [redis, redis_restore]
-  when: redis_restore_from | default('', true) != '' and __redis_restore.is_per_member and not ansible_check_mode
+  when: redis_restore_to | default('', true) != '' and __redis_restore.is_per_member and not ansible_check_mode
   tags: [redis, redis_restore]
 
 - name: Restore the backup
-  when: redis_restore_from | default('', true) != ''
+  when: redis_restore_to | default('', true) != ''
   tags: [redis, redis_restore]
   block:
     - name: Restore the backup

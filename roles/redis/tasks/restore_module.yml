@@ -6,7 +6,7 @@
     deployment: "{{ __redis_restore.deployment }}"
     unit: "{{ __redis_restore.unit }}"
     state: "{{ __redis_restore.state }}"
-    backup: "{{ __redis_restore_selector | default(redis_restore_from) | default('') }}"
+    backup: "{{ __redis_restore_selector | default(redis_restore_to) | default('') }}"
     listings: "{{ __redis_restore_listings | default(none) }}"
     source: "{{ __redis_restore.source }}"
     series: "{{ redis_restore_source | default(redis_deployment, true) }}"

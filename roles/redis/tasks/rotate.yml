@@ -22,7 +22,7 @@
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __redis_lock_targets: "{{ [redis_rotate | default('')] + __redis_due.due.hosts }}"
+    __redis_lock_targets: "{{ [redis_rotate | default('')] + __redis_plan.due.hosts }}"
 
 - name: Add the new passwords to the instances
   cistern.core.redis_password:

@@ -1,6 +1,6 @@
 ---
 # The second part of playbooks/redis_rotate.yml: waits until the grace period ends. If every application was restarted and
-# redis_rotate_seconds is unset, it waits only until the old connections have closed.
+# redis_rotate_grace_seconds is unset, it waits only until the old connections have closed.
 
 - name: Fail if an application may still have an old password
   ansible.builtin.assert:
@@ -18,7 +18,7 @@
   ansible.builtin.debug:
     msg: >-
       [REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for another {{ __redis_rotation.grace_seconds }} s,
-      {{ 'as set by redis_rotate_seconds' if __redis_rotation.is_timed else 'because app_env_restart did not restart every application' }}.
+      {{ 'as set by redis_rotate_grace_seconds' if __redis_rotation.is_timed else 'because app_env_restart did not restart every application' }}.
   run_once: true
   when: __redis_rotation_has_clients and not __redis_rotation.has_restarted_applications
   tags: [redis, redis_rotate]

@@ -14,8 +14,8 @@
   tags: [redis, redis_install, redis_sentinel]
 
 - name: Check the new Sentinel package for vulnerabilities
-  ansible.builtin.include_tasks: {file: packages_judged.yml, apply: {tags: [redis, redis_install, redis_sentinel]}}
-  when: inventory_hostname in __redis_due.unjudged and inventory_hostname not in __redis_check.instances and not ansible_check_mode
+  ansible.builtin.include_tasks: {file: packages_vulnerabilities.yml, apply: {tags: [redis, redis_install, redis_sentinel]}}
+  when: inventory_hostname in __redis_plan.unjudged and inventory_hostname not in __redis_check.instances and not ansible_check_mode
   tags: [redis, redis_install, redis_sentinel]
 
 - name: Configure and verify the Sentinel

@@ -38,5 +38,5 @@
     phase: prove
     playing: "{{ __redis_sentinel_rollout.verified_hosts }}"
     sentinel: "{{ __redis_sentinel }}"
-  register: __redis_sentinel_proven
+  register: __redis_sentinel_verified
   when: not ansible_check_mode

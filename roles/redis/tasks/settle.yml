@@ -23,5 +23,5 @@
     phase: prove
     playing: "{{ __redis_rollout.verified_hosts }}"
     instance: "{{ __redis_instance }}"
-  register: __redis_proven
+  register: __redis_connections_verified
   when: __redis_server.is_linked and not ansible_check_mode

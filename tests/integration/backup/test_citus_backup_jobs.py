@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
     point,
     stanza,
     take,
-    trial,
+    temporary_postgres,
     verify,
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
@@ -30,9 +30,9 @@ def run_as_server_user(operation, settings, directory):
         os.setgid(OS_USER.pw_gid)
         os.setuid(OS_USER.pw_uid)
     job.SOCKETS = directory
-    job.USER = trial.USER = OS_USER.pw_name
+    job.USER = temporary_postgres.USER = OS_USER.pw_name
     current = job.Job(settings, directory, directory)
-    current.verb = operation
+    current.operation = operation
     return OPERATIONS[operation].main(current)
 
 
@@ -75,7 +75,7 @@ def enable_archiving(cluster, node):
     }
     paths = {"data_dir": node.data_dir, "socket_dir": node.socket_dir, "lock_dir": node.directory / "locks"}
     config = node.directory / "pgbackrest.conf"
-    config.write_text(backup.settings(declared, {"stanza": node.name, "port": node.port, **paths}))
+    config.write_text(backup.render_config(declared, {"stanza": node.name, "port": node.port, **paths}))
     command = f"pgbackrest --config={config} --stanza={node.name} archive-push %p"
     node.configure({"archive_mode": "on", "archive_command": command})
     # pgBackRest requires template0, which node_template() drops.
@@ -133,7 +133,7 @@ def test_retention_keeps_last_point_before_data_was_emptied(cluster):
     emptied = create_point(cluster, name="emptied")
     run_job(cluster, worker, "differential")
     repository = run_job(cluster, coordinator, "list")
-    assert "good" in [each["name"] for each in restore.reached(repository)]
+    assert "good" in [each["name"] for each in restore.filter_restorable(repository)]
     assert [each["type"] for each in repository["backups"][worker.name]] == ["full", "full", "diff"]
     assert emptied["warning"] == Message("BACKUP_SHRUNK", "good", f"cistern_confirm={DATABASE}")
     assert not create_point(cluster, name="accepted", confirm=[DATABASE])["warning"]

@@ -37,7 +37,7 @@ def test_emptied_backup_does_not_displace_the_good_one(network):
     for selector, check in (("latest", True), ("latest", False), ("2100-01-01 00:00", False)):
         with pytest.raises(ModuleFailed) as refusal:
             job.restore(selector, check=check)
-        assert refusal.value == Message("RESTORE_BACKUP_SHRUNK", f"redis_restore_from={good}")
+        assert refusal.value == Message("RESTORE_BACKUP_SHRUNK", f"redis_restore_to={good}")
         assert str(refusal.value).endswith("cistern_confirm=cache")
     replaced = job.restore(cistern_confirm="cache")["way_back"]
     assert server.call("DBSIZE") == 0
@@ -67,7 +67,7 @@ def test_point_in_time_after_the_loss_needs_confirmation(network):
     after = finish_second()
     server.call("SET", "new", 1)
     job.run("take")
-    with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_from={good}"):
+    with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_to={good}"):
         job.restore(after)
     assert server.call("DBSIZE") == 1
     job.restore(before)
@@ -112,7 +112,7 @@ def test_restores_from_the_member_that_has_the_backup(network, mode):
     with raises(ModuleFailed, "RESTORE_MEMBER_NOT_LISTED", second.name):
         restore_across_members({name: job for name, job in jobs.items() if name != second.name}, primary.name)
     back_up(first, 0)
-    with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_from={newest}"):
+    with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_to={newest}"):
         restore_across_members(jobs, primary.name)
 
 

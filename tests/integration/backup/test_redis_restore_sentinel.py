@@ -95,7 +95,7 @@ def test_restores_without_failover_and_rolls_back(cache, jobs, job, primary, rep
 
     with Writer(primary) as writer:
         result = job.restore()
-    result["steps"].remove(Message("RESTORE_ROLLBACK_POINT", f"redis_restore_from={result['way_back']}"))
+    result["steps"].remove(Message("RESTORE_ROLLBACK_POINT", f"redis_restore_to={result['way_back']}"))
     assert result["steps"] == planned["steps"]
     assert primary.is_primary()
     assert writer.failures == []

@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.report import lines
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.report import format_report
 from local_cache import LocalCache
 from messages import Message
 from waiting import wait_for
@@ -91,11 +91,11 @@ def test_reports_exactly_the_policy_violations(primary, replica):
         assert [count_calls(server, command) for command in ("keys", "get", "evalsha")] == [0, 0, 0]
     assert report["instances"][replica.name]["hits"] == 0, "the scan's own lookups were counted"
 
-    page = report_html.page(report, TEMPLATE)
+    page = report_html.render_page(report, TEMPLATE)
     assert "<script" not in page
     assert "&lt;script&gt;alert(&lt;n&gt;)&lt;/script&gt;\\xff\\x00\\x0a\\x1b[&lt;n&gt;m" in page
     assert not re.search(r"""(src|href|url)\s*[=(]\s*["']?\w""", page)
-    for text in ("\n".join(lines(report)), page, json.dumps(report)):
+    for text in ("\n".join(format_report(report)), page, json.dumps(report)):
         assert primary.password not in text
 
     second = cache.report(rate=50_000)
@@ -110,5 +110,5 @@ def test_scans_the_primary_at_a_lower_rate_when_the_replica_is_down(primary, rep
     scan = report["walked"]
     assert (scan["host"], scan["role"], scan["rate"]) == (primary.name, "primary", 5000)
     assert report["total"]["keys"] == 500
-    assert any(scan["why"] in line for line in lines(report))
-    assert Message("CACHE_SERVER_UNAVAILABLE", replica.name) in lines(report)
+    assert any(scan["why"] in line for line in format_report(report))
+    assert Message("CACHE_SERVER_UNAVAILABLE", replica.name) in format_report(report)

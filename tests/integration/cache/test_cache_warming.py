@@ -121,7 +121,8 @@ def test_stops_below_maxmemory_without_evictions(primary, replica, families, dat
     client.config_set("maxmemory", limit, "maxmemory-policy", "allkeys-lru")
     result, _ = LocalCache([primary, replica], families).warm("message,user_profile", database=database)
     assert result["steps"] == [
-        Message("CACHE_WARM_MEMORY_LIMIT", name, "cache_warm_memory", 0.9) for name in ("message", "user_profile")
+        Message("CACHE_WARM_MEMORY_LIMIT", name, "cache_warm_maxmemory_ratio", 0.9)
+        for name in ("message", "user_profile")
     ]
     # Redis does not count data that is waiting for the replica towards maxmemory.
     memory = client.info("memory")

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import citus a
 from ansible_collections.cistern.core.plugins.module_utils.host import logs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
-from doctor_evidence import ROOT, judged
+from doctor_evidence import ROOT, evaluate_changes
 from local_citus import DATABASE
 
 EXPORTER_QUERIES = yaml.safe_load((ROOT / "roles/monitoring/files/etc/cistern/postgres-exporter-citus.yml").read_text())
@@ -27,7 +27,7 @@ def diagnose(cluster):
         view = probe.query({"port": coordinator.port, "database": DATABASE}, probe.NODES_QUERY)
     nodes = [{**node.inventory_entry(), "state": "present"} for node in cluster.nodes]
     want = {"cluster": {"database": DATABASE, "nodes": nodes}}
-    return judged({"want": want, "have": {"db1": {"citus": {"nodes": view}}}})[0]
+    return evaluate_changes({"want": want, "have": {"db1": {"citus": {"nodes": view}}}})[0]
 
 
 def assert_reported(cluster, code):

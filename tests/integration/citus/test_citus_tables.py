@@ -1,6 +1,6 @@
 """The citus_table module against a running cluster."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import drift
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import detect_table_drift
 from local_citus import APPLICATION, DATABASE, TABLES
 from local_host import ModuleFailed
 from messages import Message, codes_in, raises
@@ -15,7 +15,7 @@ CREATE OPERATOR || (LEFTARG = name, RIGHTARG = name, FUNCTION = trap);
 
 
 def has_drift(cluster):
-    return drift({**cluster.coordinator.module_params(DATABASE), "tables": TABLES})["differs"]
+    return detect_table_drift({**cluster.coordinator.module_params(DATABASE), "tables": TABLES})["differs"]
 
 
 def test_distributes_tables_once_they_exist(empty_cluster):

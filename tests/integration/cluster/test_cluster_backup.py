@@ -47,7 +47,7 @@ def test_restores_all_shards_and_can_roll_back(cluster, jobs, data):
     result = jobs["feed1"].restore()
     cluster.assert_data(data)
     assert cluster.acl_rules() == rules
-    assert Message("RESTORE_ROLLBACK_BACKUP", f"redis_restore_from={result['way_back']}") in result["steps"]
+    assert Message("RESTORE_ROLLBACK_BACKUP", f"redis_restore_to={result['way_back']}") in result["steps"]
     jobs["feed1"].restore(result["way_back"])
     assert list(cluster.dump()) == ["stray"]
 
@@ -112,7 +112,7 @@ def test_emptied_shard_does_not_displace_the_good_backup(cluster, jobs):
     cluster.primaries()[1].call("FLUSHALL")
     # A repeated run in the same schedule interval, then a regular one.
     assert good != back_up(10) != back_up(20)
-    with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_from={good}", "cistern_confirm=feed"):
+    with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_to={good}", "cistern_confirm=feed"):
         jobs["feed1"].restore()
     jobs["feed1"].restore(good)
     cluster.assert_data(data)

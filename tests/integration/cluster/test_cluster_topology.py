@@ -3,7 +3,7 @@
 import multiprocessing
 import signal
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import Mover
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import SlotMigrator
 from cluster_load import SLOTS
 from messages import Message
 from waiting import wait_for
@@ -29,14 +29,14 @@ def test_next_run_finishes_a_killed_resharding(cluster):
     load_started = context.Event()
 
     def reshard_until_killed():
-        migrate_keys = Mover.keys
+        migrate_keys = SlotMigrator.keys
 
         def migrate_and_die(mover, slot, count):
             migrate_keys(mover, slot, count)
             if count and len(cluster.slots(added[0])) > 100:
                 signal.raise_signal(signal.SIGKILL)
 
-        Mover.keys = migrate_and_die
+        SlotMigrator.keys = migrate_and_die
         load_started.wait()
         cluster.configure()
 

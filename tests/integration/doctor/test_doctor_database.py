@@ -6,7 +6,7 @@ import time
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres
 from certificates import Authority
-from doctor_evidence import judged
+from doctor_evidence import evaluate_changes
 from local_postgres import OS_USER, LocalPostgres
 from messages import Message
 
@@ -40,7 +40,7 @@ def test_reports_login_and_certificate_problems(server, password, ca_file, findi
     options = f"sslmode=verify-full&sslrootcert={server.directory / ca_file}"
     observed = postgres.observe(f"postgresql://app:{password}@{server.address}:{server.port}/postgres?{options}")
     evidence = {"app": {"database": observed}, "machine": {"clock": {"now": time.time()}}}
-    assert {each.id for each in judged({"have": {"watch1": evidence}})[0]} == findings
+    assert {each.id for each in evaluate_changes({"have": {"watch1": evidence}})[0]} == findings
     assert password not in str(observed)
 
 

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks
 from local_deployment import Deployment
 
 
@@ -35,5 +35,5 @@ def reconfigure(instance):
 @pytest.fixture
 def short_timeouts(monkeypatch):
     """Speed up the clock of the health gates, for tests that expect them to time out."""
-    for module in (topology, prove):
+    for module in (topology, connection_checks):
         monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=lambda: time.monotonic() * 100, sleep=time.sleep))

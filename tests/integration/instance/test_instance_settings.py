@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.redis.conf import MARK
+from ansible_collections.cistern.core.plugins.module_utils.redis.conf import HEADER_MARKER
 from local_host import ModuleFailed
 from local_keys import KEYS, write_keys
 from local_redis import PASSWORD, PORT
@@ -112,7 +112,7 @@ def test_config_rewrite_is_not_drift(instance, reconfigure):
 
 def test_keeps_a_backup_of_a_handwritten_file(instance):
     original = instance.config_file.read_text()
-    handwritten = original.replace(MARK, "").replace("timeout 300", "timeout 5")
+    handwritten = original.replace(HEADER_MARKER, "").replace("timeout 300", "timeout 5")
     instance.config_file.write_text(handwritten)
     instance.configure()
     assert instance.config_file.with_suffix(".conf.before-cistern").read_text() == handwritten

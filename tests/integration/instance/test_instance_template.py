@@ -55,7 +55,7 @@ def test_applies_a_custom_template(instance, use_template, reconfigure):
     use_template(instance, "maxmemory 64mb\nhz 20")
     assert instance.observe()["baseline_overrides"] == {"maxmemory": "64mb"}
     assert reconfigure({}) == [Message("REDIS_SET_CONFIG", "hz", "maxmemory"), Message("FILE_WRITE")]
-    assert conf.MARK in instance.config_file.read_text()
+    assert conf.HEADER_MARKER in instance.config_file.read_text()
     instance.call("CONFIG REWRITE")
     assert reconfigure({}) == []
 

@@ -72,8 +72,10 @@ def test_added_instance_follows_current_primary_until_removed(cache):
 
 
 def test_changes_nothing_while_failover_lacks_quorum(cache, monkeypatch):
-    settle = topology.settle
-    monkeypatch.setattr(topology, "settle", lambda look, deployment, *_, **__: settle(look, deployment, seconds=0))
+    settle = topology.wait_for_primary
+    monkeypatch.setattr(
+        topology, "wait_for_primary", lambda look, deployment, *_, **__: settle(look, deployment, seconds=0)
+    )
     primary, replicas = cache.primary, cache.replicas
     pids = [replica.service.pid for replica in replicas]
     for sentinel in cache.sentinels[1:]:

@@ -5,7 +5,7 @@ The tests share one deployment. A change that was applied stays in its inventory
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks
 from local_host import ModuleFailed
 from local_sentinel import SentinelDeployment
 from messages import Message, codes_in, raises
@@ -186,8 +186,8 @@ def test_adopts_unmanaged_config_file_and_keeps_copy(cache):
 
 
 def test_verification_fails_when_peers_are_unreachable(cache, monkeypatch):
-    check_connections = prove.prove
-    monkeypatch.setattr(prove, "prove", lambda connections: check_connections(connections, 0))
+    check_connections = connection_checks.verify_connections
+    monkeypatch.setattr(connection_checks, "verify_connections", lambda connections: check_connections(connections, 0))
     sentinel, *peers = cache.sentinels
     for peer in peers:
         peer.service.stop()

@@ -8,7 +8,7 @@ import sys
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import switch
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import switch_over
 from local_host import PLUGINS, ModuleFailed
 from local_sentinel import SentinelDeployment
 from messages import Message, raises
@@ -90,7 +90,7 @@ def test_rolls_back_when_target_hangs(cache):
         load.wait_steady()
         try:
             with primary.host.activated(), raises(Failed, "SWITCHOVER_PRIMARY_UNCHANGED"):
-                switch(
+                switch_over(
                     cache.describe(),
                     [primary.password],
                     cache.sentinels[0].password,
@@ -106,7 +106,7 @@ def test_rolls_back_when_target_hangs(cache):
     assert not cache.switch_over(primary)["changed"]
 
 
-@pytest.mark.parametrize("method", ["_outcome", "follow"], ids=["before_promotion", "after_promotion"])
+@pytest.mark.parametrize("method", ["_wait_for_failover", "follow"], ids=["before_promotion", "after_promotion"])
 def test_next_run_completes_killed_switchover(cache, method):
     target, settings = cache.replicas[0], read_settings(cache)
     with cache.create_load() as load:

@@ -14,8 +14,8 @@ import local_role
 import psycopg
 import pytest
 import yaml
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env import delivery, env_file
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file, given
 from env_values import VALUES
 from messages import Message, codes_in, messages_in, raises
 
@@ -47,8 +47,8 @@ def make_shell_reader(shell):
 READERS = {"python-dotenv": read_with_dotenv, "dash": make_shell_reader("dash"), "bash": make_shell_reader("bash")}
 
 
-def read_back(reader, values, folder, lines=env.lines):
-    path = folder / ".env"
+def read_back(reader, values, directory, lines=env.format_lines):
+    path = directory / ".env"
     path.write_text("# a comment\n" + "\n".join(lines(values)) + "\n", encoding="utf-8")
     return READERS[reader](path, list(values))
 
@@ -104,33 +104,33 @@ def test_round_trip_detects_wrong_quoting(name, tmp_path):
 
 def test_quotes_only_when_necessary():
     plain = {"A": "redis://10.0.0.1:6379/0", "B": 20, "C": True, "D": False, "E": 0.5}
-    assert env.lines(plain) == ["A=redis://10.0.0.1:6379/0", "B=20", "C=true", "D=false", "E=0.5"]
-    assert env.lines({"A": "a$b`"}) == ["A='a$b`'"]
+    assert env.format_lines(plain) == ["A=redis://10.0.0.1:6379/0", "B=20", "C=true", "D=false", "E=0.5"]
+    assert env.format_lines({"A": "a$b`"}) == ["A='a$b`'"]
 
 
 def test_separates_trailing_backslash_from_closing_quote():
     """python-dotenv 1.2.2 misreads it as an escaped quote, even if the installed version does not."""
-    assert env.lines({"A": "'\\"}) == ["CISTERN_END=''", 'A="\'\\\\${CISTERN_END}"']
+    assert env.format_lines({"A": "'\\"}) == ["CISTERN_END=''", 'A="\'\\\\${CISTERN_END}"']
 
 
 @pytest.mark.parametrize("value", ["a\nb", "a\rb", "a\0b", "\n", ["a"], {"a": 1}, None, "\udc80"])
 def test_rejects_unsupported_values_without_printing_them(value):
-    error = env.wrong_value(value)
+    error = env.validate_value(value)
     assert codes_in(error) and repr(value) not in error
     with pytest.raises(ValueError):
-        env.lines({"A": value})
+        env.format_lines({"A": value})
 
 
 @pytest.mark.parametrize("key", ["A", "_A", "a1", "PATH", "UIDS"])
 def test_accepts_valid_names(key):
-    assert env.wrong_name(key) is None
+    assert env.validate_name(key) is None
 
 
 @pytest.mark.parametrize(
     "key", ["", "1A", "A-B", "A B", "Ä", "A\n", 1, None, "_", "UID", "PPID", "BASH_VERSINFO", "CISTERN_END"]
 )
 def test_rejects_invalid_names(key):
-    assert env.wrong_name(key)
+    assert env.validate_name(key)
 
 
 def test_bash_rejects_read_only_variables(tmp_path):
@@ -164,11 +164,11 @@ def inventory(mode="standalone", **own):
 
 
 def build(host, hosts, *arguments, **options):
-    return env_file.file(host, local_role.resolve("app_env", host, hosts).inventory, *arguments, **options)
+    return env_file.build_env_file(host, local_role.resolve("app_env", host, hosts).inventory, *arguments, **options)
 
 
 def find_errors(names, hosts, *arguments, **options):
-    return env_file.errors(names, local_role.resolve("app_env", names[0], hosts).inventory, *arguments, **options)
+    return env_file.find_errors(names, local_role.resolve("app_env", names[0], hosts).inventory, *arguments, **options)
 
 
 def values(*arguments):
@@ -177,7 +177,7 @@ def values(*arguments):
 
 def collect_errors(arguments):
     host, *others = arguments
-    with pytest.raises(env_file.Wrong) as wrong:
+    with pytest.raises(env_file.InvalidVariables) as wrong:
         build(host, *others)
     assert find_errors([host], *others) == [f"{text} [{host}]" for text in wrong.value.args]
     return list(wrong.value.args)
@@ -405,10 +405,10 @@ def test_accepts_different_files_on_one_machine():
 # Playbook
 
 
-def play(folder, groups, *options, name="app_env"):
+def play(directory, groups, *options, name="app_env"):
     """Run the playbook on this machine, with an inventory of these groups."""
-    (folder / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
-    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", folder / "hosts.yml", "-c", "local"]
+    (directory / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
+    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", directory / "hosts.yml", "-c", "local"]
     command += ["-e", f"ansible_python_interpreter={sys.executable} ansible_become=false", *options]
     environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
     command.append(ROOT / "playbooks" / f"{name}.yml")
@@ -416,8 +416,12 @@ def play(folder, groups, *options, name="app_env"):
     return process.returncode, process.stdout + process.stderr
 
 
-def groups(folder, **own):
-    account = {"app_env_owner": folder.owner(), "app_env_group": folder.group(), "app_env_path": f"{folder}/srv/.env"}
+def groups(directory, **own):
+    account = {
+        "app_env_owner": directory.owner(),
+        "app_env_group": directory.group(),
+        "app_env_path": f"{directory}/srv/.env",
+    }
     server = {
         "redis_deployment": "cache",
         "redis_password": "it's a $ecret {{ '{{' }}",
@@ -504,14 +508,19 @@ def test_rejects_application_on_a_citus_machine():
     """PostgreSQL would fail with `connection requires a valid client certificate`."""
     host, hostvars, deployments, baseline = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters.", "ansible_host": hostvars[host]["ansible_host"]}
-    with raises(env_file.Wrong, "APP_ON_DATABASE_HOST", "ansible_host", ["app1", "db1"]):
+    with raises(env_file.InvalidVariables, "APP_ON_DATABASE_HOST", "ansible_host", ["app1", "db1"]):
         build(host, hostvars, deployments, baseline, CLUSTER)
 
 
 def test_rejects_sslmode_that_allows_plain_text():
     host, hostvars, deployments, baseline = inventory(app_env_database_sslmode="prefer")
     with raises(
-        env_file.Wrong, "VAR_INVALID_CHOICE", "app_env_database_sslmode", "require", "verify-ca", "verify-full"
+        env_file.InvalidVariables,
+        "VAR_INVALID_CHOICE",
+        "app_env_database_sslmode",
+        "require",
+        "verify-ca",
+        "verify-full",
     ):
         build(host, hostvars, deployments, baseline, CLUSTER)
 
@@ -555,7 +564,7 @@ def test_tracks_which_applications_received_the_new_password(results, deployment
     hosts = {"a": {"app_env_deployment": "cache"}, "b": {"app_env_deployment": "sessions"}}
     registers = {host: {"__app_env_restarted": result} for host, result in results.items() if result}
     variables = local_role.resolve("", "a", hosts, {"app": list(results)}, registers)
-    assert given.check_delivery(variables.inventory, deployments) == {"missing": missing, "restarted": restarted}
+    assert delivery.check_delivery(variables.inventory, deployments) == {"missing": missing, "restarted": restarted}
 
 
 def test_role_uses_play_variables_and_needs_no_app_group(tmp_path):

@@ -16,11 +16,11 @@ MANIFEST = (
 @pytest.fixture
 def server(tmp_path, monkeypatch):
     """Create an AOF directory. Return {job, ran: arguments of each redis-check-aof call, fails: its exit code}."""
-    folder = tmp_path / "appendonlydir"
-    folder.mkdir()
-    (folder / "appendonly.aof.manifest").write_text(MANIFEST)
-    (folder / "appendonly.aof.5.base.rdb").write_bytes(b"REDIS0012")
-    (folder / "appendonly.aof.5.incr.aof").write_bytes(
+    directory = tmp_path / "appendonlydir"
+    directory.mkdir()
+    (directory / "appendonly.aof.manifest").write_text(MANIFEST)
+    (directory / "appendonly.aof.5.base.rdb").write_bytes(b"REDIS0012")
+    (directory / "appendonly.aof.5.incr.aof").write_bytes(
         b"#TS:1000\r\n*1\r\n$4\r\nPING\r\n#TS:1060\r\n*1\r\n$4\r\nPING\r\n"
     )
     state = {"ran": [], "fails": 0}
@@ -30,7 +30,7 @@ def server(tmp_path, monkeypatch):
         return types.SimpleNamespace(returncode=state["fails"], stdout="AOF is not valid\n", stderr="")
 
     monkeypatch.setattr(subprocess, "run", run)
-    state["job"] = types.SimpleNamespace(aof={"folder": str(folder), "file": "appendonly.aof"})
+    state["job"] = types.SimpleNamespace(aof={"directory": str(directory), "file": "appendonly.aof"})
     return state
 
 
@@ -69,13 +69,13 @@ def test_ignores_timestamp_marker_inside_a_value(server, tmp_path):
 
 
 def test_repeats_copy_after_concurrent_rewrite(server, tmp_path, monkeypatch):
-    real, calls = aof._manifest, []
+    real, calls = aof._read_manifest, []
 
-    def manifest(folder, name):
+    def manifest(directory, name):
         calls.append(name)
-        return real(folder, name) if len(calls) != 2 else ["another"]
+        return real(directory, name) if len(calls) != 2 else ["another"]
 
-    monkeypatch.setattr(aof, "_manifest", manifest)
+    monkeypatch.setattr(aof, "_read_manifest", manifest)
     assert aof.copy(server["job"], str(tmp_path / "copy"))["aof_since"] == 1000 and len(calls) == 4
 
 
@@ -89,7 +89,7 @@ def test_checks_and_truncates_with_redis_check_aof(server, tmp_path):
     aof.copy(server["job"], str(tmp_path))
     manifest = str(tmp_path / "aof/appendonly.aof.manifest")
     aof.check(str(tmp_path))
-    assert aof.cut(str(tmp_path), 1030.9) == "appendonly.aof"
+    assert aof.truncate(str(tmp_path), 1030.9) == "appendonly.aof"
     assert server["ran"][1:] == [[manifest], ["--truncate-to-timestamp", "1030", manifest]]
     server["fails"] = 1
     with raises(Damaged, "BACKUP_AOF_CORRUPT", "AOF is not valid"):
@@ -99,7 +99,7 @@ def test_checks_and_truncates_with_redis_check_aof(server, tmp_path):
 def test_backup_without_aof_is_valid_but_cannot_be_truncated(tmp_path):
     aof.check(str(tmp_path))
     with raises(BackupFailed, "BACKUP_AOF_MISSING"):
-        aof.cut(str(tmp_path), 1000)
+        aof.truncate(str(tmp_path), 1000)
 
 
 # -- Selection by time
@@ -139,7 +139,7 @@ def test_selects_point_in_time_if_an_aof_covers_it(wanted, meant, moment):
         first=(NOON + 1005, NOON, NOON + 1000),
         second=(NOON + 3600, NOON, NOON + 3590),
     )
-    chosen = listing.chosen(found, str(wanted))
+    chosen = listing.select_backup(found, str(wanted))
     assert (chosen["id"], chosen.get("moment")) == (meant, moment)
 
 
@@ -148,7 +148,7 @@ def test_timestamp_never_selects_a_safety_backup():
         {**each, "kept": each["id"] == "kept"}
         for each in make_listing(taken=(NOON, None, None), kept=(NOON + 9, NOON, NOON + 8))
     ]
-    assert listing.chosen(found, str(NOON + 5))["id"] == "taken"
+    assert listing.select_backup(found, str(NOON + 5))["id"] == "taken"
 
 
 # -- Retention
@@ -157,7 +157,7 @@ def test_timestamp_never_selects_a_safety_backup():
 def test_manual_backups_have_separate_retention():
     called = []
     restic = types.SimpleNamespace(call=lambda *words: called.append(words), snapshots=lambda _series: [])
-    take._forget(types.SimpleNamespace(restic=restic, series="cache", keep={"hourly": 24, "daily": 0}))
+    take._apply_retention(types.SimpleNamespace(restic=restic, series="cache", keep={"hourly": 24, "daily": 0}))
     common = ("forget", "--host", "cache", "--tag")
     more = ("--group-by", "host", "--keep-tag", "verified")
     assert called == [

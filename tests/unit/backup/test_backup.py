@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup import __main__ as program
 from ansible_collections.cistern.core.plugins.module_utils.backup import job as jobs
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
-from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import LEFT, Job
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import WORK_DIRS, Job
 from ansible_collections.cistern.core.plugins.modules import redis_backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import program_files
 from messages import Message, raises
@@ -31,10 +31,10 @@ def test_installed_files_import_without_database_drivers(tmp_path):
         "import importlib, sys; sys.modules.update(redis=None, psycopg2=None, prometheus_client=None); "
         "from cistern.backup import __main__; "
         "[print(importlib.import_module(f'cistern.backup.{server}.{name}').main.__name__)"
-        " for server, verbs in __main__.VERBS.items() for name in verbs.values()]"
+        " for server, operations in __main__.OPERATIONS.items() for name in operations.values()]"
     )
     found = subprocess.run([sys.executable, "-c", loaded], cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert found.stdout.split() == ["main"] * sum(map(len, program.VERBS.values())), found.stderr
+    assert found.stdout.split() == ["main"] * sum(map(len, program.OPERATIONS.values())), found.stderr
 
 
 @pytest.mark.parametrize("words", [[], ["redis"], ["redis", "destroy"], ["citus", "take"], ["take"]])
@@ -52,23 +52,23 @@ JOB_CONFIG = {"deployment": "cache", "series": "cache", "host": "redis2", "keep"
 @pytest.fixture
 def unit(tmp_path, monkeypatch):
     """Create a unit's credentials and state directories, and set systemd's environment variables."""
-    folders = {name: tmp_path / name for name in ("credentials", "state")}
-    for folder in folders.values():
-        folder.mkdir()
+    directories = {name: tmp_path / name for name in ("credentials", "state")}
+    for directory in directories.values():
+        directory.mkdir()
     where = {"repository": "/srv/backup", "environment": {}, "known_hosts": "vault ssh-ed25519 AAAA"}
-    (folders["credentials"] / "repository.json").write_text(json.dumps(where), encoding="utf-8")
+    (directories["credentials"] / "repository.json").write_text(json.dumps(where), encoding="utf-8")
     text = f"# Written by Cistern from redis_backup.\n{json.dumps(JOB_CONFIG, indent=4)}\n"
-    (folders["credentials"] / "job.json").write_text(text, encoding="utf-8")
-    monkeypatch.setenv("CREDENTIALS_DIRECTORY", str(folders["credentials"]))
-    monkeypatch.setenv("STATE_DIRECTORY", str(folders["state"]))
+    (directories["credentials"] / "job.json").write_text(text, encoding="utf-8")
+    monkeypatch.setenv("CREDENTIALS_DIRECTORY", str(directories["credentials"]))
+    monkeypatch.setenv("STATE_DIRECTORY", str(directories["state"]))
     monkeypatch.setenv("INVOCATION_ID", "0123")
     # The test is not a systemd unit, so other processes remain in its cgroup.
-    monkeypatch.setattr(jobs, "LAST_SECONDS", 0)
-    return types.SimpleNamespace(**folders)
+    monkeypatch.setattr(jobs, "CHILD_EXIT_TIMEOUT_SECONDS", 0)
+    return types.SimpleNamespace(**directories)
 
 
 def test_loads_job_file_with_header_comment(unit):
-    job = jobs.read(Job)
+    job = jobs.load_job(Job)
     assert (job.deployment, job.keep, job.restic.repository) == ("cache", {"daily": 7}, "/srv/backup")
     assert (unit.state / "known_hosts").read_text("utf-8") == "vault ssh-ed25519 AAAA\n"
     with pytest.raises(AttributeError, match="shedule"):
@@ -76,23 +76,23 @@ def test_loads_job_file_with_header_comment(unit):
 
 
 def test_merges_state_and_ignores_corrupt_state_file(unit):
-    job = jobs.read(Job)
-    assert job.remembered() == {}
+    job = jobs.load_job(Job)
+    assert job.load_state() == {}
     job.remember(repository="/srv/backup", run={"ok": True, "at": 1})
     job.remember(run={"ok": False})
-    assert jobs.read(Job).remembered() == {"repository": "/srv/backup", "run": {"ok": False}}
+    assert jobs.load_job(Job).load_state() == {"repository": "/srv/backup", "run": {"ok": False}}
     (unit.state / "facts.json").write_text('{"run"', encoding="utf-8")
-    assert job.remembered() == {}
+    assert job.load_state() == {}
 
 
 def test_cleans_up_after_killed_job(unit, monkeypatch):
-    job, called = jobs.read(Job), []
+    job, called = jobs.load_job(Job), []
     monkeypatch.setattr(job.restic, "call", lambda *words, **_options: called.append(words))
-    for name in (*LEFT, "cache"):
+    for name in (*WORK_DIRS, "cache"):
         (unit.state / name).mkdir()
         (unit.state / name / "file").write_text("", encoding="utf-8")
     job.clean()
-    assert {"copy", "verify"} <= set(LEFT) and called == [("unlock",)]
+    assert {"copy", "verify"} <= set(WORK_DIRS) and called == [("unlock",)]
     assert {path.name for path in unit.state.iterdir() if path.is_dir()} == {"cache"}
 
 
@@ -100,7 +100,7 @@ def test_second_job_times_out_on_lock(unit, monkeypatch):
     monkeypatch.setattr(jobs, "LOCK_SECONDS", 0)
     waited = []
     monkeypatch.setattr(jobs.time, "sleep", waited.append)
-    job = jobs.read(Job)
+    job = jobs.load_job(Job)
     with job.locked(), raises(BackupFailed, "BACKUP_LOCK_TIMEOUT"), job.locked():
         pass
     with job.locked():
@@ -108,7 +108,7 @@ def test_second_job_times_out_on_lock(unit, monkeypatch):
 
 
 def test_deletes_request_after_reading_it(unit):
-    job = jobs.read(Job)
+    job = jobs.load_job(Job)
     (unit.state / "request.json").write_text('{"from": "latest"}', encoding="utf-8")
     assert job.request() == {"from": "latest"} and job.request() == {}
     assert not (unit.state / "request.json").exists()
@@ -116,14 +116,14 @@ def test_deletes_request_after_reading_it(unit):
 
 def test_result_includes_request_id(unit):
     (unit.state / "request.json").write_text('{"from": "latest", "id": "4711"}', encoding="utf-8")
-    job = jobs.read(Job)
+    job = jobs.load_job(Job)
     assert job.request() == {"from": "latest"}
     job.result("list", ok=True)
     assert read_result(unit, "list")["asked"] == "4711"
 
 
 def test_source_repository_secrets_are_private_and_temporary(unit):
-    job = jobs.read(Job)
+    job = jobs.load_job(Job)
     assert job.source({}) == (job.restic, "cache")
     source = {"repository": "sftp:vault:/srv/other", "environment": {}, "series": "other", "known_hosts": "vault A"}
     with job.locked():
@@ -140,12 +140,12 @@ def test_source_repository_secrets_are_private_and_temporary(unit):
     assert not (unit.state / "source").exists()
 
 
-def read_result(unit, verb):
-    return json.loads((unit.state / f"{verb}.json").read_text("utf-8"))
+def read_result(unit, operation):
+    return json.loads((unit.state / f"{operation}.json").read_text("utf-8"))
 
 
 def test_job_writes_result_file(unit, capsys):
-    jobs.run("take", lambda job: {"text": "7 keys", "took": True, "snapshot": {"id": job.host}}, Job)
+    jobs.run_operation("take", lambda job: {"text": "7 keys", "took": True, "snapshot": {"id": job.host}}, Job)
     assert capsys.readouterr().out == "cache: 7 keys\n"
     found = read_result(unit, "take")
     assert found.pop("at") > NOON
@@ -163,7 +163,7 @@ def test_failed_job_exits_with_one_line_message(unit, error, unreachable):
         raise error
 
     with pytest.raises(SystemExit) as ended:
-        jobs.run("verify", fail, Job)
+        jobs.run_operation("verify", fail, Job)
     assert ended.value.code == Message("BACKUP_FAILED", "cache", "verify", error)
     found = read_result(unit, "verify")
     assert (found["ok"], found["text"], found["unreachable"]) == (False, Message("BACKUP_FAILED", error), unreachable)
@@ -195,7 +195,9 @@ def run_module(monkeypatch, tmp_path):
 
         monkeypatch.setattr(redis_backup, "AnsibleModule", Fake)
         monkeypatch.setattr(
-            redis_backup.systemd, "do", lambda verb, unit, seconds: start(tmp_path / "take.json", verb, unit)
+            redis_backup.systemd,
+            "run_systemctl",
+            lambda operation, unit, seconds: start(tmp_path / "take.json", operation, unit),
         )
         with pytest.raises(SystemExit):
             redis_backup.main()
@@ -205,8 +207,8 @@ def run_module(monkeypatch, tmp_path):
 
 
 def fake_unit(error=None, **result):
-    def start(path, verb, unit):
-        assert (verb, unit) == ("start", "backup@take.service")
+    def start(path, operation, unit):
+        assert (operation, unit) == ("start", "backup@take.service")
         if result:
             path.write_text(json.dumps(result), encoding="utf-8")
         if error:

@@ -25,27 +25,27 @@ def snapshot(number, at, *tags):
     ],
 )
 def test_parses_restic_timestamps(text, at):
-    assert listing.seconds(text) == at
-    assert listing.clock(NOON) == "2026-11-28 12:00:00 UTC"
+    assert listing.parse_restic_time(text) == at
+    assert listing.format_timestamp(NOON) == "2026-11-28 12:00:00 UTC"
 
 
 def test_reads_backup_details_from_tags():
     tags = ["redis", "keys=7", "bytes=900", "redis=7.0.15", "rdb=10", "host=redis2", "verified", "verified=1795867300"]
-    [found] = listing.listed([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
+    [found] = listing.list_backups([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
     known = {"id": "00000001", "at": NOON, "keys": 7, "bytes": 900, "redis": "7.0.15", "rdb": 10, "host": "redis2"}
     assert {name: found[name] for name in known} == known and found["verified"] == NOON + 100
 
 
 @pytest.mark.parametrize("tags", [(), ("redis",), ("redis", "keys")])
 def test_lists_snapshot_without_tags(tags):
-    [found] = listing.listed([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
+    [found] = listing.list_backups([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
     assert (found["id"], found["verified"], "keys" in found, "host" in found) == ("00000001", 0, False, False)
 
 
 def test_sorts_newest_first_across_time_zones():
     # 23:30, 00:30 and 00:10 in UTC. As strings, they sort differently.
     times = ["2026-10-24T23:30:00Z", "2026-10-25T01:30:00+01:00", "2026-10-25T02:10:00+02:00"]
-    found = listing.listed([snapshot(number, at) for number, at in enumerate(times)])
+    found = listing.list_backups([snapshot(number, at) for number, at in enumerate(times)])
     assert [int(each["id"], 16) for each in found] == [1, 2, 0]
 
 
@@ -53,7 +53,7 @@ def test_sorts_newest_first_across_time_zones():
 
 # "kept" marks a safety backup taken before a restore.
 TAGS = {"aaaa0004": ("kept",), "aaaa0003": (), "12345678": (), "bbbb0001": ()}
-FOUND = listing.listed(
+FOUND = listing.list_backups(
     [
         {
             "short_id": name,
@@ -90,7 +90,7 @@ FOUND = listing.listed(
     ],
 )
 def test_selects_backup_by_id_or_time(wanted, name):
-    assert listing.chosen(FOUND, wanted)["id"] == name
+    assert listing.select_backup(FOUND, wanted)["id"] == name
 
 
 @pytest.mark.parametrize(
@@ -107,14 +107,14 @@ def test_selects_backup_by_id_or_time(wanted, name):
 )
 def test_rejects_selector_that_matches_no_backup(wanted, why):
     with pytest.raises(BackupFailed) as raised:
-        listing.chosen(FOUND, wanted)
+        listing.select_backup(FOUND, wanted)
     assert raised.value == why
 
 
 @pytest.mark.parametrize("found", [[], [each for each in FOUND if each["kept"]]])
 def test_selection_fails_on_empty_repository(found):
     with raises(BackupFailed, "BACKUP_REPOSITORY_EMPTY"):
-        listing.chosen(found, "latest")
+        listing.select_backup(found, "latest")
 
 
 @pytest.mark.parametrize(("wanted", "name"), [(None, None), ("latest", "aaaa0003")])
@@ -134,7 +134,9 @@ def test_list_returns_all_backups_and_the_selected_one(wanted, name):
 
 def list_hourly(*tag_lists):
     """Return the listing of snapshots that were taken an hour apart. Their IDs count from 0, the oldest."""
-    return listing.listed([snapshot(n, f"2026-11-28T{n:02}:00:00Z", *tags.split()) for n, tags in enumerate(tag_lists)])
+    return listing.list_backups(
+        [snapshot(n, f"2026-11-28T{n:02}:00:00Z", *tags.split()) for n, tags in enumerate(tag_lists)]
+    )
 
 
 @pytest.mark.parametrize(

@@ -93,12 +93,12 @@ def test_metrics_reflect_job_state(change, name, value):
 class Job(types.SimpleNamespace):
     """A fake job. `found` is the list of snapshots, or an exception to raise."""
 
-    def __init__(self, folder, found=(), file=""):
+    def __init__(self, directory, found=(), file=""):
         config = {"deployment": "cache", "series": "cache", "host": "redis2", "sentinels": False}
         super().__init__(**config, schedule="hourly", verify="weekly", metrics=file, facts={}, found=found, cleaned=0)
-        self.aof, self.verb, self.has_slots = {}, "take", False
+        self.aof, self.operation, self.has_slots = {}, "take", False
         self.restic = types.SimpleNamespace(snapshots=self.snapshots)
-        self.path = lambda *names: str(folder.joinpath(*names))
+        self.path = lambda *names: str(directory.joinpath(*names))
         self.locked = contextlib.nullcontext
 
     def snapshots(self, series):
@@ -107,7 +107,7 @@ class Job(types.SimpleNamespace):
             raise self.found
         return self.found
 
-    def remembered(self):
+    def load_state(self):
         return self.facts
 
     def remember(self, **facts):
@@ -152,21 +152,21 @@ def test_saves_job_state_if_metrics_are_disabled(tmp_path):
 def test_reports_highest_latency_during_backup(tmp_path, monkeypatch):
     answers = {"persistence": {}, "memory": {"used_memory": 9}, "keyspace": {"db0": {"keys": 1}}}
     runs = []
-    monkeypatch.setattr(take, "_whose", lambda _job: Election(True, "replica", "redis2 is a replica"))
-    monkeypatch.setattr(take, "connect", lambda _job: lambda _number: types.SimpleNamespace(info=answers.get))
+    monkeypatch.setattr(take, "_elect_source", lambda _job: Election(True, "replica", "redis2 is a replica"))
+    monkeypatch.setattr(take, "make_connector", lambda _job: lambda _number: types.SimpleNamespace(info=answers.get))
     monkeypatch.setattr(rdb, "fetch", lambda *_: {"mean": 0.1, "worst": 0.25})
-    monkeypatch.setattr(rdb, "room", lambda *_: None)
-    monkeypatch.setattr(samples, "draw", lambda *_: {})
-    monkeypatch.setattr(take, "noted", lambda *_, **more: {"keys": 1, "role": "replica", "bytes": 9, **more})
-    monkeypatch.setattr(take, "store", lambda *_: "4e00c3e738f4")
-    monkeypatch.setattr(take, "_forget", lambda _job: None)
+    monkeypatch.setattr(rdb, "require_free_space", lambda *_: None)
+    monkeypatch.setattr(samples, "sample_keys", lambda *_: {})
+    monkeypatch.setattr(take, "write_manifest", lambda *_, **more: {"keys": 1, "role": "replica", "bytes": 9, **more})
+    monkeypatch.setattr(take, "upload_snapshot", lambda *_: "4e00c3e738f4")
+    monkeypatch.setattr(take, "_apply_retention", lambda _job: None)
     monkeypatch.setattr(metrics, "report", lambda _job, run: runs.append(run))
     job = Job(tmp_path)
     assert take.main(job)["text"] == Message("BACKUP_CREATE", 1, "redis2", "replica", 9) and job.cleaned == 1
     assert [runs[0][name] for name in ("ok", "took", "worst", "reachable")] == [True, True, 0.25, True]
     assert not (tmp_path / "copy").exists()
     # An instance that is not elected keeps its last measurement.
-    monkeypatch.setattr(take, "_whose", lambda _job: Election(False, "primary", "not elected"))
+    monkeypatch.setattr(take, "_elect_source", lambda _job: Election(False, "primary", "not elected"))
     assert take.main(job)["text"] == Message("BACKUP_SKIPPED", "not elected") and "worst" not in runs[1]
 
 

@@ -78,10 +78,10 @@ def test_rejects_checker_output_without_key_count(check_rdb):
 
 
 def test_refuses_download_without_enough_disk_space(monkeypatch):
-    monkeypatch.setattr(rdb.shutil, "disk_usage", lambda _folder: types.SimpleNamespace(free=rdb.SPARE + 1000))
-    rdb.room("/srv/copy/dump.rdb", 1000)
+    monkeypatch.setattr(rdb.shutil, "disk_usage", lambda _directory: types.SimpleNamespace(free=rdb.SPARE_BYTES + 1000))
+    rdb.require_free_space("/srv/copy/dump.rdb", 1000)
     with raises(BackupFailed, "BACKUP_NO_SPACE", "/srv/copy", [256, 257]):
-        rdb.room("/srv/copy/dump.rdb", 1 << 20)
+        rdb.require_free_space("/srv/copy/dump.rdb", 1 << 20)
 
 
 # -- Download

@@ -2,7 +2,11 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import sets
-from ansible_collections.cistern.core.plugins.module_utils.backup.redis.listing import chosen, listed, usable
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis.listing import (
+    filter_usable,
+    list_backups,
+    select_backup,
+)
 from messages import raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
@@ -19,7 +23,7 @@ def make_snapshot(name, slots, moment=NOON, second=1, **tags):
 
 
 def test_merges_shard_snapshots_of_one_set():
-    [found] = listed([make_snapshot(str(number), slots, second=number) for number, slots in enumerate(SHARDS)])
+    [found] = list_backups([make_snapshot(str(number), slots, second=number) for number, slots in enumerate(SHARDS)])
     assert (found["id"], found["keys"], found["bytes"]) == ("6b0ac240", 30, 300) and int(found["id"], 16) == NOON
     assert "3" in found["host"].split() and found["at"] == NOON and not found["verified"] and found["lacks"] == []
     assert {part["id"]: part["slots"] for part in found["parts"]} == {
@@ -31,20 +35,22 @@ def test_timestamp_never_selects_an_incomplete_set():
     later = NOON + 3600
     complete = [make_snapshot(str(number), slots) for number, slots in enumerate(SHARDS)]
     partial = [make_snapshot("8", SHARDS[0], later), make_snapshot("9", SHARDS[2], later)]
-    found = listed([*complete, *partial])
-    assert found[0]["lacks"] == [SHARDS[1]] and usable(found) == found[1:]
-    assert chosen(found, "latest")["id"] == chosen(found, str(later + 60))["id"] == sets.name_of(NOON)
+    found = list_backups([*complete, *partial])
+    assert found[0]["lacks"] == [SHARDS[1]] and filter_usable(found) == found[1:]
+    assert (
+        select_backup(found, "latest")["id"] == select_backup(found, str(later + 60))["id"] == sets.format_set_id(NOON)
+    )
     # Its ID still selects it, and the restore then refuses it.
-    assert chosen(found, sets.name_of(later))["lacks"] == [SHARDS[1]]
+    assert select_backup(found, sets.format_set_id(later))["lacks"] == [SHARDS[1]]
     with raises(BackupFailed, "BACKUP_REPOSITORY_EMPTY"):
-        chosen(listed(partial), "latest")
+        select_backup(list_backups(partial), "latest")
 
 
 def test_migrated_slot_comes_from_later_snapshot():
-    found = listed([make_snapshot("1", "0-9999", second=1), make_snapshot("2", "9000-16383", second=2)])[0]
+    found = list_backups([make_snapshot("1", "0-9999", second=1), make_snapshot("2", "9000-16383", second=2)])[0]
     assert {part["id"]: part["slots"] for part in found["parts"]} == {"1": ["0-8999"], "2": ["9000-16383"]}
     # A slot that migrated in the other direction is in neither snapshot.
-    found = listed([make_snapshot("1", "0-8999", second=2), make_snapshot("2", "10000-16383", second=1)])[0]
+    found = list_backups([make_snapshot("1", "0-8999", second=2), make_snapshot("2", "10000-16383", second=1)])[0]
     assert found["lacks"] == ["9000-9999"]
 
 
@@ -54,15 +60,18 @@ def test_duplicate_shard_snapshot_counts_once():
         make_snapshot("2", "0-9999", second=2),
         make_snapshot("3", "10000-16383"),
     ]
-    found = listed(twice)[0]
+    found = list_backups(twice)[0]
     assert sorted(part["id"] for part in found["parts"]) == ["2", "3"] and found["keys"] == 20
 
 
 def test_encodes_several_slot_ranges_in_one_tag():
     slots = ["0-5460", "7000", "9000-9001"]
-    assert sets.tag(slots) == "0-5460+7000+9000-9001" and sets.ranges_of({"slots": sets.tag(slots)}) == slots
-    assert sets.ranges_of({"slots": ""}) == [] and not sets.serves_first([])
-    assert sets.serves_first(slots) and not sets.serves_first(["1-5460"])
+    assert (
+        sets.format_slots_tag(slots) == "0-5460+7000+9000-9001"
+        and sets.parse_slots_tag({"slots": sets.format_slots_tag(slots)}) == slots
+    )
+    assert sets.parse_slots_tag({"slots": ""}) == [] and not sets.has_first_slot([])
+    assert sets.has_first_slot(slots) and not sets.has_first_slot(["1-5460"])
 
 
 def test_aof_range_of_set_is_intersection_of_shard_ranges():
@@ -71,21 +80,21 @@ def test_aof_range_of_set_is_intersection_of_shard_ranges():
         make_snapshot(str(number), slots, aof_since=since, aof_until=until)
         for number, (slots, (since, until)) in enumerate(zip(SHARDS, reach))
     ]
-    found = listed(copies)
+    found = list_backups(copies)
     assert (found[0]["aof_since"], found[0]["aof_until"]) == (NOON - 300, NOON - 3)
-    assert chosen(found, str(NOON - 200))["moment"] == NOON - 200
+    assert select_backup(found, str(NOON - 200))["moment"] == NOON - 200
     del copies[1]["tags"][-2:]
-    assert "aof_since" not in listed(copies)[0]
+    assert "aof_since" not in list_backups(copies)[0]
 
 
 def test_assigns_each_snapshot_to_one_shard_after_resharding():
-    backup = listed([make_snapshot(str(number), slots) for number, slots in enumerate(SHARDS)])[0]
+    backup = list_backups([make_snapshot(str(number), slots) for number, slots in enumerate(SHARDS)])[0]
     now = (["0-4095"], ["4096-8191"], ["8192-12287"], ["12288-16383"])
-    found = [[part["id"] for part in sets.parts_of(backup, slots)] for slots in now]
+    found = [[part["id"] for part in sets.find_assigned_parts(backup, slots)] for slots in now]
     assert found == [["0"], ["1"], ["2"], []]
-    assert sets.parts_of({"id": "3810fb4c"}, ["0-16383"]) == []
+    assert sets.find_assigned_parts({"id": "3810fb4c"}, ["0-16383"]) == []
 
 
 def test_safety_backup_is_selected_only_by_id():
-    found = listed([make_snapshot(str(number), slots, kept=True) for number, slots in enumerate(SHARDS)])
-    assert found[0]["kept"] and usable(found) == [] and chosen(found, "6b0ac240")["keys"] == 30
+    found = list_backups([make_snapshot(str(number), slots, kept=True) for number, slots in enumerate(SHARDS)])
+    assert found[0]["kept"] and filter_usable(found) == [] and select_backup(found, "6b0ac240")["keys"] == 30

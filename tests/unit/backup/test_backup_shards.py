@@ -31,7 +31,7 @@ class FakeCluster:
         monkeypatch.setattr(shards.connection, "connect", self.connect)
         monkeypatch.setattr(shards.time, "sleep", self.sleep)
         monkeypatch.setattr(shards.time, "monotonic", lambda: self.slept)
-        monkeypatch.setattr(shards, "sync_probe", lambda *_: lambda node: int(node["host"][4:]) not in self.gone)
+        monkeypatch.setattr(shards, "make_sync_probe", lambda *_: lambda node: int(node["host"][4:]) not in self.gone)
 
     def sleep(self, seconds):
         self.slept += seconds
@@ -74,7 +74,7 @@ def job(number):
 
 
 def run_election(fake_cluster, number):
-    return shards.elected(job(number), fake_cluster.client(number))
+    return shards.elect_backup_source(job(number), fake_cluster.client(number))
 
 
 def test_elects_one_instance_per_shard_preferring_replicas(fake_cluster):
@@ -102,11 +102,11 @@ def test_skips_node_without_slots(fake_cluster):
 def test_waits_for_slot_migrations_on_all_nodes(fake_cluster):
     fake_cluster.marks = {2: "[9000->-id1]"}
     with raises(BackupFailed, "BACKUP_SLOTS_MIGRATING", "feed2"):
-        shards.at_rest(job(3))
+        shards.wait_for_migrations(job(3))
     assert 900 <= fake_cluster.slept < 910
     # An unreachable node's migrations end when its replica is promoted.
     fake_cluster.gone = [2]
-    assert shards.at_rest(job(3)).moving == []
+    assert shards.wait_for_migrations(job(3)).moving == []
 
 
 def test_repeats_copy_if_slots_migrated_meanwhile(fake_cluster):
@@ -118,7 +118,7 @@ def test_repeats_copy_if_slots_migrated_meanwhile(fake_cluster):
             fake_cluster.slots = {1: "0-8000", 2: "8001-16383"}
         return len(copies)
 
-    found, more = shards.copied_at_rest(job(3), fake_cluster.client(3), copy)
+    found, more = shards.copy_without_migration(job(3), fake_cluster.client(3), copy)
     assert found == 2 and more["slots"] == "0-8000" and len(more["cluster"]) == 4
 
     def moving():
@@ -126,7 +126,7 @@ def test_repeats_copy_if_slots_migrated_meanwhile(fake_cluster):
         fake_cluster.slots = {1: f"0-{len(copies)}", 2: f"{len(copies) + 1}-16383"}
 
     with raises(BackupFailed, "BACKUP_SLOTS_MOVED", 3):
-        shards.copied_at_rest(job(3), fake_cluster.client(3), moving)
+        shards.copy_without_migration(job(3), fake_cluster.client(3), moving)
 
 
 def test_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch):
@@ -139,8 +139,8 @@ def test_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch):
 
 
 def test_safety_backup_uses_all_primaries(fake_cluster):
-    assert [node["host"] for node in shards.primaries(job(3))] == ["feed1", "feed2"]
+    assert [node["host"] for node in shards.find_primaries(job(3))] == ["feed1", "feed2"]
     strange = job(3)
     strange.nodes = [NODES[0], NODES[2]]
     with raises(BackupFailed, "BACKUP_UNKNOWN_NODE"):
-        shards.primaries(strange)
+        shards.find_primaries(strange)

@@ -32,7 +32,7 @@ def test_serializes_binary_keys():
     ],
 )
 def test_samples_match_on_value_and_expiry_time(one, other, same):
-    assert samples.same(one, other) is same
+    assert samples.is_same(one, other) is same
 
 
 class Server:
@@ -76,37 +76,37 @@ def test_digest_includes_absolute_expiry_time(monkeypatch):
 
 def test_samples_in_proportion_to_database_size():
     servers = {0: Server({b"a": (b"x", None)}), 2: Server({b"b": (b"x", None)}), 3: Server({b"c": (b"x", None)})}
-    found = samples.draw(servers.get, {0: 900, 2: 100, 3: 1})
+    found = samples.sample_keys(servers.get, {0: 900, 2: 100, 3: 1})
     assert {number: server.draws for number, server in servers.items()} == {0: 179, 2: 19, 3: 1}
     assert set(found) == {(0, b"a"), (2, b"b"), (3, b"c")}
-    assert samples.draw(servers.get, {}) == {} and samples.draw({0: Server()}.get, {0: 1}) == {}
+    assert samples.sample_keys(servers.get, {}) == {} and samples.sample_keys({0: Server()}.get, {0: 1}) == {}
 
 
 def test_skips_large_values():
-    sizes = {b"a": samples.LARGEST, b"b": samples.LARGEST + 1}
+    sizes = {b"a": samples.MAX_VALUE_BYTES, b"b": samples.MAX_VALUE_BYTES + 1}
     server = Server(dict.fromkeys(sizes, (b"x", None)), sizes=sizes)
-    assert set(samples.draw({0: server}.get, {0: 2})) == {(0, b"a")} and samples.LARGEST == 1024 * 1024
+    assert set(samples.sample_keys({0: server}.get, {0: 2})) == {(0, b"a")} and samples.MAX_VALUE_BYTES == 1024 * 1024
 
 
 def test_discards_samples_that_changed():
     server = Server({b"a": (b"x", None), b"b": (b"x", 100), b"c": (b"x", None), b"d": (b"x", None)})
-    drawn = samples.draw({0: server}.get, {0: 4})
+    drawn = samples.sample_keys({0: server}.get, {0: 4})
     server.keys.update({b"a": (b"other", None), b"b": (b"x", 200)})
     del server.keys[b"c"]
-    assert set(samples.unchanged({0: server}.get, drawn)) == {(0, b"d")}
+    assert set(samples.filter_unchanged({0: server}.get, drawn)) == {(0, b"d")}
 
 
 def test_formats_up_to_three_example_keys():
     drawn = {(0, b"a"): 1, (1, b"\xff"): 1, (2, b"c"): 1, (3, b"d"): 1}
-    assert samples.some_of({(1, b"\xff"): 1}) == "\ufffd (db 1)"
-    assert len(samples.some_of(drawn).split(", ")) == 3
+    assert samples.format_examples({(1, b"\xff"): 1}) == "\ufffd (db 1)"
+    assert len(samples.format_examples(drawn).split(", ")) == 3
 
 
 def test_digest_ignores_order_of_hashes_and_sets():
     """Hash table order depends on a per-process random seed."""
 
     def digest(kind, found):
-        return value.digest(lambda command, *_words: kind if command == "TYPE" else found, "k")
+        return value.hash_value(lambda command, *_words: kind if command == "TYPE" else found, "k")
 
     assert digest("hash", [b"a", b"1", b"b", b"2"]) == digest("hash", [b"b", b"2", b"a", b"1"])
     assert digest("hash", [b"a", b"1", b"b", b"2"]) != digest("hash", [b"a", b"2", b"b", b"1"])
@@ -143,7 +143,7 @@ def manifest(count=1000, after=None, sample=(), **more):
     ],
 )
 def test_every_key_must_be_loaded_or_expired(loaded, messages):
-    assert list(verify.differences(FakeTemporaryServer({0: Server(count=1000)}, loaded), manifest())) == messages
+    assert list(verify.find_differences(FakeTemporaryServer({0: Server(count=1000)}, loaded), manifest())) == messages
 
 
 @pytest.mark.parametrize(
@@ -167,12 +167,12 @@ def test_every_key_must_be_loaded_or_expired(loaded, messages):
     ],
 )
 def test_key_counts_must_match_within_tolerance(has, overrides, messages):
-    assert list(verify.differences(FakeTemporaryServer({0: Server(count=has)}), manifest(**overrides))) == messages
+    assert list(verify.find_differences(FakeTemporaryServer({0: Server(count=has)}), manifest(**overrides))) == messages
 
 
 def test_reports_database_missing_from_manifest():
     server = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 1000}, "db5": {"keys": 101}})
-    assert list(verify.differences(FakeTemporaryServer({0: server}), manifest())) == [
+    assert list(verify.find_differences(FakeTemporaryServer({0: server}), manifest())) == [
         Message("BACKUP_DATABASE_SIZE_MISMATCH", [5, 101, 0, 0])
     ]
 
@@ -185,21 +185,23 @@ def make_samples(keys):
 def test_reports_changed_values():
     original = {b"a": (b"x", None), b"b": (b"x", 500), b"c": (b"x", None), b"d": (b"x", None)}
     sample = make_samples(original)
-    assert list(verify.differences(FakeTemporaryServer({0: Server(original, 1000)}), manifest(sample=sample))) == []
+    assert (
+        list(verify.find_differences(FakeTemporaryServer({0: Server(original, 1000)}), manifest(sample=sample))) == []
+    )
     changed = {**original, b"a": (b"y", None), b"b": (b"x", None)}
     del changed[b"c"]
-    [message] = verify.differences(FakeTemporaryServer({0: Server(changed, 1000)}), manifest(sample=sample))
+    [message] = verify.find_differences(FakeTemporaryServer({0: Server(changed, 1000)}), manifest(sample=sample))
     assert message == Message("BACKUP_VALUE_MISMATCH", [3, 4], "a (db 0)")
 
 
 def test_ignores_expired_sample():
     sample = make_samples({b"a": (b"x", 1), b"b": (b"x", 10)})
-    [message] = verify.differences(FakeTemporaryServer({0: Server(count=1000)}), manifest(sample=sample))
+    [message] = verify.find_differences(FakeTemporaryServer({0: Server(count=1000)}), manifest(sample=sample))
     assert message == Message("BACKUP_VALUE_MISMATCH", [1, 2], "b (db 0)")
 
 
 def test_ignores_value_differences_across_redis_versions():
     changed = FakeTemporaryServer({0: Server({b"a": (b"y", None)}, 1000)})
     recorded = manifest(sample=make_samples({b"a": (b"x", None)}))
-    assert len(list(verify.differences(changed, recorded))) == 1
-    assert list(verify.differences(changed, {**recorded, "redis": "7.2.4"})) == []
+    assert len(list(verify.find_differences(changed, recorded))) == 1
+    assert list(verify.find_differences(changed, {**recorded, "redis": "7.2.4"})) == []

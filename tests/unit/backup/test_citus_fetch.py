@@ -8,11 +8,11 @@ import types
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus import fetch, nodes, trial, verify
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import fetch, nodes, temporary_postgres, verify
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged, NotReachable
-from backup_jobs import Job
+from fake_backup_job import Job
 from messages import Message, raises
-from stanzas import NOON, Repository, backup, stanza
+from pgbackrest_fakes import NOON, Repository, backup, stanza
 
 FULL, LATER = backup("20261128-120000F"), backup("20261129-120000F", at=NOON + 86400, lsn="0/6000100")
 COUNTED = {"group": 1, "tables": {"messages": 7, "users": 2}, "missing": []}
@@ -25,9 +25,9 @@ def fake_server(monkeypatch):
     found = types.SimpleNamespace(counted=dict(COUNTED), settled=None)
 
     class Trial:
-        def __init__(self, folder, binaries, work, database):
+        def __init__(self, directory, binaries, work, database):
             assert (binaries, database) == ("/usr/lib/postgresql/15/bin", "chat") and Path(work).name == "trial"
-            found.folder = folder
+            found.directory = directory
 
         def __enter__(self):
             return self
@@ -41,19 +41,19 @@ def fake_server(monkeypatch):
         def settle(self, addresses):
             found.settled = addresses
 
-    monkeypatch.setattr(fetch, "Trial", Trial)
+    monkeypatch.setattr(fetch, "TemporaryServer", Trial)
     return found
 
 
 def request(tmp_path, **more):
     (tmp_path / "restored").mkdir(exist_ok=True)
-    known = {"folder": str(tmp_path / "restored"), "tablespaces": "/x", "point": "noon", "timeline": 2, "group": 1}
+    known = {"directory": str(tmp_path / "restored"), "tablespaces": "/x", "point": "noon", "timeline": 2, "group": 1}
     return {**known, "label": FULL["label"], "addresses": {"1": ["10.0.0.2", 5432]}, **more}
 
 
 def test_restores_exactly_to_requested_point(tmp_path, fake_server):
     repository = Repository("db2")
-    assert fetch.restored(Job(tmp_path, repository), repository, request(tmp_path)) == COUNTED
+    assert fetch.restore_and_verify(Job(tmp_path, repository), repository, request(tmp_path)) == COUNTED
     [(command, *options)] = repository.calls
     assert command == "restore" and sorted(options) == [
         f"--pg1-path={tmp_path}/restored",
@@ -70,7 +70,7 @@ def test_restores_exactly_to_requested_point(tmp_path, fake_server):
 def test_fetch_returns_row_counts(tmp_path, fake_server, monkeypatch):
     job = Job(tmp_path, Repository("db2"))
     (tmp_path / "state/request.json").write_text(json.dumps(request(tmp_path)), "utf-8")
-    monkeypatch.setattr(fetch, "repository", lambda job, _request: contextlib.nullcontext(job.pgbackrest))
+    monkeypatch.setattr(fetch, "open_repository", lambda job, _request: contextlib.nullcontext(job.pgbackrest))
     assert fetch.main(job) == {"text": Message("RESTORE_FETCH", "noon", [2, 9]), **COUNTED}
 
 
@@ -84,7 +84,7 @@ def test_fetch_returns_row_counts(tmp_path, fake_server, monkeypatch):
 def test_rejects_wrong_node_group_and_missing_shards(tmp_path, fake_server, counted, why):
     fake_server.counted.update(counted)
     with raises(BackupFailed, *why):
-        fetch.restored(Job(tmp_path, Repository("db2")), Repository("db2"), request(tmp_path))
+        fetch.restore_and_verify(Job(tmp_path, Repository("db2")), Repository("db2"), request(tmp_path))
     assert fake_server.settled is None
 
 
@@ -104,7 +104,7 @@ def test_interrupted_restore_resumes_or_starts_over(tmp_path, fake_server, files
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text("", "utf-8")
     repository = Repository("db2")
-    fetch.restored(Job(tmp_path, repository), repository, request(tmp_path))
+    fetch.restore_and_verify(Job(tmp_path, repository), repository, request(tmp_path))
     assert ("--delta" in repository.calls[0]) is resumes
     # The temporary server was killed together with the job.
     assert "postmaster.pid" not in os.listdir(tmp_path / "restored")
@@ -118,7 +118,7 @@ def test_interrupted_restore_resumes_or_starts_over(tmp_path, fake_server, files
 def run_verify(tmp_path, fake_server, monkeypatch):
     """Return a function (points, backups, free, **fails) that verifies db2 and returns (message, restore call)."""
     (tmp_path / "data").mkdir()
-    monkeypatch.setattr(nodes, "alone", lambda _job: contextlib.nullcontext(""))
+    monkeypatch.setattr(nodes, "cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
 
     def run(points=(), backups=(FULL, LATER), free=1 << 40, **fails):
         monkeypatch.setattr(verify.shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free))
@@ -138,7 +138,7 @@ def test_verifies_newest_backup_that_precedes_a_restore_point(run_verify):
     text, words = run_verify([("noon", "0/4000000")])
     assert text == Message("BACKUP_VERIFY", "20261128-120000F", "noon", [2, 9])
     assert {"--target=noon", "--set=20261128-120000F", "--target-timeline=1"} <= set(words)
-    assert (run := run_verify.job.remembered()["verify"])["ok"] is True and run["verified"] == run["at"]
+    assert (run := run_verify.job.load_state()["verify"])["ok"] is True and run["verified"] == run["at"]
 
 
 def test_verifies_to_end_of_backup_without_restore_point(run_verify):
@@ -161,7 +161,7 @@ def test_verification_fails_without_backup_or_disk_space(run_verify, options, wh
 def test_unreachable_repository_is_not_reported_as_corruption(run_verify, error, is_ok):
     with pytest.raises(type(error)):
         run_verify(restore=error)
-    facts = run_verify.job.remembered()
+    facts = run_verify.job.load_state()
     assert (facts["verify"].get("ok", True), facts["reachable"]) == (is_ok, not is_ok)
 
 
@@ -184,15 +184,20 @@ def test_unreachable_repository_is_not_reported_as_corruption(run_verify, error,
 )
 def test_reports_why_temporary_server_exited(tmp_path, log, why):
     (tmp_path / "log").write_text(log, "utf-8")
-    assert trial._reason(tmp_path / "log") == why
+    assert temporary_postgres._describe_exit(tmp_path / "log") == why
 
 
 def test_temporary_server_uses_limits_from_control_file(monkeypatch):
     shown = (
         "max_connections setting:              910\nmax_prepared_xacts setting:   400\nwal_level setting:  logical\n"
     )
-    monkeypatch.setattr(trial.subprocess, "run", lambda words, **_: subprocess.CompletedProcess(words, 0, shown, ""))
-    assert trial._limits("/bin", "/data") == {"max_connections": "910", "max_prepared_transactions": "400"}
+    monkeypatch.setattr(
+        temporary_postgres.subprocess, "run", lambda words, **_: subprocess.CompletedProcess(words, 0, shown, "")
+    )
+    assert temporary_postgres._read_limits("/bin", "/data") == {
+        "max_connections": "910",
+        "max_prepared_transactions": "400",
+    }
 
 
 def test_counts_shards_by_table_and_detects_missing_shards(monkeypatch, tmp_path):
@@ -203,9 +208,11 @@ def test_counts_shards_by_table_and_detects_missing_shards(monkeypatch, tmp_path
         {"name": "messages_102", "table": "messages_102", "counts": False},
         {"name": "notes_2026", "table": "notes_2026", "counts": True},
     ]
-    rows = {trial.SHARDS: shards, trial.TABLES: tables}
-    monkeypatch.setattr(trial.client, "connect", lambda _where: types.SimpleNamespace(close=lambda: None))
-    monkeypatch.setattr(trial.client, "rows", lambda _connection, query: rows[query])
-    monkeypatch.setattr(trial.client, "value", lambda _connection, query: 1 if "groupid" in query else 5)
-    found = trial.Trial(str(tmp_path), "/bin", str(tmp_path), "chat").count()
+    rows = {temporary_postgres.SHARDS: shards, temporary_postgres.TABLES: tables}
+    monkeypatch.setattr(temporary_postgres.client, "connect", lambda _where: types.SimpleNamespace(close=lambda: None))
+    monkeypatch.setattr(temporary_postgres.client, "fetch_rows", lambda _connection, query: rows[query])
+    monkeypatch.setattr(
+        temporary_postgres.client, "fetch_value", lambda _connection, query: 1 if "groupid" in query else 5
+    )
+    found = temporary_postgres.TemporaryServer(str(tmp_path), "/bin", str(tmp_path), "chat").count()
     assert found == {"group": 1, "tables": {"messages": 5, "notes_2026": 5}, "missing": ["messages_103"]}

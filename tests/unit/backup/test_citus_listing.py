@@ -3,10 +3,10 @@
 import json
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus import listing, reach
-from backup_jobs import Job
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import base_backup, listing
+from fake_backup_job import Job
 from messages import Message
-from stanzas import NOON, Repository, backup, stanza
+from pgbackrest_fakes import NOON, Repository, backup, stanza
 
 FULL = backup("20261128-120000F")
 
@@ -19,13 +19,13 @@ def test_lists_points_newest_first_with_their_cluster():
         "db1": stanza("db1", {**FULL, "annotation": noted}, backup("20261129-120000F")),
         "test1": stanza("test1", {**FULL, "annotation": other}),
     }
-    listed = listing.points(found)
+    listed = listing.list_points(found)
     assert [(each["name"], each["of"]) for each in listed] == [("evening", "db1"), ("noon", "test1"), ("noon", "db1")]
     assert listed[0]["nodes"] == record["nodes"]
 
 
 def test_lists_backup_with_its_stop_position():
-    found = listing.backups(
+    found = listing.list_backups(
         {"db1": stanza("db1", backup("20261128-120000F", timeline=18, lsn="0/3000100", error=True))}
     )
     expected = {"label": "20261128-120000F", "type": "full", "at": NOON, "timeline": 18, "lsn": "0/3000100"}
@@ -43,14 +43,16 @@ def test_list_operation_reads_repository(tmp_path):
 def test_opens_source_repository_with_private_files(tmp_path, monkeypatch):
     monkeypatch.setattr(listing, "SOURCE", str(tmp_path / "source"))
     job = Job(tmp_path, Repository("db1"))
-    with listing.repository(job, {"source": {"conf": "geheim", "ssh-key": "geheim-2"}, "stanza": "prod1"}) as found:
+    with listing.open_repository(
+        job, {"source": {"conf": "geheim", "ssh-key": "geheim-2"}, "stanza": "prod1"}
+    ) as found:
         assert (found.config, found.stanza) == (str(tmp_path / "source/conf"), "prod1")
         for name, text in (("conf", "geheim"), ("ssh-key", "geheim-2")):
             path = tmp_path / "source" / name
             assert path.read_text("utf-8") == text and path.stat().st_mode & 0o777 == 0o600
     # The node's own repository, with its own stanza or that of another node.
     for request, own in (({}, "db1"), ({"stanza": "db2"}, "db2")):
-        with listing.repository(job, request) as found:
+        with listing.open_repository(job, request) as found:
             assert (found.config, found.stanza) == ("/etc/x.conf", own)
 
 
@@ -61,7 +63,7 @@ def test_opens_source_repository_with_private_files(tmp_path, monkeypatch):
     ("lsn", "number"), [("0/0", 0), ("0/4028170", 67273072), ("1/0", 1 << 32), ("A/FFFFFFFF", (11 << 32) - 1)]
 )
 def test_parses_lsn(lsn, number):
-    assert reach.position(lsn) == number
+    assert base_backup.parse_lsn(lsn) == number
 
 
 BACKUPS = [
@@ -88,19 +90,19 @@ BACKUPS = [
     ],
 )
 def test_base_backup_must_precede_point_in_timeline_history(timeline, lsn, history, label):
-    found = reach.backup_for(["db1", timeline, lsn, history], BACKUPS, 5)
+    found = base_backup.find_base_backup(["db1", timeline, lsn, history], BACKUPS, 5)
     assert (found and found["label"]) == label
 
 
 def test_uses_backup_with_checksum_errors_as_last_resort():
     damaged = [{**each, "error": each["label"] != "a"} for each in BACKUPS]
-    assert reach.backup_for(["db1", 1, "0/9000000", []], damaged, 5)["label"] == "a"
-    assert reach.backup_for(["db1", 1, "0/9000000", []], damaged[1:], 5)["label"] == "b"
+    assert base_backup.find_base_backup(["db1", 1, "0/9000000", []], damaged, 5)["label"] == "a"
+    assert base_backup.find_base_backup(["db1", 1, "0/9000000", []], damaged[1:], 5)["label"] == "b"
 
 
 def test_ignores_backup_taken_after_the_point():
     node, later = (
         ["db1", 1, "0/9000000", []],
-        {"label": "later", "at": 9 + reach.CLOCK_SECONDS, "timeline": 1, "lsn": "0/3000100"},
+        {"label": "later", "at": 9 + base_backup.CLOCK_SKEW_SECONDS, "timeline": 1, "lsn": "0/3000100"},
     )
-    assert [reach.backup_for(node, [*BACKUPS, later], at)["label"] for at in (8, 9)] == ["b", "later"]
+    assert [base_backup.find_base_backup(node, [*BACKUPS, later], at)["label"] for at in (8, 9)] == ["b", "later"]

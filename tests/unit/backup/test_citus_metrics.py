@@ -6,10 +6,10 @@ import sys
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import metrics
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NotReachable
-from backup_jobs import Job
-from stanzas import NOON, Repository, backup, stanza
+from fake_backup_job import Job
+from pgbackrest_fakes import NOON, Repository, backup, stanza
 
-PERIODS = {"period_seconds": 86400.0, "verify_period_seconds": 604800.0, "point_period_seconds": 3600.0}
+PERIODS = {"period_seconds": 86400.0, "verify_period_seconds": 604800.0, "restore_point_period_seconds": 3600.0}
 OLDER, NEWEST = backup("20261127-120000F", at=NOON - 86400, size=800), backup("20261128-120000F", size=900)
 FACTS = {
     "backups": [OLDER, NEWEST],
@@ -40,10 +40,10 @@ def test_each_metric_is_reported():
         "verify_run_timestamp_seconds": NOON + 120,
         "verify_success": 1,
         "verified_timestamp_seconds": NOON + 120,
-        "point_timestamp_seconds": NOON + 180,
-        "point_run_timestamp_seconds": NOON + 180,
-        "point_success": 1,
-        "point_shrunk_ratio": 1,
+        "restore_point_timestamp_seconds": NOON + 180,
+        "restore_point_run_timestamp_seconds": NOON + 180,
+        "restore_point_success": 1,
+        "restore_point_shrunk_ratio": 1,
         **PERIODS,
     }
     assert set(collect_metrics(FACTS)) == set(metrics.METRICS)
@@ -51,16 +51,20 @@ def test_each_metric_is_reported():
 
 def test_omits_backup_metrics_without_a_backup():
     found = collect_metrics({}, periods=dict.fromkeys(PERIODS))
-    assert (found["backups"], found["verified_timestamp_seconds"], found["point_timestamp_seconds"]) == (0, 0, 0)
+    assert (found["backups"], found["verified_timestamp_seconds"], found["restore_point_timestamp_seconds"]) == (
+        0,
+        0,
+        0,
+    )
     assert not {"timestamp_seconds", "bytes", "previous_bytes", "duration_seconds", *PERIODS} & set(found)
     assert {value for name, value in found.items() if name.endswith(("_success", "_reachable"))} == {1}
 
 
 def test_only_coordinator_reports_restore_points():
-    periods = {**PERIODS, "point_period_seconds": None}
+    periods = {**PERIODS, "restore_point_period_seconds": None}
     assert not POINT_METRICS & set(collect_metrics(FACTS, coordinates=False, periods=periods))
     # An unparsable schedule omits only the interval.
-    assert POINT_METRICS - set(collect_metrics(FACTS, periods=periods)) == {"point_period_seconds"}
+    assert POINT_METRICS - set(collect_metrics(FACTS, periods=periods)) == {"restore_point_period_seconds"}
 
 
 @pytest.mark.parametrize(
@@ -69,7 +73,7 @@ def test_only_coordinator_reports_restore_points():
         ({"run": {"ok": False}}, "run_success", 0),
         ({"check": {"ok": False}}, "check_success", 0),
         ({"verify": {"ok": False}}, "verify_success", 0),
-        ({"point": {"ok": False}}, "point_success", 0),
+        ({"point": {"ok": False}}, "restore_point_success", 0),
         ({"reachable": False}, "repository_reachable", 0),
         ({"backups": [NEWEST]}, "previous_bytes", None),
         ({"backups": [NEWEST]}, "bytes", 900),
@@ -107,7 +111,7 @@ def test_omits_interval_of_disabled_schedule(tmp_path, monkeypatch):
     file = tmp_path / "x.prom"
     for verify, coordinates in (("weekly", True), ("", False)):
         metrics.report(Job(tmp_path, Repository("db1"), metrics=str(file), verify=verify, coordinates=coordinates))
-        for name in ("verify_period_seconds", "point_period_seconds"):
+        for name in ("verify_period_seconds", "restore_point_period_seconds"):
             assert (f"cistern_citus_backup_{name}{{" in file.read_text("utf-8")) is coordinates
 
 

@@ -8,9 +8,9 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import nodes, point
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
-from backup_jobs import Job
+from fake_backup_job import Job
 from messages import Message, codes_in, raises
-from stanzas import Repository, backup, stanza
+from pgbackrest_fakes import Repository, backup, stanza
 
 ONE, TWO, THREE = (f"10.0.0.{number}" for number in (1, 2, 3))
 HISTORY = '1\t0/3000000\tno recovery target specified\n\n# a comment\n2\t0/5000000\tat restore point "noon"\n'
@@ -31,9 +31,9 @@ class Cluster:
         self.done, self.waits, self.busy = [], [], 0
 
     def on_all(self, _connection, command):
-        if command == point.SIZES:
+        if command == point.SIZES_QUERY:
             return {where: (group, [8192, 1]) for where, group in self.nodes.items()}
-        name = {point.BEFORE: "look", point.SWITCH: "switch", point.WAITS: "wait"}[command]
+        name = {point.POSITION_QUERY: "look", point.SWITCH_WAL_QUERY: "switch", point.UNARCHIVED_QUERY: "wait"}[command]
         self.done.append(name)
         values = {
             "look": lambda: {"timeline": "00000003", "lsn": "0/6000028", "history": HISTORY},
@@ -61,11 +61,11 @@ def cluster(monkeypatch, tmp_path):
     (tmp_path / "data").mkdir()
     found = Cluster(ONE, TWO)
     workers = [{"nodename": TWO, "nodeport": 5432}]
-    monkeypatch.setattr(nodes, "on_all", found.on_all)
+    monkeypatch.setattr(nodes, "query_all_nodes", found.on_all)
     monkeypatch.setattr(nodes, "connect", found.connect)
     monkeypatch.setattr(point.client, "run", found.run)
-    monkeypatch.setattr(point.client, "rows", lambda *_words: workers)
-    monkeypatch.setattr(point.client, "value", lambda *_words: found.version)
+    monkeypatch.setattr(point.client, "fetch_rows", lambda *_words: workers)
+    monkeypatch.setattr(point.client, "fetch_value", lambda *_words: found.version)
     monkeypatch.setattr(point.time, "sleep", lambda _seconds: None)
     found.version = "13.2-1"
     return found
@@ -91,8 +91,8 @@ def test_records_timeline_and_lsn_of_each_node(tmp_path, cluster):
     [record], labels = read_annotations(job)[0].values(), read_annotations(job)[1]
     history = [[1, "0/3000000"], [2, "0/5000000"]]
     assert record["nodes"] == {"0": ["db1", 3, "0/6000028", history], "1": ["db2", 3, "0/6000028", history]}
-    assert labels == ["--set=20261128-120000F"] and job.remembered()["points"] == {}
-    assert job.remembered()["point"]["ok"] is True
+    assert labels == ["--set=20261128-120000F"] and job.load_state()["points"] == {}
+    assert job.load_state()["point"]["ok"] is True
 
 
 def test_waits_until_all_nodes_have_archived_wal(tmp_path, cluster, monkeypatch):
@@ -105,7 +105,7 @@ def test_waits_until_all_nodes_have_archived_wal(tmp_path, cluster, monkeypatch)
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
     with raises(BackupFailed, "BACKUP_WAL_ARCHIVE_TIMEOUT", ONE, TWO):
         point.main(job)
-    assert job.remembered()["point"]["ok"] is False and read_annotations(job)[0] == {}
+    assert job.load_state()["point"]["ok"] is False and read_annotations(job)[0] == {}
 
 
 def test_refuses_point_if_node_is_not_in_inventory(tmp_path, cluster):
@@ -121,10 +121,10 @@ def test_defers_annotation_while_backup_is_running(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL), annotate=locked))
     write_request(job, name="noon")
     assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"])
-    assert list(job.remembered()["points"]) == ["noon"]
+    assert list(job.load_state()["points"]) == ["noon"]
     job.pgbackrest.fails, job.pgbackrest.calls = {}, []
     assert (
-        point.annotate(job) is True and list(read_annotations(job)[0]) == ["noon"] and job.remembered()["points"] == {}
+        point.annotate(job) is True and list(read_annotations(job)[0]) == ["noon"] and job.load_state()["points"] == {}
     )
     # No points are pending.
     assert point.annotate(job) is True and len(job.pgbackrest.calls) == 1
@@ -132,7 +132,7 @@ def test_defers_annotation_while_backup_is_running(tmp_path, cluster):
 
 def test_defers_annotation_until_first_backup(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1"))
-    assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"]) and len(job.remembered()["points"]) == 1
+    assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"]) and len(job.load_state()["points"]) == 1
 
 
 # -- Names
@@ -198,7 +198,7 @@ def test_lock_retries_time_out(monkeypatch, cluster):
     monkeypatch.setattr(nodes, "LOCK_SECONDS", -1)
     cluster.busy = 9
     with pytest.raises(Busy):
-        nodes.patiently(lambda: cluster.run(None, "SELECT citus_create_restore_point"))
+        nodes.retry_on_lock_timeout(lambda: cluster.run(None, "SELECT citus_create_restore_point"))
     assert cluster.done == ["try"]
 
 

@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.errors import 
     OtherCluster,
 )
 from messages import Message, raises
-from stanzas import backup, stanza
+from pgbackrest_fakes import backup, stanza
 
 
 @pytest.fixture

@@ -20,8 +20,8 @@ def clock(monkeypatch):
 
 
 def wait_for_creation(path, host, appears=False):
-    restic = types.SimpleNamespace(is_there=lambda _seconds: appears)
-    return repository._made_by_another(types.SimpleNamespace(nodes=NODES, host=host, shown=path, restic=restic))
+    restic = types.SimpleNamespace(repository_exists=lambda _seconds: appears)
+    return repository._wait_for_creation(types.SimpleNamespace(nodes=NODES, host=host, shown=path, restic=restic))
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def wait_for_creation(path, host, appears=False):
 def test_waits_for_each_preceding_machine(host, waits, clock):
     """A directory on a separate file system may be a shared mount. /proc simulates one."""
     assert wait_for_creation("/proc/backup", host) is False
-    assert sum(clock) == waits * repository.EACH_SECONDS
+    assert sum(clock) == waits * repository.DELAY_PER_HOST_SECONDS
     assert wait_for_creation("/proc/backup", host, appears=True) is (waits > 0)
 
 

@@ -143,7 +143,7 @@ def test_classifies_known_errors(monkeypatch, tmp_path, complaint, kind, meaning
     ],
 )
 def test_extracts_relevant_error_lines(complaint, words):
-    assert restic._complaint(restic._plain(complaint)) == words
+    assert restic._summarize_errors(restic._decode_errors(complaint)) == words
 
 
 @pytest.mark.parametrize(
@@ -163,10 +163,10 @@ def test_unresponsive_repository_times_out(monkeypatch, tmp_path, complaint, sen
 
 def test_existence_check_fails_for_unreachable_repository(monkeypatch, tmp_path):
     for answer, there in (((0, "{}", ""), True), ((1, "", ABSENT[0]), False)):
-        assert fake_restic(monkeypatch, tmp_path, answer)[0].is_there() is there
+        assert fake_restic(monkeypatch, tmp_path, answer)[0].repository_exists() is there
     for complaint in (UNREACHABLE[0], "Fatal: wrong password or no key found\n"):
         with pytest.raises(NotReachable):
-            fake_restic(monkeypatch, tmp_path, (1, "", complaint))[0].is_there()
+            fake_restic(monkeypatch, tmp_path, (1, "", complaint))[0].repository_exists()
 
 
 def test_init_tolerates_existing_repository(monkeypatch, tmp_path):

@@ -19,14 +19,14 @@ from messages import Message, expected, messages_in
 
 CASES = Cases("cache/events", "says", "deployments", "targets", "flush", "errors")
 BASELINE = cache_policy.BASELINE
-POLICY = cache_policy.resolved("cache", {}, BASELINE)
+POLICY = cache_policy.resolve_policy("cache", {}, BASELINE)
 
 
 @CASES.each
 def test_invalidation_request_matches_case_file(path):
     case = CASES.read(path)
     policies = {name: {**POLICY, "deployment": name} for name in case.get("deployments", ["cache"])}
-    request, errors = cache_events.request(case["says"], policies)
+    request, errors = cache_events.resolve_request(case["says"], policies)
     assert errors == expected(case.get("errors"))
     if errors:
         return
@@ -72,7 +72,7 @@ class Server:
 
 def run_module(monkeypatch, databases, check, **run_variables):
     """Run the module for a request, and return (steps, number of deleted keys by family)."""
-    [request, _errors] = cache_events.request(run_variables, {"cache": POLICY})
+    [request, _errors] = cache_events.resolve_request(run_variables, {"cache": POLICY})
     result = {}
     monkeypatch.setattr(cache_invalidate.connection, "connect", lambda *_words, db=0, **_options: Server(databases, db))
     params = {"targets": request["targets"], "flush": False, "addresses": ["a"], "port": 1, "password": "secret"}
@@ -105,11 +105,11 @@ def test_invalidates_a_family_in_every_database(monkeypatch):
 
 def test_key_count_deduplicates_only_a_bounded_number_of_keys(monkeypatch):
     """Beyond that bound, a key that SCAN repeats is counted twice. Real deletions are counted by the server."""
-    monkeypatch.setattr(invalidate, "KEPT", 2)
+    monkeypatch.setattr(invalidate, "MAX_REMEMBERED_KEYS", 2)
     monkeypatch.setattr(invalidate, "BATCH", 1)
     target = {"family": "message", "pattern": "message:{message_id}", "values": {}}
-    assert invalidate.count(Server({0: {b"message:1", b"message:2"}}), target)[0] == 2
-    assert invalidate.count(Server({0: {b"message:%d" % number for number in range(5)}}), target)[0] == 8
+    assert invalidate.count_keys(Server({0: {b"message:1", b"message:2"}}), target)[0] == 2
+    assert invalidate.count_keys(Server({0: {b"message:%d" % number for number in range(5)}}), target)[0] == 8
 
 
 @pytest.mark.parametrize(

@@ -28,7 +28,7 @@ def hosts_of(case):
 
 
 def check(hosts, cluster=None):
-    return cache_policy.check(hosts, role_files.options("cache"), BASELINE, cluster)
+    return cache_policy.check(hosts, role_files.load_options("cache"), BASELINE, cluster)
 
 
 @CASES.each
@@ -93,7 +93,7 @@ del CITUS_DATABASE["ca"]
     ],
 )
 def test_warming_database_defaults_to_the_citus_cluster(own, cluster, found):
-    assert cache_warming.database({"cache_warm_database": own}, cluster) == found
+    assert cache_warming.resolve_database({"cache_warm_database": own}, cluster) == found
 
 
 # -- The role's model
@@ -125,7 +125,7 @@ def find_file(units, suffix):
 
 
 def test_converts_numbers_from_the_command_line():
-    given = {"cache_warm_rate": "5000", "cache_warm_memory": "0.8", "cache_warm_query_seconds": "60"}
+    given = {"cache_warm_rate": "5000", "cache_warm_maxmemory_ratio": "0.8", "cache_warm_query_timeout": "60"}
     job = find_file(derive("units", {**QUERY, "every": "1h"}, **given), "cache-warm-redis.json")["vars"]["job"]
     assert (job["rate"], job["memory"], job["database"]["seconds"]) == (5000, 0.8, 60)
 

@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.cache import key_names as names
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import metrics, walk
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import key_scan, metrics
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
@@ -328,7 +328,7 @@ def test_number_of_tracked_unknown_patterns_is_bounded():
     ],
 )
 def test_key_names_are_escaped_truncated_and_generalized(key, shown, shape):
-    assert names.shown(key) == shown and names.shape(key) == shape
+    assert names.format_key(key) == shown and names.derive_pattern(key) == shape
 
 
 # -- Choosing the instance to scan
@@ -394,10 +394,10 @@ def test_sync_probe_accepts_only_an_authenticated_connected_replica(monkeypatch,
         return types.SimpleNamespace(info=lambda _section: replication_info)
 
     monkeypatch.setattr(connection, "connect", connect)
-    monkeypatch.setattr(election, "answers", lambda _node: True)
-    assert election.sync_probe("secret")(NODES[1]) == is_in_sync
-    monkeypatch.setattr(election, "answers", lambda _node: False)
-    assert not election.sync_probe("secret")(NODES[1])
+    monkeypatch.setattr(election, "is_reachable", lambda _node: True)
+    assert election.make_sync_probe("secret")(NODES[1]) == is_in_sync
+    monkeypatch.setattr(election, "is_reachable", lambda _node: False)
+    assert not election.make_sync_probe("secret")(NODES[1])
 
 
 def test_election_normalizes_ipv6_addresses():
@@ -422,7 +422,7 @@ def test_scans_the_primary_if_it_is_the_only_server():
     ],
 )
 def test_report_uses_the_named_or_the_only_deployment(named, policies, found):
-    deployment, errors = cache_members.request("cache_report", named, dict.fromkeys(policies.split(), {}))
+    deployment, errors = cache_members.select_deployment("cache_report", named, dict.fromkeys(policies.split(), {}))
     assert deployment == found and bool(errors) == (found is None)
 
 
@@ -435,13 +435,16 @@ def test_report_uses_the_named_or_the_only_deployment(named, policies, found):
     ],
 )
 def test_rejects_unknown_or_ambiguous_deployment(named, policies, error):
-    assert cache_members.request("cache_report", named, dict.fromkeys(policies.split(), {})) == (None, [error])
+    assert cache_members.select_deployment("cache_report", named, dict.fromkeys(policies.split(), {})) == (
+        None,
+        [error],
+    )
 
 
 def test_lists_the_announced_addresses_of_a_deployment():
     at = {"address": "10.0.0.1", "port": 6379}
     instances = {"a": {"deployment": "cache", "at": at}, "b": {"deployment": "sessions", "at": {**at, "port": 6380}}}
-    assert cache_members.nodes("cache", instances) == [{"host": "a", "address": "10.0.0.1", "port": 6379}]
+    assert cache_members.list_nodes("cache", instances) == [{"host": "a", "address": "10.0.0.1", "port": 6379}]
 
 
 # -- Server statistics
@@ -449,17 +452,17 @@ def test_lists_the_announced_addresses_of_a_deployment():
 
 def test_slow_log_entries_omit_argument_values():
     entry = [1, 1000, 20000, [b"SET", b"user_profile:7", b"secret", b"EX", b"5"], b"192.0.2.1:1", b""]
-    assert facts._slow(entry) == {"at": 1000, "usec": 20000, "command": Text("set user_profile:7", 3)}
-    assert "secret" not in str(facts._slow(entry))
+    assert facts._parse_slow_entry(entry) == {"at": 1000, "usec": 20000, "command": Text("set user_profile:7", 3)}
+    assert "secret" not in str(facts._parse_slow_entry(entry))
     entry[3] = [b"EVAL", b"return 'secret'", b"0"]
-    assert facts._slow(entry)["command"] == Text("eval", 2)
-    assert "secret" not in str(facts._slow(entry))
+    assert facts._parse_slow_entry(entry)["command"] == Text("eval", 2)
+    assert "secret" not in str(facts._parse_slow_entry(entry))
 
 
 def test_hit_count_excludes_lookups_by_the_scan():
     info = {"keyspace_hits": 500, "cmdstat_pttl": {"calls": 200}, "cmdstat_type": {"calls": 200}}
-    assert facts.hits(info) == 100
-    assert facts.rate(1, 3) == 0.25 and facts.rate(0, 0) is None
+    assert facts.count_hits(info) == 100
+    assert facts.compute_hit_rate(1, 3) == 0.25 and facts.compute_hit_rate(0, 0) is None
 
 
 def test_metrics_sum_the_scan_results_of_all_databases():
@@ -469,7 +472,7 @@ def test_metrics_sum_the_scan_results_of_all_databases():
     assert 'cistern_cache_family_bytes{deployment="cache",family="user_profile"} 200.0' in lines
     assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="user_profile"} 2.0' in lines
     assert 'cistern_cache_unknown_keys{deployment="cache"} 2.0' in lines
-    assert 'cistern_cache_walk_timestamp_seconds{deployment="cache"} 1000.0' in lines
+    assert 'cistern_cache_scan_timestamp_seconds{deployment="cache"} 1000.0' in lines
 
 
 @pytest.mark.parametrize(
@@ -537,14 +540,14 @@ def make_denying_client(error):
 )
 def test_scan_falls_back_to_plain_commands_if_scripts_are_denied(error):
     client = make_denying_client(error)
-    scan = walk.Scan(client, 20000)
-    assert list(scan.pages_of(client)) == [[(b"a", 1000, 50, "string")]] and scan.by == "commands"
+    scan = key_scan.Scan(client, 20000)
+    assert list(scan.iter_pages(client)) == [[(b"a", 1000, 50, "string")]] and scan.by == "commands"
 
 
 def test_report_tolerates_missing_slowlog_and_latency_commands():
     client = make_denying_client(redis.ResponseError("unknown command 'SLOWLOG'"))
-    assert facts.slow_log(client) == {"entries": 0, "newest": []}
-    summary = facts.latency(client)
+    assert facts.read_slow_log(client) == {"entries": 0, "newest": []}
+    summary = facts.measure_latency(client)
     assert (summary["threshold"], summary["events"], summary["doctor"]) == (0, [], "")
 
 
@@ -559,7 +562,7 @@ def test_cache_jobs_can_be_imported_without_redis_py(tmp_path):
     loaded = (
         "import importlib, sys; sys.modules['redis'] = None; from cistern.cache import __main__, invalidate; "
         "from cistern.redis import connection; "
-        "[importlib.import_module(f'cistern.cache.{name}') for name in __main__.VERBS.values()]; "
+        "[importlib.import_module(f'cistern.cache.{name}') for name in __main__.OPERATIONS.values()]; "
         "print(connection.redis or connection.MISSING)"
     )
     found = subprocess.run([sys.executable, "-c", loaded], cwd=tmp_path, capture_output=True, text=True, check=False)
@@ -583,7 +586,7 @@ def test_module_reports_that_redis_py_is_missing(monkeypatch, name):
     monkeypatch.setattr(connection, "redis", None)
     with pytest.raises(SystemExit):
         module.main()
-    assert reported == [connection.MISSING]
+    assert reported == [connection.LIBRARY_MISSING_MESSAGE]
 
 
 # -- HTML and terminal output
@@ -599,7 +602,7 @@ def build_report(case):
         "redis3": {"why": "[HOST_UNREACHABLE] SSH timed out"},
     }
     summary["redis2"]["found"] = {"walk": walk, "databases": found["databases"]}
-    return cache_pages.report("cache", POLICY, summary)
+    return cache_pages.build_report("cache", POLICY, summary)
 
 
 class Page(html.parser.HTMLParser):
@@ -629,21 +632,23 @@ class Page(html.parser.HTMLParser):
 
 
 def test_ttl_histogram_buckets_are_tenths_of_the_family_ttl():
-    found = cache_html.heights({"ttl": 100, "tenths": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0})
+    found = cache_html.build_histogram({"ttl": 100, "tenths": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0})
     assert [each["label"] for each in found[:2]] == [Text("0 s", "10 s"), Text("10 s", "20 s")]
     assert [(each["keys"], each["height"]) for each in found] == [*[(0, 0), (4, 20), *[(0, 0)] * 8], *[(8, 40), (0, 0)]]
 
 
 def test_small_histogram_buckets_have_a_minimum_height():
-    found = cache_html.heights({"ttl": 10, "tenths": [1, 100, 300, *[0] * 7], "over_ttl": 0, "without_ttl": 3000})
+    found = cache_html.build_histogram(
+        {"ttl": 10, "tenths": [1, 100, 300, *[0] * 7], "over_ttl": 0, "without_ttl": 3000}
+    )
     assert [each["height"] for each in found] == [2, 2, 4, *[0] * 8, 40]
-    found = cache_html.heights({"ttl": 10, "tenths": [1, 3, *[0] * 8], "over_ttl": 0, "without_ttl": 0})
+    found = cache_html.build_histogram({"ttl": 10, "tenths": [1, 3, *[0] * 8], "over_ttl": 0, "without_ttl": 0})
     assert [each["height"] for each in found[:3]] == [13.3, 40, 0]
 
 
 def test_memory_bar_is_divided_by_family_size():
     family = {"keys": 1, "tenths": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
-    found = cache_html.parts(
+    found = cache_html.build_chart_segments(
         {
             "families": {
                 "a": {**family, "bytes": 1},
@@ -662,15 +667,15 @@ def test_memory_bar_is_divided_by_family_size():
 
 
 def test_terminal_histogram_uses_block_characters():
-    assert cache_pages.bars([0, 8, 4, 1]) == "·█▅▂"
-    assert cache_pages.bars([0, 0]) == ""
+    assert cache_pages.format_sparkline([0, 8, 4, 1]) == "·█▅▂"
+    assert cache_pages.format_sparkline([0, 0]) == ""
 
 
 def test_ten_largest_families_get_their_own_colour():
     family = {"keys": 1, "tenths": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
     many = {f"f{number:02}": {**family, "bytes": 20 - number} for number in range(12)}
     unknown_keys = {"keys": 1, "bytes": 10}
-    found = cache_html.parts({"families": many, "unknown": unknown_keys, "bytes": 200})
+    found = cache_html.build_chart_segments({"families": many, "unknown": unknown_keys, "bytes": 200})
     assert [each["colour"] for each in found] == [*range(1, 11), 0, 0, 0]
     assert [each["name"] for each in found[:-1]] == [*many] and found[-1]["family"] == unknown_keys
     assert [each["begins"] for each in found[:3]] == [0, 10, 19.5] and found[-1]["bars"] == []
@@ -693,7 +698,7 @@ def test_html_report_is_well_formed_and_escapes_key_names():
     family = {"biggest": [{"key": HOSTILE, "bytes": 300_000}], "without_ttl": 30, "samples": {"without_ttl": [HOSTILE]}}
     slow = {"entries": 1, "newest": [{"at": 990, "usec": 20000, "command": f"get {HOSTILE}"}]}
     report = build_report({"unknown": unknown, "families": {"user_profile": family}, "instance": {"slow_log": slow}})
-    page = Page(cache_html.page(report, TEMPLATE))
+    page = Page(cache_html.render_page(report, TEMPLATE))
     assert page.open == [] and not page.names & {"script", "link", "img", "iframe"}
     text = "".join(page.text)
     assert text.count(HOSTILE) >= 5
@@ -703,19 +708,19 @@ def test_html_report_is_well_formed_and_escapes_key_names():
 def test_html_report_of_an_empty_cache_is_well_formed():
     family = {"keys": 0, "bytes": 0, "biggest": [], "types": {}, "tenths": [0] * 10}
     report = build_report({"families": {"user_profile": family}})
-    page = Page(cache_html.page(report, TEMPLATE))
+    page = Page(cache_html.render_page(report, TEMPLATE))
     assert page.open == [] and report["advice"] == []
-    assert ["user_profile", "0"] in [line.split()[:2] for line in cache_pages.lines(report)]
+    assert ["user_profile", "0"] in [line.split()[:2] for line in cache_pages.format_report(report)]
 
 
 def test_maxclients_is_shown_as_unknown_on_redis_6_0():
     report = build_report({"instance": {"version": "6.0.16", "maxclients": None}})
-    page = Page(cache_html.page(report, TEMPLATE))
+    page = Page(cache_html.render_page(report, TEMPLATE))
     assert "None" not in page.text[page.text.index("20") + 1]
-    assert any("20/?" in line for line in cache_pages.lines(report))
+    assert any("20/?" in line for line in cache_pages.format_report(report))
 
 
-@pytest.mark.parametrize("broken", ["page", "folder"])
+@pytest.mark.parametrize("broken", ["page", "directory"])
 def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monkeypatch, tmp_path, broken):
     action = importlib.import_module("ansible_collections.cistern.core.plugins.action.cache_pages")
     (tmp_path / "file").write_text("in the way")
@@ -724,7 +729,7 @@ def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monk
     if broken == "page":
         monkeypatch.setattr(action.cache_html, "page", lambda *_words: 1 / 0)
     args = {"deployment": "", "policies": {"cache": POLICY}, "instances": {}, "summary": {}, "template": "a"}
-    args["dir"] = str(tmp_path / ("file" if broken == "folder" else "reports"))
+    args["dir"] = str(tmp_path / ("file" if broken == "directory" else "reports"))
     plugin = action.ActionModule.__new__(action.ActionModule)
     plugin._task = types.SimpleNamespace(args=args, check_mode=False, async_val=False)
     plugin._loader = types.SimpleNamespace(get_real_file=lambda path: path)
@@ -733,26 +738,26 @@ def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monk
     plugin._display = types.SimpleNamespace(display=lines.append)
     summary = plugin.execute(args, {})
     assert summary["failed"] and summary["msg"] == Message("CACHE_REPORT_WRITE_FAILED", tmp_path)
-    assert lines == list(cache_pages.lines(report))
+    assert lines == list(cache_pages.format_report(report))
     # The JSON file is still written.
-    assert broken == "folder" or json.loads((tmp_path / "reports/cache.json").read_text("utf-8")) == report
+    assert broken == "directory" or json.loads((tmp_path / "reports/cache.json").read_text("utf-8")) == report
 
 
 def test_terminal_report_columns_are_aligned():
-    lines = list(cache_pages.lines(build_report({})))
+    lines = list(cache_pages.format_report(build_report({})))
     head = next(number for number, line in enumerate(lines) if line.startswith("user_profile")) - 2
     assert len(lines[head]) == len(lines[head + 2]) == len(lines[head + 1])
     assert Message("HOST_UNREACHABLE", "redis3", "SSH timed out") in lines
 
 
 def test_table_aligns_the_first_column_left_and_the_others_right():
-    assert cache_pages.table(("pattern", "keys"), [("a:<n>", "1,200"), ("b", "7")]) == [
+    assert cache_pages.format_table(("pattern", "keys"), [("a:<n>", "1,200"), ("b", "7")]) == [
         "pattern   keys",
         "--------------",
         "a:<n>    1,200",
         "b            7",
     ]
-    assert cache_pages.table(("a", "role"), [("10", "x")], left=(1,)) == [" a  role", "--------", "10  x"]
+    assert cache_pages.format_table(("a", "role"), [("10", "x")], left=(1,)) == [" a  role", "--------", "10  x"]
 
 
 def test_database_number_is_shown_only_if_there_are_several():
@@ -763,8 +768,8 @@ def test_database_number_is_shown_only_if_there_are_several():
     [finding] = advise(single)
     assert finding["id"] == "ttl_missing" and finding["title"] != Text(13)
     assert [each["title"] for each in advise(both)] == [Text(13), Text(14)]
-    assert Text(13) not in cache_pages.lines({**single, "taken": ""})
-    assert " ".join(cache_pages.lines({**both, "taken": ""})) == Text(13, "user_profile", 14, "user_profile")
+    assert Text(13) not in cache_pages.format_report({**single, "taken": ""})
+    assert " ".join(cache_pages.format_report({**both, "taken": ""})) == Text(13, "user_profile", 14, "user_profile")
 
 
 def test_terminal_report_contains_all_values():
@@ -816,7 +821,7 @@ def test_terminal_report_contains_all_values():
     ]
     for number, finding in enumerate(report["advice"], 1):
         expected += [Text(number, "medium", finding["title"]), *map(Text, finding["evidence"] + finding["do"])]
-    lines = list(cache_pages.lines(report))
+    lines = list(cache_pages.format_report(report))
     remaining = iter(lines)
     for line in expected:
         assert line in remaining, "missing or out of order"
@@ -830,4 +835,4 @@ def test_report_is_json_serializable_and_has_a_schema_version():
 
 def test_report_fails_with_the_reasons_if_no_instance_was_scanned():
     with raises(cache_pages.NothingScanned, "CACHE_HOST_EXCLUDED", "redis1", "--limit"):
-        cache_pages.report("cache", POLICY, {"redis1": {"why": "[CACHE_HOST_EXCLUDED] excluded by --limit"}})
+        cache_pages.build_report("cache", POLICY, {"redis1": {"why": "[CACHE_HOST_EXCLUDED] excluded by --limit"}})

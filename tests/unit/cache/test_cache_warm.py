@@ -12,14 +12,14 @@ from ansible_collections.cistern.core.plugins.action import cache_warm as cache_
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import checkpoint, sources, watch
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import commands as values
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import describe as cache_warm_report
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm import fill as warm
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job as warm_job
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import program as warm_program
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm import warmer as warm
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker as warm_worker
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection as resp
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import packed
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pack_command
 from ansible_collections.cistern.core.plugins.modules import cache_warm as cache_warm_module
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, rights
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules, deployments
 from messages import Message, raises
 
 
@@ -38,11 +38,11 @@ def pack(row, existing="keep", chance=lambda: 0.5, **more):
     ("value", "text"), [("ä", "ä"), (7, "7"), ({"a": [1, "ü"]}, '{"a":[1,"ü"]}'), (True, "true"), ("", "")]
 )
 def test_string_is_written_with_set_nx(value, text):
-    assert pack({"user_id": 7, "value": value}) == packed("SET", "user_profile:7", text, "PX", 95000, "NX")
+    assert pack({"user_id": 7, "value": value}) == pack_command("SET", "user_profile:7", text, "PX", 95000, "NX")
 
 
 def test_replace_policy_writes_without_nx():
-    assert pack({"user_id": 7, "value": "x"}, "replace") == packed("SET", "user_profile:7", "x", "PX", 95000)
+    assert pack({"user_id": 7, "value": "x"}, "replace") == pack_command("SET", "user_profile:7", "x", "PX", 95000)
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_replace_policy_writes_without_nx():
     ],
 )
 def test_collection_is_written_atomically_by_a_script(kind, value, words):
-    expected = packed("EVALSHA", "sha", 1, "user_profile:7", "keep", *words)
+    expected = pack_command("EVALSHA", "sha", 1, "user_profile:7", "keep", *words)
     assert pack({"user_id": 7, "value": value}, type=kind) == expected
 
 
@@ -75,13 +75,13 @@ def test_collection_is_written_atomically_by_a_script(kind, value, words):
     ],
 )
 def test_rejects_row_that_cannot_become_a_key(row, more, error_message):
-    with raises(values.Unfit, *error_message):
+    with raises(values.InvalidRow, *error_message):
         pack(row, **more)
 
 
 @pytest.mark.parametrize(("value", "kind"), [(None, "string"), ([], "list"), ("{}", "hash")])
 def test_skips_row_with_an_empty_value(value, kind):
-    with pytest.raises(values.Empty):
+    with pytest.raises(values.EmptyRow):
         pack({"user_id": 7, "value": value}, type=kind)
 
 
@@ -93,10 +93,10 @@ def test_key_is_built_from_all_placeholder_columns():
 
 def test_ttl_jitter_is_uniformly_distributed():
     packer = values.Packer(family(jitter=50), chance=random.Random(7).random)
-    ttls = [packer.lives() for _each in range(10_000)]
+    ttls = [packer.draw_ttl_ms() for _each in range(10_000)]
     assert 50_000 <= min(ttls) < 50_100 and 99_900 < max(ttls) <= 100_000
     assert abs(sum(ttls) / len(ttls) - 75_000) < 500
-    assert values.Packer(family(jitter=0)).lives() == 100_000
+    assert values.Packer(family(jitter=0)).draw_ttl_ms() == 100_000
 
 
 def test_estimated_memory_of_a_row_exceeds_its_command_size():
@@ -110,7 +110,7 @@ def test_estimated_memory_of_a_row_exceeds_its_command_size():
 
 def test_rate_limit_does_not_burst_after_a_pause():
     now = [0.0]
-    pace = values.Pace(1000, lambda: now[0], lambda seconds: now.__setitem__(0, now[0] + seconds))
+    pace = values.RateLimiter(1000, lambda: now[0], lambda seconds: now.__setitem__(0, now[0] + seconds))
     assert pace.batch() == 100
     for _each in range(20):
         pace.sent(100)
@@ -119,7 +119,7 @@ def test_rate_limit_does_not_burst_after_a_pause():
     for _each in range(10):
         pace.sent(100)
     assert now[0] >= 62 + 0.8
-    assert values.Pace(0).batch() == 1000
+    assert values.RateLimiter(0).batch() == 1000
 
 
 # -- Checkpoints
@@ -222,7 +222,7 @@ def test_query_with_trailing_comment_is_wrapped_as_a_subquery():
 )
 def test_detects_restart_or_failover_from_run_id_and_role(before, now, event):
     shape = lambda state: {"run_id": state[0], "primary": state[1]} if state else {}  # noqa: E731
-    assert watch.occasion(shape(before), shape(now)) == event
+    assert watch.detect_trigger(shape(before), shape(now)) == event
 
 
 # -- Server replies
@@ -243,21 +243,21 @@ class Server:
         return self.sockets[-1]
 
     def answer(self, words):
-        verb = words[0].decode()
-        if verb in self.handlers:
-            return self.handlers[verb](words)
-        if verb in ("SET", "EVALSHA"):
+        operation = words[0].decode()
+        if operation in self.handlers:
+            return self.handlers[operation](words)
+        if operation in ("SET", "EVALSHA"):
             self.sent += 1
             reply = self.replies(self.sent - 1)
             if reply[:1] != b"-":
-                self.keys.add(words[1 if verb == "SET" else 3])
+                self.keys.add(words[1 if operation == "SET" else 3])
             return reply
-        if verb == "INFO":
+        if operation == "INFO":
             fields = {"run_id": self.run_id, "evicted_keys": "0", **self.info}
             return bulk("".join(f"{name}:{value}\r\n" for name, value in fields.items()).encode())
-        if verb == "EXISTS":
+        if operation == "EXISTS":
             return b":%d" % sum(word in self.keys for word in words[1:])
-        return {"PING": b"+PONG", "ROLE": b"*1\r\n" + bulk(b"master"), "SCRIPT": bulk(b"sha")}[verb]
+        return {"PING": b"+PONG", "ROLE": b"*1\r\n" + bulk(b"master"), "SCRIPT": bulk(b"sha")}[operation]
 
 
 def bulk(text):
@@ -304,10 +304,10 @@ def write_rows(path, rows):
 def warm_family(tmp_path, replies, rows=2500, info=None, source=None, server=None, **more):
     source = source or sources.File(write_rows(tmp_path / "rows.jsonl", rows))
     server, checkpoints = server or Server(replies, info), checkpoint.Checkpoint(tmp_path / "checkpoint.json")
-    report = warm.report_of("user_profile")
+    report = warm.create_report("user_profile")
     with mock.patch.object(resp.socket, "create_connection", server.accept):
         connection = resp.Connection("here", 6379)
-        filling = warm.Filling(connection, report, family(), {"memory": 0.9, "rate": 0}, checkpoints, **more)
+        filling = warm.FamilyWarmer(connection, report, family(), {"memory": 0.9, "rate": 0}, checkpoints, **more)
         report = filling.run(source)
         if not server.sockets[-1].closed:
             assert connection.call("PING") == b"PONG", "an unread reply was left on the connection"
@@ -329,7 +329,7 @@ def run(tmp_path, server, families, sources_of=None, **more):
     found = iter(families.values())
     with (
         mock.patch.object(resp.socket, "create_connection", server.accept),
-        mock.patch.object(sources, "source_of", lambda *_: next(found)),
+        mock.patch.object(sources, "open_source", lambda *_: next(found)),
     ):
         return warm_job.run({**job, **more.pop("job", {})}, os.fspath(tmp_path), **more)
 
@@ -354,7 +354,9 @@ def test_counts_written_kept_and_failed_keys(tmp_path):
     answers = [b"+OK", b"$-1", b"-WRONGTYPE no", b"+OK"]
     _server, _checkpoints, report = warm_family(tmp_path, lambda number: answers[number % 4], 400)
     assert (report["written"], report["kept"], report["failed"], report["state"]) == (200, 100, 100, "done")
-    assert cache_warm_report.sentence(report) == Message("CACHE_WARM_FAMILY", ["user_profile", 400, 200, 100, 100])
+    assert cache_warm_report.describe_result(report) == Message(
+        "CACHE_WARM_FAMILY", ["user_profile", 400, 200, 100, 100]
+    )
 
 
 @pytest.mark.parametrize(
@@ -416,7 +418,7 @@ def test_interrupted_warming_resumes_from_its_checkpoint(tmp_path):
     ],
 )
 def test_warming_starts_over_if_the_server_lost_the_first_keys(tmp_path, change_server, resumed_at):
-    server, source = Server(lambda _number: b"+OK"), Rows(3500, sources.Gone("lost"))
+    server, source = Server(lambda _number: b"+OK"), Rows(3500, sources.SourceLost("lost"))
     run(tmp_path, server, {"one": source})
     change_server(server)
     source.error = None
@@ -426,7 +428,7 @@ def test_warming_starts_over_if_the_server_lost_the_first_keys(tmp_path, change_
 
 def test_checkpoint_expires_with_the_shortest_ttl(tmp_path, monkeypatch):
     """A TTL of 100 s with 10% jitter gives 90 s, counted from the start of warming, not from the first checkpoint."""
-    server, source, now = Server(lambda _number: b"+OK"), Rows(3500, sources.Gone("lost")), [1000.0]
+    server, source, now = Server(lambda _number: b"+OK"), Rows(3500, sources.SourceLost("lost")), [1000.0]
     checkpoints = functools.partial(checkpoint.Checkpoint, now=lambda: now[0])
     monkeypatch.setattr(checkpoint, "Checkpoint", checkpoints)
     source.meanwhile = {3400: lambda: now.__setitem__(0, 1060.0)}
@@ -440,7 +442,7 @@ def test_checkpoint_expires_with_the_shortest_ttl(tmp_path, monkeypatch):
 
 def test_checkpoint_file_is_readable_only_by_its_owner(tmp_path):
     """It contains key names, which can be session tokens."""
-    run(tmp_path, Server(lambda _number: b"+OK"), {"one": Rows(3500, sources.Gone("lost"))})
+    run(tmp_path, Server(lambda _number: b"+OK"), {"one": Rows(3500, sources.SourceLost("lost"))})
     path = tmp_path / "checkpoint.json"
     assert "user_profile:0" in path.read_text() and path.stat().st_mode & 0o777 == 0o600
 
@@ -449,7 +451,7 @@ def test_warming_stops_at_the_memory_limit(tmp_path):
     info = {"maxmemory": str(100 << 20), "used_memory": str(90 << 20)}
     server, _checkpoints, report = warm_family(tmp_path, lambda _number: b"+OK", info=info)
     assert report["state"] == "full" and server.sent == 0
-    assert report["why"] == Message("CACHE_WARM_MEMORY_LIMIT", "cache_warm_memory", 0.9)
+    assert report["why"] == Message("CACHE_WARM_MEMORY_LIMIT", "cache_warm_maxmemory_ratio", 0.9)
     info["used_memory"] = str(80 << 20)
     assert warm_family(tmp_path, lambda _number: b"+OK", info=info)[2]["state"] == "done"
 
@@ -471,7 +473,8 @@ def test_pending_replies_are_read_before_the_next_family(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("error", "state", "mark"), [(sources.Gone("lost"), "interrupted", (3000,)), (sources.Failed("no"), "failed", None)]
+    ("error", "state", "mark"),
+    [(sources.SourceLost("lost"), "interrupted", (3000,)), (sources.Failed("no"), "failed", None)],
 )
 def test_pending_replies_are_read_after_the_source_fails(tmp_path, error, state, mark):
     server = Server(lambda _number: b"+OK")
@@ -532,9 +535,9 @@ def test_check_mode_reconnects_after_an_idle_connection_is_closed(monkeypatch):
     job = {"host": "here", "port": 6379, "password": "", "database": {}, "families": {"one": family()}}
     with (
         mock.patch.object(resp.socket, "create_connection", server.accept),
-        mock.patch.object(sources, "source_of", lambda *_: source),
+        mock.patch.object(sources, "open_source", lambda *_: source),
     ):
-        [estimate] = warm_job.look(job, {})
+        [estimate] = warm_job.preview(job, {})
     assert (estimate["probed"], estimate["missing"], estimate["why"]) == (200, 200, "")
 
 
@@ -575,12 +578,12 @@ def test_unexpected_warming_error_is_logged_once_and_not_retried(tmp_path, monke
 
     monkeypatch.setattr(warm_job, "run", broken)
     signals = mock.Mock(stops=False)
-    assert not warm_program.fill({"deployment": "cache", "families": {"a": {}}}, os.fspath(tmp_path), signals)
+    assert not warm_program.warm_and_log({"deployment": "cache", "families": {"a": {}}}, os.fspath(tmp_path), signals)
     assert capsys.readouterr().out.splitlines() == [
         Message("CACHE_WARM_INTERNAL_ERROR", "cache", "KeyError", "evicted_keys")
     ]
     (tmp_path / "file").write_text("")
-    assert not warm_program.fill({"deployment": "cache"}, os.fspath(tmp_path / "file" / "redis"), signals)
+    assert not warm_program.warm_and_log({"deployment": "cache"}, os.fspath(tmp_path / "file" / "redis"), signals)
     assert capsys.readouterr().out == Message("CACHE_WARM_FAILED", "cache", tmp_path)
 
 
@@ -601,16 +604,16 @@ def test_background_warming_stops_at_its_timeout(tmp_path, monkeypatch, value):
         "reports"
     ]
     assert one["state"] == two["state"] == "interrupted" and 7000 <= one["read"] <= 9000 and not two["read"]
-    assert one["why"] == Message("CACHE_WARM_TIMEOUT", 7, "cache_warm_seconds")
+    assert one["why"] == Message("CACHE_WARM_TIMEOUT", 7, "cache_warm_timeout")
 
 
 def test_watcher_passes_the_timeout_to_the_warming_job(tmp_path, monkeypatch):
     job = {"deployment": "cache", "families": {"a": {"warm": {"after": ["restart"]}}}, "seconds": 60}
     found = []
-    monkeypatch.setattr(warm_program, "job_of", lambda: (job, os.fspath(tmp_path)))
+    monkeypatch.setattr(warm_program, "read_job", lambda: (job, os.fspath(tmp_path)))
     monkeypatch.setattr(warm_program, "Signals", lambda: mock.Mock(stops=False))
     monkeypatch.setattr(warm_job, "run", lambda job, *_, **_more: found.append(job["seconds"]) or {"primary": False})
-    monkeypatch.setattr(watch, "watch", lambda _job, _folder, fill, _stops: fill("restart"))
+    monkeypatch.setattr(watch, "watch", lambda _job, _directory, fill, _stops: fill("restart"))
     warm_program.warm_watch()
     assert found == [60]
 
@@ -650,31 +653,31 @@ def module(tmp_path, monkeypatch):
 
 def test_module_passes_the_timeout_to_the_warming_job(module, monkeypatch):
     found = []
-    monkeypatch.setattr(warm_worker, "start", lambda job, _folder: found.append(job["seconds"]) or "a")
-    monkeypatch.setattr(warm_worker, "follow", lambda *_: {"ended": False, "reports": []})
+    monkeypatch.setattr(warm_worker, "start", lambda job, _directory: found.append(job["seconds"]) or "a")
+    monkeypatch.setattr(warm_worker, "poll", lambda *_: {"ended": False, "reports": []})
     result = module(Server(None), seconds=70, poll=0, families={"user_profile": family()})
     assert found == [70] and result["moving"]["follow"] == {"follow": "a"}
 
 
 def test_waiting_for_the_warming_lock_fails_at_the_timeout(module, tmp_path):
     (tmp_path / "redis").mkdir()
-    with warm_job.locked(tmp_path / "redis"):
+    with warm_job.hold_lock(tmp_path / "redis"):
         result = module(Server(None), seconds=1, poll=0, families={"user_profile": family()})
         assert not result["failed"] and result["moving"]["message"] == Message("CACHE_WARM_LOCKED")
         result = module(Server(None), seconds=0, poll=3, families={"user_profile": family()})
-    assert result["failed"] and result["msg"] == Message("CACHE_WARM_LOCK_TIMEOUT", "cache_warm_seconds")
+    assert result["failed"] and result["msg"] == Message("CACHE_WARM_LOCK_TIMEOUT", "cache_warm_timeout")
 
 
 def test_overdue_warming_worker_is_stopped_and_reported(module, monkeypatch):
     stopped = []
-    monkeypatch.setattr(warm_worker, "stop", lambda _folder, name: stopped.append(name))
-    monkeypatch.setattr(warm_worker, "follow", lambda *_: {"ended": False, "reports": []})
+    monkeypatch.setattr(warm_worker, "stop", lambda _directory, name: stopped.append(name))
+    monkeypatch.setattr(warm_worker, "poll", lambda *_: {"ended": False, "reports": []})
     result = module(seconds=0, follow="a", families={"user_profile": family()})
     assert stopped == ["a"] and result["failed"] and result["msg"] == Message("CACHE_WARM_STOP_TIMEOUT")
 
 
 def test_stop_changes_nothing_if_no_warming_is_running(module, tmp_path):
-    assert warm_worker.running(tmp_path / "redis") == []
+    assert warm_worker.list_running(tmp_path / "redis") == []
     for check in (True, False):
         result = module(stop=True, check=check, families={"user_profile": family()})
         assert (result["failed"], result["changed"], result["steps"]) == (False, False, [])
@@ -682,11 +685,11 @@ def test_stop_changes_nothing_if_no_warming_is_running(module, tmp_path):
 
 def test_stop_in_check_mode_reports_without_stopping_the_worker(module, tmp_path, monkeypatch):
     (tmp_path / "redis").mkdir()
-    path = warm_worker.path_of(tmp_path / "redis", "a")
+    path = warm_worker.get_state_path(tmp_path / "redis", "a")
     checkpoint.write(path, {"pid": os.getpid(), "ended": False, "why": "", "reports": []})
     stopped = []
-    monkeypatch.setattr(warm_worker, "stop", lambda _folder, name: stopped.append(name))
-    monkeypatch.setattr(warm_worker, "follow", lambda *_: {"ended": True})
+    monkeypatch.setattr(warm_worker, "stop", lambda _directory, name: stopped.append(name))
+    monkeypatch.setattr(warm_worker, "poll", lambda *_: {"ended": True})
     for check, ended in ((True, []), (False, ["a"])):
         result = module(stop=True, check=check, families={"user_profile": family()})
         assert (result["changed"], result["steps"], stopped) == (True, [Message("CACHE_WARM_STOP")], ended)
@@ -711,14 +714,14 @@ def test_check_mode_reports_missing_and_replaced_keys(module, existing, cached, 
 
 def test_stop_request_reads_no_data_file_on_the_controller(monkeypatch):
     task = mock.Mock(check_mode=True, args={"stop": "true", "families": {"a": family()}, "files": {"a": "/no/file"}})
-    monkeypatch.setattr(cache_warm_action.Progress, "run", lambda *_: {"steps": []})
+    monkeypatch.setattr(cache_warm_action.PollingAction, "run", lambda *_: {"steps": []})
     action = cache_warm_action.ActionModule.__new__(cache_warm_action.ActionModule)
     action._task = task
     assert action.run() == {"steps": []} and "samples" not in task.args
 
 
 def test_cancelled_warming_has_its_own_error_code():
-    assert warm_job.limited({}, stops=lambda: True)() == Message("CACHE_WARM_CANCELLED")
+    assert warm_job.make_stop_check({}, stops=lambda: True)() == Message("CACHE_WARM_CANCELLED")
 
 
 # -- Request validation and messages
@@ -764,20 +767,20 @@ def test_warming_requires_a_name_if_there_are_several_deployments():
 
 
 def test_warming_user_can_write_only_the_keys_of_warmed_families():
-    rules = rights.of_warming({"user_profile": {"warm": {"sql": "x"}}, "message": {"warm": None}}, False)
+    rules = acl_rules.build_warming_rules({"user_profile": {"warm": {"sql": "x"}}, "message": {"warm": None}}, False)
     assert rules.split()[0] == "~user_profile:*" and "message" not in rules and "+set" in rules and "+@" not in rules
-    assert rights.of_warming({}, False) == "" == rights.of_warming(None, False)
+    assert acl_rules.build_warming_rules({}, False) == "" == acl_rules.build_warming_rules(None, False)
 
 
 def test_progress_line_shows_the_current_family_and_counts():
-    reports = [{**warm.report_of("a"), "state": "done"}, {**warm.report_of("b"), "state": "filling", "read": 7}]
-    assert cache_warm_report.line(reports) == Message("CACHE_WARM_PROGRESS", [1, 2, "b", 7, 0, 0])
-    assert cache_warm_report.line([]) == Message("CACHE_WARM_START")
+    reports = [{**warm.create_report("a"), "state": "done"}, {**warm.create_report("b"), "state": "filling", "read": 7}]
+    assert cache_warm_report.describe_progress(reports) == Message("CACHE_WARM_PROGRESS", [1, 2, "b", 7, 0, 0])
+    assert cache_warm_report.describe_progress([]) == Message("CACHE_WARM_START")
     reports[1].update(**{"from": 100}, written=4, kept=3)
-    assert cache_warm_report.line(reports) == Message("CACHE_WARM_PROGRESS", [1, 2, "b", 107, 4, 3])
+    assert cache_warm_report.describe_progress(reports) == Message("CACHE_WARM_PROGRESS", [1, 2, "b", 107, 4, 3])
     reports[1]["state"], reports[0]["state"] = "interrupted", "waiting"
-    assert cache_warm_report.line(reports) == Message("CACHE_WARM_PROGRESS", [1, 2])
-    assert "107" not in cache_warm_report.line(reports)
+    assert cache_warm_report.describe_progress(reports) == Message("CACHE_WARM_PROGRESS", [1, 2])
+    assert "107" not in cache_warm_report.describe_progress(reports)
 
 
 @pytest.mark.parametrize(
@@ -786,14 +789,14 @@ def test_progress_line_shows_the_current_family_and_counts():
 )
 def test_family_counts_as_replaced_only_with_replace_policy_and_existing_keys(existing, missing, replaced):
     job = {"families": {"a": family(warm={"existing": existing} if existing else {})}}
-    assert cache_warm_report.replaced(job, {"family": "a", "missing": missing, "probed": 5}) is replaced
+    assert cache_warm_report.would_replace_keys(job, {"family": "a", "missing": missing, "probed": 5}) is replaced
 
 
 def test_warming_plan_names_the_database_and_query():
     warm = {"sql": "SELECT a,\n   b AS value"}
     job = {"families": {"a": family(warm=warm)}, "rate": 1, "database": {"host": "db1", "port": 5432, "name": "chat"}}
     estimate = {"family": "a", "certain": True, "rows": 7, "missing": 3, "probed": 5, "why": ""}
-    [line] = cache_warm_report.planned(job, [estimate], {})
+    [line] = cache_warm_report.describe_plan(job, [estimate], {})
     assert line == Message("CACHE_WARM_FAMILY", [1, "db1", 5432, "chat", "SELECT a, b AS value"]) and "\n" not in line
 
 
@@ -808,12 +811,14 @@ def test_corrupt_checkpoint_is_ignored(tmp_path):
 def test_warming_plan_shows_counts_and_the_ttl_range(more, ttls):
     job = {"families": {"a": family(warm={"path": "/a.json"}, **more)}, "rate": 0}
     estimate = {"family": "a", "certain": True, "rows": 7, "missing": 3, "probed": 5, "why": ""}
-    [step] = cache_warm_report.planned(job, [estimate], {})
+    [step] = cache_warm_report.describe_plan(job, [estimate], {})
     assert step == Message("CACHE_WARM_FAMILY", "a", "/a.json")
     assert list(map(int, re.findall(r"\d+", step))) == [7, 3, 5, *ttls]
-    assert cache_warm_report.planned(job, [{**estimate, "certain": False}], {}) != [step], "estimates must be marked"
+    assert cache_warm_report.describe_plan(job, [{**estimate, "certain": False}], {}) != [step], (
+        "estimates must be marked"
+    )
     job = {**job, "rate": 50, "families": {"a": family(warm={"path": "/a", "existing": "replace"}, **more)}}
-    assert cache_warm_report.planned(job, [{**estimate, "certain": False}], {"a": "rows.json"}) == [
+    assert cache_warm_report.describe_plan(job, [{**estimate, "certain": False}], {"a": "rows.json"}) == [
         Message("CACHE_WARM_REPLACE_FAMILY", ["a", 7, 3, 5, *ttls, 50, "rows.json"])
     ]
-    assert cache_warm_report.planned(job, [{**estimate, "why": "it is gone"}], {}) == []
+    assert cache_warm_report.describe_plan(job, [{**estimate, "why": "it is gone"}], {}) == []

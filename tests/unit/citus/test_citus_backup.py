@@ -24,7 +24,7 @@ NODE = {
 def options(declared):
     """Render the configuration and parse it into {section: {name: value}}."""
     parser = configparser.RawConfigParser(delimiters="=")
-    parser.read_string(backup.settings({"password": PASSWORD, **declared}, NODE))
+    parser.read_string(backup.render_config({"password": PASSWORD, **declared}, NODE))
     return {section: dict(parser[section]) for section in parser.sections()}
 
 
@@ -67,7 +67,7 @@ def test_sftp_uses_key_and_known_hosts_files():
 
 
 @pytest.mark.parametrize(
-    ("repository", "shown", "folder"),
+    ("repository", "shown", "directory"),
     [
         (S3, "s3:backups/cistern-citus", ""),
         ({**S3, "path": "/chat"}, "s3:backups/chat", ""),
@@ -78,19 +78,22 @@ def test_sftp_uses_key_and_known_hosts_files():
         ({"type": "posix", "path": "/srv/backup"}, "posix:/srv/backup", "/srv/backup"),
     ],
 )
-def test_describes_repository_without_secrets(repository, shown, folder):
-    assert backup.outline({"repository": repository, "password": PASSWORD}) == {"shown": shown, "folder": folder}
+def test_describes_repository_without_secrets(repository, shown, directory):
+    assert backup.describe_repository({"repository": repository, "password": PASSWORD}) == {
+        "shown": shown,
+        "directory": directory,
+    }
 
 
 def test_no_directory_without_repository():
-    assert backup.outline({})["folder"] == ""
+    assert backup.describe_repository({})["directory"] == ""
 
 
 @pytest.mark.skipif(not Path(BINARY).exists(), reason="pgBackRest is not installed")
 def test_pgbackrest_accepts_rendered_config(tmp_path):
     declared = {"repository": {"path": str(tmp_path / "repository"), "bundle": True}, "password": PASSWORD}
     options_of_all = {"process-max": 2, "compress-type": "zst", "archive-push-queue-max": "1GiB"}
-    settings = backup.settings({**declared, "keep": {"full": 1}, "options": options_of_all}, NODE)
+    settings = backup.render_config({**declared, "keep": {"full": 1}, "options": options_of_all}, NODE)
     (tmp_path / "x.conf").write_text(settings, encoding="utf-8")
     words = [BINARY, f"--config={tmp_path}/x.conf", "--stanza=db1", "--log-level-stderr=warn", "info"]
     done = subprocess.run(words, capture_output=True, text=True, check=False)

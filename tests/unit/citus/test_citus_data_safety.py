@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import gu
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety
 from local_host import GROUP, USER
 from messages import Message, expected, raises
-from test_citus_server import usual
+from test_citus_server import make_converged_state
 
 HOSTS = ("c", "w1", "w2")
 PLACEMENTS = {"0": "1", "1": "1 2 3", "2": "1 4 5"}
@@ -90,21 +90,21 @@ def assess(want, have, *confirm):
     ],
 )
 def test_unsafe_setting_needs_confirmation_once(name, unsafe, safe, code):
-    want, have = usual()
-    want["conf"]["content"] = settings.text({name: safe})
+    want, have = make_converged_state()
+    want["conf"]["content"] = settings.render_settings({name: safe})
     assert not assess(want, have)
-    want["conf"]["content"] = settings.text({name: unsafe, "work_mem": "5MB"})
+    want["conf"]["content"] = settings.render_settings({name: unsafe, "work_mem": "5MB"})
     for running in (have["running"], None):
         with raises(LosesData, code, name.lower(), "cistern_confirm=chat"):
             assess(want, {**have, "running": running})
     assert assess(want, have, "chat")
     assert not assess(want, {**have, "data": {**have["data"], "has_databases": False}})
-    have["files"][want["conf"]["path"]]["text"] = settings.text({name: unsafe})
+    have["files"][want["conf"]["path"]]["text"] = settings.render_settings({name: unsafe})
     assert not assess(want, have)
 
 
 def test_refuses_changed_missing_and_unconfigured_data_directories(tmp_path):
-    want, have = usual()
+    want, have = make_converged_state()
     empty = data_directory.observe(tmp_path)
     with raises(Refused, "CITUS_DATA_DIR_CHANGED", "db1"):
         assess(want, {**have, "data": empty}, "db1")
@@ -118,7 +118,7 @@ def test_refuses_changed_missing_and_unconfigured_data_directories(tmp_path):
 
 @pytest.mark.parametrize(("working", "code"), [("good", "CITUS_CONFIG_ROLLED_BACK"), (None, "CITUS_ROLLBACK_FAILED")])
 def test_rollback_skips_settings_that_were_never_in_effect(tmp_path, monkeypatch, working, code):
-    (want, have), conf = usual(), tmp_path / "settings.conf"
+    (want, have), conf = make_converged_state(), tmp_path / "settings.conf"
     want.update(conf={"path": str(conf), "owner": USER, "group": GROUP, "mode": "0644"}, data_dir=tmp_path)
     for text in ("good", "pending"):
         have["files"][str(conf)] = {"text": text}

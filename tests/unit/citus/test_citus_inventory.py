@@ -16,7 +16,7 @@ from messages import Message, codes_in, expected
 
 HOST = ("says", "machine", "origins", "broken", "lacks")
 CASES = Cases("citus/inventory", "common", "coordinators", "errors", "warnings", hosts=HOST)
-DEFAULT_VARIABLES = {"citus_password": "long enough for all", "citus_clients": ["192.0.2.0/24"]}
+DEFAULT_VARIABLES = {"citus_password": "long enough for all", "citus_client_networks": ["192.0.2.0/24"]}
 # A made-up setting, because no Citus series has removed one yet.
 REMOVED_SETTINGS = {"citus.gone_setting": {"until": "13.1"}}
 
@@ -134,4 +134,4 @@ def test_endpoint_uses_defaults():
     ],
 )
 def test_lists_supported_postgresql_versions(version, takes):
-    assert citus_schema.takes(version) == takes
+    assert citus_schema.supported_postgresql_versions(version) == takes

@@ -155,7 +155,9 @@ def test_converts_strings_from_the_command_line():
 
 
 def test_restore_blocks_clients_but_not_nodes():
-    variables = resolve(citus_clients=["192.0.2.0/24"], citus_hba=[{"user": "ops", "address": "198.51.100.0/24"}])
+    variables = resolve(
+        citus_client_networks=["192.0.2.0/24"], citus_hba=[{"user": "ops", "address": "198.51.100.0/24"}]
+    )
     texts = {state: render(variables, [file], "") for state, file in SPECS["restore"](variables)["hba"].items()}
     assert all("postgres,chat_app,chat_app_b,ops   10.0.0.3/32   cert" in text for text in texts.values())
     for network in ("192.0.2.0/24", "198.51.100.0/24"):
@@ -226,7 +228,7 @@ def test_installs_and_checks_only_the_timers_that_run(host, backup, timers):
 )
 def test_formats_addresses_for_hba_and_certificates(address, network, name):
     assert server_model.format_network(address) == network
-    assert certificates.alternative_name(address) == name
+    assert certificates.format_alternative_name(address) == name
 
 
 @pytest.mark.parametrize(
@@ -275,7 +277,7 @@ def test_finds_other_installed_version(installed, version, other):
     packages = {name: {"version": text, "hold": False} for name, text in installed.items()}
     values = {"citus_version": version, "postgresql_version": "15"}
     node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
-    assert node.other_version(packages, citus_schema.options()) == other
+    assert node.find_version_mismatch(packages, citus_schema.options()) == other
 
 
 def test_repository_key_is_url_or_controller_file(tmp_path):

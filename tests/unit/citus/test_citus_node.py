@@ -11,17 +11,17 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
-    afterwards,
+    collect_notes,
     describe,
-    fresh,
-    names,
-    notes,
+    format_nodes,
+    make_empty_state,
+    map_host_names,
     plan,
-    shown,
+    predict_nodes,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.modules import citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import joined
+from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import merge_results
 from case_files import Cases
 from messages import Message, expected, messages_in
 
@@ -31,7 +31,7 @@ MB = 1024 * 1024
 COORDINATOR = {"group": 0, "active": True, "synced": True, "takes": True}
 
 
-def usual():
+def make_converged_state():
     node = {"port": 5432, "state": "present", "shards": True}
     want = {
         "coordinator": {"host": "c", "address": "10.0.0.10", "port": 5432},
@@ -71,8 +71,8 @@ def deep_merge(base, change):
     return {key: value for key, value in merged.items() if value is not None or key not in SHORT.values()}
 
 
-def read(case):
-    want, have = usual()
+def load_case(case):
+    want, have = make_converged_state()
     nodes = deep_merge(want["nodes"], {})
     for name, change in (case.get("want", {}).get("nodes") or {}).items():
         nodes[name] = None if change is None else {**nodes[name], **change}
@@ -89,28 +89,32 @@ def test_finds_case_files():
 @CASES.each
 def test_plan_matches_case_file(path):
     case = CASES.read(path)
-    want, have = read(case)
+    want, have = load_case(case)
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as refused:
             plan(want, have)
         assert list(refused.value.args) == expected(case["refused"])
     else:
-        assert [describe(step, names(want)) for step in plan(want, have)] == expected(case["steps"])
-    assert notes(want, have) == expected(case.get("notes"))
+        assert [describe(step, map_host_names(want)) for step in plan(want, have)] == expected(case["steps"])
+    assert collect_notes(want, have) == expected(case.get("notes"))
     assert (want, have) == untouched
 
 
 def test_refusal_includes_every_reason():
     reasons = ["[CITUS_NODE_UNREACHABLE] w1", "[CITUS_EXTENSION_MISSING] w2"]
     first, second = Message("CITUS_NODE_UNREACHABLE", "w1"), Message("CITUS_EXTENSION_MISSING", "w2")
-    assert citus_cluster.refusal(Refused(reasons[0])) == first
-    assert messages_in(citus_cluster.refusal(Refused(*reasons))) == [Message("CITUS_CHANGE_REFUSED"), first, second]
+    assert citus_cluster.format_refusal(Refused(reasons[0])) == first
+    assert messages_in(citus_cluster.format_refusal(Refused(*reasons))) == [
+        Message("CITUS_CHANGE_REFUSED"),
+        first,
+        second,
+    ]
 
 
 def test_new_cluster_registers_coordinator_and_all_workers():
-    want, _have = read({})
-    steps = [describe(step, names(want)) for step in plan(want, fresh(want))]
+    want, _have = load_case({})
+    steps = [describe(step, map_host_names(want)) for step in plan(want, make_empty_state(want))]
     assert steps == [
         Message("CITUS_COORDINATOR_SET_ADDRESS", SHORT["c"]),
         *[Message("CITUS_NODE_ADD", host) for host in ("w1", "w2", "w3")],
@@ -120,7 +124,7 @@ def test_new_cluster_registers_coordinator_and_all_workers():
 def diff_line(host, named=True, **state):
     """Return the diff line of a node, by default of an active worker that may hold shards."""
     node = {"group": 1, "active": True, "takes": True, **state}
-    return shown({SHORT[host]: node}, {SHORT[host]: host} if named else {}).rstrip()
+    return format_nodes({SHORT[host]: node}, {SHORT[host]: host} if named else {}).rstrip()
 
 
 def test_diff_line_identifies_the_node_and_its_state():
@@ -130,26 +134,28 @@ def test_diff_line_identifies_the_node_and_its_state():
 
 
 def test_diff_shows_the_nodes():
-    want, have = read({"want": {"nodes": {"w3": {"state": "absent"}}}, "have": {"nodes": {"w1": None}}})
-    before, after = (shown(nodes, names(want)).splitlines() for nodes in (have["nodes"], afterwards(want, have)))
+    want, have = load_case({"want": {"nodes": {"w3": {"state": "absent"}}}, "have": {"nodes": {"w1": None}}})
+    before, after = (
+        format_nodes(nodes, map_host_names(want)).splitlines() for nodes in (have["nodes"], predict_nodes(want, have))
+    )
     assert set(after) - set(before) == {diff_line("w1")}
     assert set(before) - set(after) == {diff_line("w3")}
 
 
 def test_diff_shows_inactive_nodes_and_shard_eligibility():
-    want, have = read(
+    want, have = load_case(
         {
             "want": {"nodes": {"w2": {"shards": False}, "w3": None}},
             "have": {"nodes": {"c": {"takes": True}, "w1": {"active": False}}},
         }
     )
-    assert shown(have["nodes"], names(want)).splitlines() == [
+    assert format_nodes(have["nodes"], map_host_names(want)).splitlines() == [
         diff_line("c", group=0),
         diff_line("w1", active=False),
         diff_line("w2"),
         diff_line("w3", named=False),
     ]
-    assert shown(afterwards(want, have), names(want)).splitlines() == [
+    assert format_nodes(predict_nodes(want, have), map_host_names(want)).splitlines() == [
         diff_line("c", group=0),
         diff_line("w1"),
         diff_line("w2", takes=False),
@@ -158,14 +164,19 @@ def test_diff_shows_inactive_nodes_and_shard_eligibility():
 
 
 def test_coordinator_without_shards_stays_without_shards():
-    want, have = read({})
-    assert shown(afterwards(want, have), names(want)).splitlines()[0] == diff_line("c", group=0, takes=False)
+    want, have = load_case({})
+    assert format_nodes(predict_nodes(want, have), map_host_names(want)).splitlines()[0] == diff_line(
+        "c", group=0, takes=False
+    )
 
 
 def test_diff_shows_moved_coordinator_only_at_new_address():
-    want, have = read({"have": {"nodes": {"c": None, "10.0.0.9 5432": COORDINATOR}}})
+    want, have = load_case({"have": {"nodes": {"c": None, "10.0.0.9 5432": COORDINATOR}}})
     workers = [diff_line(host) for host in ("w1", "w2", "w3")]
-    assert shown(afterwards(want, have), names(want)).splitlines() == [diff_line("c", group=0), *workers]
+    assert format_nodes(predict_nodes(want, have), map_host_names(want)).splitlines() == [
+        diff_line("c", group=0),
+        *workers,
+    ]
 
 
 # -- Running shard moves
@@ -189,24 +200,26 @@ def server(monkeypatch):
     monkeypatch.setattr(citus_sql, "run", lambda _c, text, values=None: done.append((text.split("(")[0][-20:], values)))
     monkeypatch.setattr(citus_moves, "start", lambda *_args, **_more: done.append(("start", None)))
     monkeypatch.setattr(citus_moves, "stop", lambda _c: done.append(("stop", None)))
-    monkeypatch.setattr(citus_moves, "set_shards", lambda _c, endpoint, takes: done.append((endpoint, takes)))
-    monkeypatch.setattr(citus_cluster, "job", lambda _c: {"id": 7, "state": "running"})
-    want, have = read({"want": {"nodes": {"w3": {"state": "absent"}}}})
+    monkeypatch.setattr(
+        citus_moves, "set_should_have_shards", lambda _c, endpoint, takes: done.append((endpoint, takes))
+    )
+    monkeypatch.setattr(citus_cluster, "find_rebalance_job", lambda _c: {"id": 7, "state": "running"})
+    want, have = load_case({"want": {"nodes": {"w3": {"state": "absent"}}}})
     monkeypatch.setattr(citus_node, "observe", lambda _c, _want: have)
     drained = {**have["nodes"], SHORT["w3"]: {**have["nodes"][SHORT["w3"]], "takes": False}}
-    monkeypatch.setattr(citus_cluster, "nodes", lambda _c: drained)
+    monkeypatch.setattr(citus_cluster, "read_nodes", lambda _c: drained)
     return {**want, "seconds": 10, "poll": 1}, done
 
 
-def failing(monkeypatch, progress):
+def fake_progress(monkeypatch, progress):
     now = {"job": 7, "state": "running", "done": 1, "total": 4, "message": "1 of 4", "failed": ""}
-    monkeypatch.setattr(citus_moves, "progress", lambda *_args: {**now, **progress})
+    monkeypatch.setattr(citus_moves, "read_progress", lambda *_args: {**now, **progress})
 
 
 def test_returns_progress_while_shards_move(monkeypatch, server):
     want, done = server
-    failing(monkeypatch, {})
-    result = citus_node.take(Module(), None, {**want, "poll": 0})
+    fake_progress(monkeypatch, {})
+    result = citus_node.converge_nodes(Module(), None, {**want, "poll": 0})
     assert result["moving"]["message"] == "1 of 4"
     assert result["steps"][-1] == Message("CITUS_MOVE_WAIT")
     assert done == [(SHORT["w3"], False), ("start", None)]
@@ -226,22 +239,22 @@ def test_returns_progress_while_shards_move(monkeypatch, server):
 )
 def test_failed_move_cancels_drain(monkeypatch, server, progress, seconds, error):
     want, done = server
-    failing(monkeypatch, progress)
+    fake_progress(monkeypatch, progress)
     with pytest.raises(Ended) as ended:
-        citus_node.take(Module(), None, {**want, "seconds": seconds})
+        citus_node.converge_nodes(Module(), None, {**want, "seconds": seconds})
     assert ended.value.args[0]["msg"] == error
     assert done == [(SHORT["w3"], False), ("start", None), ("stop", None), (SHORT["w3"], True)]
 
 
 def test_task_error_omits_context():
     error = "ERROR: ERROR:  logical decoding requires\n wal_level\nCONTEXT:  while executing command on 10.0.0.11:5432"
-    assert citus_moves.reason(error) == "logical decoding requires wal_level"
+    assert citus_moves.format_task_error(error) == "logical decoding requires wal_level"
 
 
 def test_merges_results_of_repeated_polls():
     first = {"steps": ["add w1", "wait"], "changed": True, "diff": [1], "moving": {"message": "1 of 4"}}
     second = {"steps": ["wait", "remove w3"], "changed": False, "notes": ["x"], "diff": []}
-    assert joined(joined({"steps": [], "changed": False}, first), second) == {
+    assert merge_results(merge_results({"steps": [], "changed": False}, first), second) == {
         "steps": ["add w1", "wait", "remove w3"],
         "changed": True,
         "diff": [1],
@@ -250,6 +263,6 @@ def test_merges_results_of_repeated_polls():
 
 
 def test_coordinator_of_new_cluster_holds_no_shards():
-    want, _have = read({})
-    nodes = afterwards(want, fresh(want))
+    want, _have = load_case({})
+    nodes = predict_nodes(want, make_empty_state(want))
     assert [endpoint for endpoint, node in nodes.items() if not node["takes"]] == [SHORT["c"]]

@@ -6,17 +6,22 @@ codes and values.
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
-from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import describe, evenness, names, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import (
+    describe,
+    describe_distribution,
+    map_host_names,
+    plan,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
 from messages import Message, expected
-from test_citus_node import SHORT, deep_merge, read
+from test_citus_node import SHORT, deep_merge, load_case
 
 CASES = Cases("citus/rebalance", "want", "have", "steps", "refused")
 
 
 def make_balanced_state():
-    want, have = read({})
+    want, have = load_case({})
     nodes = [want["coordinator"], *want["nodes"]]
     return {"stop": False, "shard_transfer_mode": "auto", "nodes": nodes}, {**have, "moves": []}
 
@@ -37,13 +42,13 @@ def test_plan_matches_case_file(path):
             plan(want, have)
         assert list(refused.value.args) == expected(case["refused"])
     else:
-        assert [describe(step, names(want)) for step in plan(want, have)] == expected(case["steps"])
+        assert [describe(step, map_host_names(want)) for step in plan(want, have)] == expected(case["steps"])
 
 
 def test_reports_shards_of_each_node():
     want, have = make_balanced_state()
     have["shards"][SHORT["w2"]] = {"count": 0, "bytes": None}
-    found = evenness(have, names(want))
+    found = describe_distribution(have, map_host_names(want))
     assert found == [
         Message("CITUS_NODE_SHARD_COUNT", *values) for values in (("w1", 8, "80 MB"), ("w2", 0), ("w3", 8, "80 MB"))
     ]
@@ -54,13 +59,13 @@ def test_reports_shards_of_each_node():
 
 def fake_job(monkeypatch, state, tasks, copied=()):
     """Fake the queries for a job's state, its tasks and the running copies."""
-    monkeypatch.setattr(citus_moves.citus_sql, "value", lambda *_args: state)
+    monkeypatch.setattr(citus_moves.citus_sql, "fetch_value", lambda *_args: state)
     answers = {"pg_dist_background_task": tasks, "get_rebalance_progress": copied}
 
     def rows(_connection, query, _parameters=None):
         return next(list(found) for name, found in answers.items() if name in query)
 
-    monkeypatch.setattr(citus_moves.citus_sql, "rows", rows)
+    monkeypatch.setattr(citus_moves.citus_sql, "fetch_rows", rows)
 
 
 def task(status, tries=0, message=""):
@@ -76,7 +81,7 @@ def test_progress_describes_running_copy(monkeypatch):
         "copied": 2**29,
     }
     fake_job(monkeypatch, "running", [task("done"), task("running"), task("blocked")], [copy])
-    now = citus_moves.progress(None, 7, {SHORT["w1"]: "w1", SHORT["w3"]: "w3"})
+    now = citus_moves.read_progress(None, 7, {SHORT["w1"]: "w1", SHORT["w3"]: "w3"})
     assert (now["done"], now["total"], now["failed"]) == (1, 3, "")
     assert now["message"] == Message("CITUS_MOVE_PROGRESS", [1, 3], "messages", ["w1", "w3"], ["512 MB", "1024 MB"])
 
@@ -87,7 +92,7 @@ def test_progress_describes_running_copy(monkeypatch):
 )
 def test_gives_up_on_repeatedly_failing_move(monkeypatch, status, tries, failed):
     fake_job(monkeypatch, "running", [task(status, tries, "ERROR: no room")])
-    now = citus_moves.progress(None, 7, {})
+    now = citus_moves.read_progress(None, 7, {})
     assert now["failed"] == failed
     assert status == "done" or now["message"] == Message("CITUS_MOVE_PROGRESS", [0, 1, tries], "no room")
 

@@ -21,7 +21,7 @@ def cluster():
     ("target", "gone"), [("db2", ["db2"]), ("chat", ["db1", "db2", "db3"]), ("db1", []), ("db9", []), ("", [])]
 )
 def test_selects_hosts_to_remove(target, gone):
-    assert citus_removal.leaving(cluster(), OPTIONS, target) == gone
+    assert citus_removal.select_hosts(cluster(), OPTIONS, target) == gone
 
 
 CHOICES = ("db2, db3", "chat")
@@ -36,26 +36,28 @@ CHOICES = ("db2, db3", "chat")
     ],
 )
 def test_rejects_invalid_target(target, error):
-    assert list(citus_removal.problems(cluster(), OPTIONS, target)) == [error]
+    assert list(citus_removal.validate_target(cluster(), OPTIONS, target)) == [error]
 
 
 @pytest.mark.parametrize("target", ["db3", "chat"])
 def test_accepts_worker_or_database_as_target(target):
-    assert list(citus_removal.problems(cluster(), OPTIONS, target)) == []
+    assert list(citus_removal.validate_target(cluster(), OPTIONS, target)) == []
 
 
 def test_removes_single_node_cluster_by_database_name():
     alone = cluster()[:1]
-    assert citus_removal.leaving(alone, OPTIONS, "chat") == ["db1"]
-    [error] = citus_removal.problems(alone, OPTIONS, "db9")
+    assert citus_removal.select_hosts(alone, OPTIONS, "chat") == ["db1"]
+    [error] = citus_removal.validate_target(alone, OPTIONS, "db9")
     assert error == Message("CITUS_REMOVE_TARGET_UNKNOWN", "db9", "chat")
 
 
 def test_removes_nothing_without_a_cluster():
-    assert citus_removal.leaving([], OPTIONS, "db2") == []
-    assert list(citus_removal.problems([], OPTIONS, "db2")) == []
+    assert citus_removal.select_hosts([], OPTIONS, "db2") == []
+    assert list(citus_removal.validate_target([], OPTIONS, "db2")) == []
 
 
 def test_null_target_is_reported_as_missing():
-    assert citus_removal.leaving(cluster(), OPTIONS, None) == []
-    assert list(citus_removal.problems(cluster(), OPTIONS, None)) == [Message("VAR_MISSING", "citus_remove", *CHOICES)]
+    assert citus_removal.select_hosts(cluster(), OPTIONS, None) == []
+    assert list(citus_removal.validate_target(cluster(), OPTIONS, None)) == [
+        Message("VAR_MISSING", "citus_remove", *CHOICES)
+    ]

@@ -5,8 +5,8 @@ import shutil
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from fake_citus_node import PLAN, Node
 from messages import Message, raises
-from restored_nodes import PLAN, Node
 
 FORMER = "former"
 
@@ -32,8 +32,8 @@ def node(make_node):
 def test_fetch_does_not_affect_clients(node):
     node.go("fetch")
     assert node.serves() and node.has() == ("now", ["noon"])
-    [(verb, request)] = node.requests
-    assert verb == "fetch" and {**request, **PLAN} == request and request["source"] == {}
+    [(operation, request)] = node.requests
+    assert operation == "fetch" and {**request, **PLAN} == request and request["source"] == {}
 
 
 def test_restore_swaps_data_and_admits_clients(node):

@@ -48,8 +48,8 @@ def programs(monkeypatch):
     """Fake the backup jobs. `requests` records the calls, and `answer` is returned or raised."""
     found = types.SimpleNamespace(requests=[], answer={"points": [], "backups": {}, "text": "done"})
 
-    def run(_self, verb, request=None):
-        found.requests.append((verb, request))
+    def run(_self, operation, request=None):
+        found.requests.append((operation, request))
         if isinstance(found.answer, Exception):
             raise found.answer
         return found.answer
@@ -183,22 +183,22 @@ def test_failure_to_resume_backups_is_a_note(module, phases):
 @pytest.mark.parametrize(
     ("options", "request_of_it"),
     [
-        ({"verb": "full"}, {}),
-        ({"verb": "differential", "name": ""}, {}),
-        ({"verb": "point", "name": "noon"}, {"name": "noon"}),
+        ({"operation": "full"}, {}),
+        ({"operation": "differential", "name": ""}, {}),
+        ({"operation": "point", "name": "noon"}, {"name": "noon"}),
     ],
 )
 def test_backup_module_starts_requested_job(module, programs, options, request_of_it):
     assert module(citus_backup, **options)["steps"] == ["done"]
-    assert programs.requests == [(options["verb"], request_of_it)]
+    assert programs.requests == [(options["operation"], request_of_it)]
 
 
 def test_check_mode_takes_no_backup(module, programs):
-    found = module(citus_backup, True, verb="point")
+    found = module(citus_backup, True, operation="point")
     assert (found["changed"], found["steps"], programs.requests) == (True, [Message("BACKUP_CREATE_RESTORE_POINT")], [])
 
 
 def test_failed_backup_points_to_journalctl(module, programs):
     programs.answer = Refused("the repository is full")
-    found = module(citus_backup, verb="full")
+    found = module(citus_backup, operation="full")
     assert found["failed"] and found["msg"] == Message("BACKUP_FAILED", programs.answer, f"journalctl -u '{UNIT}@*'")

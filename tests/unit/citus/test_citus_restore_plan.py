@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, expected
-from stanzas import NOON
+from pgbackrest_fakes import NOON
 
 CASES = Cases("citus/restore", "want", "have", "steps", "refused")
 HOSTS = ("db1", "db2", "db3")
@@ -140,7 +140,7 @@ def test_shrunk_point_needs_confirmation(db2, db3, is_shrunk):
     refusal = Message("RESTORE_BACKUP_SHRUNK", "evening", "citus_restore_to=noon", "cistern_confirm=chat")
     assert restore.plan(*arguments, "chat", "chatter")["errors"] == ([refusal] if is_shrunk else [])
     assert restore.plan(*arguments, "chat", "db1, chat")["errors"] == []
-    assert ("noon" in restore.lines(arguments[1])[0]) == is_shrunk
+    assert ("noon" in restore.format_points(arguments[1])[0]) == is_shrunk
 
 
 # -- Listing
@@ -148,7 +148,7 @@ def test_shrunk_point_needs_confirmation(db2, db3, is_shrunk):
 
 def test_lists_only_points_with_base_backups_for_all_nodes():
     found = build_arguments({"have": {"backups": {"db3": {"early": "gone"}}}})[1]
-    assert restore.lines(found) == ["evening  2026-11-28 18:00:00 UTC  db1, db2, db3"]
+    assert restore.format_points(found) == ["evening  2026-11-28 18:00:00 UTC  db1, db2, db3"]
     none = [Message("RESTORE_NO_USABLE_POINTS")]
-    assert restore.lines({"points": [], "backups": {}}) == none
-    assert restore.lines(build_arguments({"have": {"backups": {"db3": "gone"}}})[1]) == none
+    assert restore.format_points({"points": [], "backups": {}}) == none
+    assert restore.format_points(build_arguments({"have": {"backups": {"db3": "gone"}}})[1]) == none

@@ -19,7 +19,7 @@ def have(*states):
 
 @pytest.mark.parametrize("role", ["chat_app", "a" * 62, "a" * 63])
 def test_second_role_name_fits_identifier_limit(role):
-    first, second = citus_roles.names(role)
+    first, second = citus_roles.derive_role_names(role)
     assert first == role != second and len(second) <= 63
 
 
@@ -45,11 +45,11 @@ def test_second_role_name_fits_identifier_limit(role):
     ],
 )
 def test_derives_active_role_from_passwords(states, name, following, whole):
-    assert citus_roles.state(ROLES, have(*states)) == {"name": name, "next": following, "whole": whole}
+    assert citus_roles.determine_state(ROLES, have(*states)) == {"name": name, "next": following, "whole": whole}
 
 
 def test_no_role_is_active_before_creation():
-    assert citus_roles.state(ROLES, {}) is None
+    assert citus_roles.determine_state(ROLES, {}) is None
 
 
 GIVE_A, GIVE_B = (Message("CITUS_PASSWORD_SET", name) for name in ROLES)
@@ -81,9 +81,9 @@ def test_matches_password_against_scram_hash():
         "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY="
         ":wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU="
     )
-    assert citus_roles.fits("pencil", kept)
-    assert not citus_roles.fits("pencils", kept) and not citus_roles.fits("pencil", None)
-    assert not citus_roles.fits("pencil", "md5" + 32 * "0")
+    assert citus_roles.is_password_match("pencil", kept)
+    assert not citus_roles.is_password_match("pencils", kept) and not citus_roles.is_password_match("pencil", None)
+    assert not citus_roles.is_password_match("pencil", "md5" + 32 * "0")
 
 
 @pytest.mark.parametrize(
@@ -100,7 +100,7 @@ def test_restored_data_gets_current_credentials(monkeypatch, states, role, steps
     taken = []
     monkeypatch.setattr(citus_roles, "observe", lambda *_words: have(*states))
     monkeypatch.setattr(citus_roles, "apply", lambda _connection, step, *_words: taken.append(step))
-    citus_roles.give(None, ROLES, role, "secret")
+    citus_roles.set_password(None, ROLES, role, "secret")
     assert [citus_roles.describe(step) for step in taken] == steps
 
 
@@ -126,7 +126,9 @@ def test_grace_period_ends_early_only_if_all_applications_restarted(monkeypatch,
     monkeypatch.setattr(citus_password, "time", times)
     monkeypatch.setattr(citus_password.citus_sql, "connect", lambda _params: "connection")
     monkeypatch.setattr(
-        citus_password.citus_roles, "left", lambda *_of: ["chat_app from 10.0.0.9"] if clock[0] < leaves else []
+        citus_password.citus_roles,
+        "list_client_sessions",
+        lambda *_of: ["chat_app from 10.0.0.9"] if clock[0] < leaves else [],
     )
 
     def exit_json(**_found):
@@ -134,5 +136,5 @@ def test_grace_period_ends_early_only_if_all_applications_restarted(monkeypatch,
 
     params = {"roles": ROLES, "role": ROLES[1], "nodes": [], "seconds": 60, "restarted": restarted}
     with pytest.raises(Ended):
-        citus_password.wait(types.SimpleNamespace(params=params, check_mode=False, exit_json=exit_json))
+        citus_password.wait_for_clients(types.SimpleNamespace(params=params, check_mode=False, exit_json=exit_json))
     assert seconds <= clock[0] <= seconds + 1

@@ -8,7 +8,7 @@ import copy
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import drift
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import describe, notes, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, describe, plan
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.modules import citus_server
 from case_files import Cases
@@ -16,8 +16,8 @@ from deep_merge import deep_merge
 from messages import expected
 
 CASES = Cases("citus/server", "want", "have", "steps", "refused", "notes")
-FOLDER = "/etc/postgresql/15/citus"
-PATHS = ("/etc/ssl/cistern-citus/ca.crt", f"{FOLDER}/pg_hba.conf", f"{FOLDER}/pg_ident.conf")
+DIRECTORY = "/etc/postgresql/15/citus"
+PATHS = ("/etc/ssl/cistern-citus/ca.crt", f"{DIRECTORY}/pg_hba.conf", f"{DIRECTORY}/pg_ident.conf")
 SETTINGS = {"max_connections": ("100", "100"), "shared_buffers": ("1024", "8MB"), "work_mem": ("4096", "4MB")}
 
 
@@ -25,8 +25,8 @@ def file(path):
     return {"path": path, "content": "x", "owner": "postgres", "group": "postgres", "mode": "0640"}
 
 
-def usual():
-    conf = file(f"{FOLDER}/conf.d/50-cistern.conf")
+def make_converged_state():
+    conf = file(f"{DIRECTORY}/conf.d/50-cistern.conf")
     data = {"path": "/var/lib/postgresql/15/citus", "has_files": True, "is_initialized": True, "has_databases": True}
     want = {
         "host": "db1",
@@ -71,7 +71,7 @@ def test_finds_case_files():
 @CASES.each
 def test_plan_matches_case_file(path):
     case = CASES.read(path)
-    want, have = (deep_merge(each, case.get(key, {})) for each, key in zip(usual(), ("want", "have")))
+    want, have = (deep_merge(each, case.get(key, {})) for each, key in zip(make_converged_state(), ("want", "have")))
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as refused:
@@ -79,7 +79,7 @@ def test_plan_matches_case_file(path):
         assert list(refused.value.args) == expected(case["refused"])
     else:
         assert [describe(step, want) for step in plan(want, have)] == expected(case["steps"])
-        assert notes(want, have) == expected(case.get("notes"))
+        assert collect_notes(want, have) == expected(case.get("notes"))
     assert (want, have) == untouched
 
 
@@ -101,7 +101,7 @@ WRITE, RELOAD, RESTART, REPORT = ({"do": name} for name in ("write", "reload", "
     ],
 )
 def test_restart_phase_runs_steps_only_if_restart_is_needed(steps, reports_only, taken):
-    assert citus_server.restarting(steps, reports_only) == taken
+    assert citus_server.select_restart_steps(steps, reports_only) == taken
 
 
 def params(**change):
@@ -126,8 +126,8 @@ def params(**change):
 )
 def test_settings_depend_on_hardware_and_installed_version(version, has):
     have = {"version": version, "facts": {"memory_mb": 1024, "cores": 2}}
-    want = drift.wanted(params(layers=[{"work_mem": "1MB"}]), have)
-    assert want["conf"]["content"] == "# header\n" + citus_settings.text(want["settings"])
+    want = drift.build_desired_state(params(layers=[{"work_mem": "1MB"}]), have)
+    assert want["conf"]["content"] == "# header\n" + citus_settings.render_settings(want["settings"])
     assert ("output_plugin_libraries" in want["settings"]) is has
     assert (want["settings"]["shared_buffers"], want["settings"]["work_mem"]) == ("256MB", "1MB")
     assert want["settings"]["citus.max_client_connections"] == 50
@@ -136,4 +136,4 @@ def test_settings_depend_on_hardware_and_installed_version(version, has):
 @pytest.mark.parametrize(("phase", "restart"), [("observe", False), ("change", False), ("restart", True)])
 def test_only_restart_phase_allows_restart(phase, restart):
     have = {"version": (15, 20), "facts": {"memory_mb": 1024, "cores": 2}}
-    assert drift.wanted(params(phase=phase), have)["restart"] is restart
+    assert drift.build_desired_state(params(phase=phase), have)["restart"] is restart

@@ -26,14 +26,14 @@ def megabytes(text):
 @pytest.mark.parametrize("clients", [1, 100, 1000])
 @pytest.mark.parametrize("nodes", range(1, 61))
 def test_max_connections_covers_clients_and_all_node_pools(nodes, clients):
-    found = citus_settings.connections(cluster(nodes=nodes, clients=clients))
+    found = citus_settings.compute_connections(cluster(nodes=nodes, clients=clients))
     pools, reserved = nodes * found["citus.max_shared_pool_size"], found["superuser_reserved_connections"]
     assert found["max_connections"] >= pools + clients + reserved
     assert found["citus.max_client_connections"] == clients
     assert found["max_prepared_transactions"] >= pools + clients
-    assert found["citus.max_shared_pool_size"] >= citus_settings.LEAST_POOL
+    assert found["citus.max_shared_pool_size"] >= citus_settings.MIN_POOL_SIZE
     # A pool larger than one node's client limit would only waste memory.
-    assert found["citus.max_shared_pool_size"] <= max(clients, citus_settings.LEAST_POOL)
+    assert found["citus.max_shared_pool_size"] <= max(clients, citus_settings.MIN_POOL_SIZE)
 
 
 @pytest.mark.parametrize(
@@ -41,19 +41,21 @@ def test_max_connections_covers_clients_and_all_node_pools(nodes, clients):
     [(3, 100, 100, 910), (3, 10, 20, 180), (16, 100, 62, 1102), (60, 100, 20, 1390)],
 )
 def test_pools_shrink_as_node_count_grows(nodes, clients, pool, most):
-    found = citus_settings.connections(cluster(nodes=nodes, clients=clients))
+    found = citus_settings.compute_connections(cluster(nodes=nodes, clients=clients))
     assert (found["citus.max_shared_pool_size"], found["max_connections"]) == (pool, most)
 
 
 def test_fewer_clients_get_more_work_mem():
     """work_mem assumes that one in four connections sorts at a time."""
-    few = citus_settings.baseline({"memory_mb": 1024, "cores": 2}, cluster(nodes=1, clients=1))
+    few = citus_settings.compute_baseline({"memory_mb": 1024, "cores": 2}, cluster(nodes=1, clients=1))
     assert (few["max_connections"], few["work_mem"]) == (171, "6MB")
 
 
 @pytest.mark.parametrize(("nodes", "more"), [(1, 8), (9, 16), (17, 32)])
 def test_settings_change_only_when_node_capacity_doubles(nodes, more):
-    few, many, next_one = (citus_settings.baseline(MACHINE, cluster(nodes=each)) for each in (nodes, more, more + 1))
+    few, many, next_one = (
+        citus_settings.compute_baseline(MACHINE, cluster(nodes=each)) for each in (nodes, more, more + 1)
+    )
     assert few == many != next_one
 
 
@@ -63,7 +65,7 @@ def test_settings_change_only_when_node_capacity_doubles(nodes, more):
 @pytest.mark.parametrize("memory", [256, 1024, 4096, 65536, 262144])
 @pytest.mark.parametrize("nodes", [1, 3, 60])
 def test_memory_settings_fit_in_host_memory(memory, nodes):
-    found = citus_settings.baseline({"memory_mb": memory, "cores": 2}, cluster(nodes=nodes))
+    found = citus_settings.compute_baseline({"memory_mb": memory, "cores": 2}, cluster(nodes=nodes))
     shared, once = megabytes(found["shared_buffers"]), megabytes(found["maintenance_work_mem"])
     # Memory used if one in four connections sorts at a time.
     sorting = megabytes(found["work_mem"]) * found["max_connections"] // 4
@@ -88,7 +90,7 @@ def test_memory_settings_fit_in_host_memory(memory, nodes):
     ],
 )
 def test_memory_settings_for_sample_hosts(memory, sizes):
-    found = citus_settings.baseline({"memory_mb": memory, "cores": 2}, cluster())
+    found = citus_settings.compute_baseline({"memory_mb": memory, "cores": 2}, cluster())
     names = ("shared_buffers", "effective_cache_size", "maintenance_work_mem", "work_mem")
     assert tuple(megabytes(found[name]) for name in names) == sizes
 
@@ -99,7 +101,7 @@ def test_memory_settings_for_sample_hosts(memory, sizes):
 @pytest.mark.parametrize("cores", [1, 2, 16, 128])
 @pytest.mark.parametrize("nodes", [1, 3, 60])
 def test_enough_workers_for_parallel_queries_and_shard_moves(cores, nodes):
-    found = citus_settings.baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
+    found = citus_settings.compute_baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
     moves = found["citus.max_background_task_executors"]
     assert 1 <= found["max_parallel_workers_per_gather"] <= found["max_parallel_workers"]
     assert (
@@ -124,7 +126,7 @@ def test_enough_workers_for_parallel_queries_and_shard_moves(cores, nodes):
     ],
 )
 def test_worker_settings_for_sample_hosts(cores, nodes, queries, of_one, processes, slots):
-    found = citus_settings.baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
+    found = citus_settings.compute_baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
     assert (found["max_parallel_workers"], found["max_parallel_workers_per_gather"]) == (queries, of_one)
     assert (found["max_worker_processes"], found["max_logical_replication_workers"]) == (processes, 12)
     assert found["max_replication_slots"] == found["max_wal_senders"] == slots
@@ -132,8 +134,8 @@ def test_worker_settings_for_sample_hosts(cores, nodes, queries, of_one, process
 
 
 def test_renders_all_settings_for_4gb_2_core_host():
-    found = citus_settings.settings(MACHINE, cluster())
-    assert citus_settings.text(found).splitlines() == [
+    found = citus_settings.compute_settings(MACHINE, cluster())
+    assert citus_settings.render_settings(found).splitlines() == [
         "checkpoint_completion_target = 0.9",
         "citus.local_hostname = '10.0.0.1'",
         "citus.max_background_task_executors = 4",
@@ -198,12 +200,12 @@ def test_renders_all_settings_for_4gb_2_core_host():
     ],
 )
 def test_sets_output_plugin_libraries_only_if_supported(version, has):
-    found = citus_settings.computed(cluster(version=version))
+    found = citus_settings.compute_managed(cluster(version=version))
     assert found.get("output_plugin_libraries") == ("pgoutput, test_decoding, citus" if has else None)
 
 
 def test_managed_settings_use_node_address_and_certificate():
-    found = citus_settings.computed(cluster(port=6432))
+    found = citus_settings.compute_managed(cluster(port=6432))
     assert found["port"] == 6432 and found["listen_addresses"] == "127.0.0.1, 10.0.0.1"
     assert found["citus.local_hostname"] == "10.0.0.1"
     assert found["citus.node_conninfo"] == (
@@ -212,17 +214,17 @@ def test_managed_settings_use_node_address_and_certificate():
 
 
 def test_enables_archiving_only_with_archive_command():
-    assert not {"archive_mode", "archive_command"} & set(citus_settings.computed(cluster()))
-    found = citus_settings.computed(cluster(archive_command="pgbackrest archive-push %p"))
+    assert not {"archive_mode", "archive_command"} & set(citus_settings.compute_managed(cluster()))
+    found = citus_settings.compute_managed(cluster(archive_command="pgbackrest archive-push %p"))
     assert (found["archive_mode"], found["archive_command"]) == (True, "pgbackrest archive-push %p")
-    assert {"archive_mode", "archive_command"} <= set(citus_inventory.OF_BACKUPS)
+    assert {"archive_mode", "archive_command"} <= set(citus_inventory.ARCHIVE_SETTINGS)
 
 
 def test_validation_rejects_managed_settings_but_not_baseline_settings():
-    computed, baseline = citus_settings.computed(cluster()), citus_settings.baseline(MACHINE, cluster())
-    assert set(computed) <= set(citus_inventory.COMPUTED)
-    assert not set(baseline) & set(citus_inventory.COMPUTED)
-    of_citus = {name for name in {*baseline, *citus_inventory.COMPUTED} if "." in name}
+    computed, baseline = citus_settings.compute_managed(cluster()), citus_settings.compute_baseline(MACHINE, cluster())
+    assert set(computed) <= set(citus_inventory.MANAGED_SETTINGS)
+    assert not set(baseline) & set(citus_inventory.MANAGED_SETTINGS)
+    of_citus = {name for name in {*baseline, *citus_inventory.MANAGED_SETTINGS} if "." in name}
     assert of_citus <= set(citus_schema.settings())
     # These settings must exist in every supported Citus series.
     assert all(citus_schema.settings()[name] == {} for name in of_citus)
@@ -237,26 +239,26 @@ def test_layers_override_baseline_in_order():
         {"work_mem": "2MB", "max_wal_size": "2GB"},
         {"work_mem": "3MB", "search_path": ["chat", "public"]},
     ]
-    found = citus_settings.merged(MACHINE, cluster(), layers)
+    found = citus_settings.merge_layers(MACHINE, cluster(), layers)
     assert (found["work_mem"], found["max_wal_size"], found["log_temp_files"]) == ("3MB", "2GB", 0)
     assert found["search_path"] == ["chat", "public"]
     assert found["random_page_cost"] == 1.1
 
 
 def test_null_removes_setting_and_later_layer_restores_it():
-    assert "log_temp_files" not in citus_settings.merged(MACHINE, cluster(), [{"log_temp_files": None}])
-    found = citus_settings.merged(MACHINE, cluster(), [{"log_temp_files": None}, {"log_temp_files": "1MB"}])
+    assert "log_temp_files" not in citus_settings.merge_layers(MACHINE, cluster(), [{"log_temp_files": None}])
+    found = citus_settings.merge_layers(MACHINE, cluster(), [{"log_temp_files": None}, {"log_temp_files": "1MB"}])
     assert found["log_temp_files"] == "1MB"
 
 
 def test_layers_cannot_override_managed_settings():
-    found = citus_settings.merged(MACHINE, cluster(), [{"port": 1, "wal_level": None, "ssl": False}])
+    found = citus_settings.merge_layers(MACHINE, cluster(), [{"port": 1, "wal_level": None, "ssl": False}])
     assert (found["port"], found["wal_level"], found["ssl"]) == (5432, "logical", True)
 
 
 def test_merging_does_not_modify_layers():
     layer = {"work_mem": "1MB", "log_temp_files": None}
-    citus_settings.merged(MACHINE, cluster(), [layer])
+    citus_settings.merge_layers(MACHINE, cluster(), [layer])
     assert layer == {"work_mem": "1MB", "log_temp_files": None}
 
 
@@ -294,22 +296,22 @@ def test_merging_does_not_modify_layers():
     ],
 )
 def test_quotes_values_for_postgresql_conf(value, spelled):
-    assert citus_settings.quoted(value) == spelled
+    assert citus_settings.quote_value(value) == spelled
 
 
 def test_renders_one_setting_per_line_sorted_by_name():
-    assert citus_settings.text({"work_mem": "4MB", "log_checkpoints": True, "citus.shard_count": 32}) == (
+    assert citus_settings.render_settings({"work_mem": "4MB", "log_checkpoints": True, "citus.shard_count": 32}) == (
         "citus.shard_count = 32\nlog_checkpoints = on\nwork_mem = '4MB'\n"
     )
 
 
 def test_renders_port_line_in_parsable_form():
     """find_current_port() parses this line to reach a server whose port is changing."""
-    lines = citus_settings.text(citus_settings.merged(MACHINE, cluster(port=6432), [])).splitlines()
+    lines = citus_settings.render_settings(citus_settings.merge_layers(MACHINE, cluster(port=6432), [])).splitlines()
     assert "port = 6432" in lines
 
 
 def test_baseline_logs_slow_queries_and_lock_waits():
-    found = citus_settings.baseline(MACHINE, cluster(nodes=3))
+    found = citus_settings.compute_baseline(MACHINE, cluster(nodes=3))
     assert found["log_checkpoints"] is found["log_lock_waits"] is True
     assert all(found[name] not in (-1, "0", 0) for name in found if name.startswith("log_"))

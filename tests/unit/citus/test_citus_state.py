@@ -5,8 +5,8 @@ import hashlib
 import hmac
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.roles import fits
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import port_on_disk
+from ansible_collections.cistern.core.plugins.module_utils.citus.roles import is_password_match
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import find_current_port
 
 PASSWORD = r'throw-away#1\of$molecule {für} "dich"'
 # The hash that PostgreSQL 15.18 created for it.
@@ -43,24 +43,24 @@ def make_scram_hash(password, salt, iterations):
 @pytest.mark.parametrize("password", ["pencil", PASSWORD, "a" * 200, "16 letters: öäüß", " blanks "])
 def test_matches_password_against_generated_hash(password, iterations):
     made = make_scram_hash(password, b"sixteen bytes ..", iterations)
-    assert fits(password, made)
-    assert not fits(f"{password} ", made)
+    assert is_password_match(password, made)
+    assert not is_password_match(f"{password} ", made)
 
 
 def test_matches_hash_created_by_postgresql():
-    assert fits(PASSWORD, VERIFIER)
-    assert not fits(PASSWORD.replace("dich", "mich"), VERIFIER)
+    assert is_password_match(PASSWORD, VERIFIER)
+    assert not is_password_match(PASSWORD.replace("dich", "mich"), VERIFIER)
 
 
 def test_applies_saslprep_like_postgresql():
-    assert fits(SPECIAL, SPECIAL_VERIFIER)
+    assert is_password_match(SPECIAL, SPECIAL_VERIFIER)
 
 
 @pytest.mark.parametrize(
     "kept", [None, "", "md5a6343a68d964ca596d9752250d54bb8a", "pencil", "SCRAM-SHA-256$4096:", VERIFIER.split(":")[0]]
 )
 def test_malformed_or_non_scram_hash_never_matches(kept):
-    assert not fits("pencil", kept)
+    assert not is_password_match("pencil", kept)
 
 
 @pytest.mark.parametrize(
@@ -77,4 +77,4 @@ def test_finds_port_of_running_server(tmp_path, pid_file, conf, port):
     if pid_file:
         (tmp_path / "postmaster.pid").write_text(pid_file, encoding="utf-8")
     want = {"data_dir": str(tmp_path), "conf": {"path": "/c"}, "port": 5432}
-    assert port_on_disk(want, {"files": {"/c": conf and {"text": conf}}}) == port
+    assert find_current_port(want, {"files": {"/c": conf and {"text": conf}}}) == port

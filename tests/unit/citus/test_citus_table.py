@@ -9,9 +9,9 @@ import copy
 
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.observe import _table
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import describe, notes, plan
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import full
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.observe import _parse_table
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import collect_notes, describe, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_name
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
 from messages import expected
@@ -72,12 +72,18 @@ def load_case(case):
                 {"name": f"{name}_pkey", "primary": place == 0, "columns": columns}
                 for place, columns in enumerate(table.get("unique", []))
             ]
-            found = {**TABLE, "oid": oid, "quoted": full(name), **table, **(LOCAL if name in fresh else {})}
-            tables[full(name)] = {**found, "unique": unique}
+            found = {**TABLE, "oid": oid, "quoted": qualify_name(name), **table, **(LOCAL if name in fresh else {})}
+            tables[qualify_name(name)] = {**found, "unique": unique}
     keys = [
-        {"name": f"{one}_{to}_fkey", "table": full(one), "columns": columns, "to": full(to), "to_columns": to_columns}
+        {
+            "name": f"{one}_{to}_fkey",
+            "table": qualify_name(one),
+            "columns": columns,
+            "to": qualify_name(to),
+            "to_columns": to_columns,
+        }
         for one, columns, to, to_columns in [*KEYS, *case.get("keys", [])]
-        if full(one) in tables and full(to) in tables
+        if qualify_name(one) in tables and qualify_name(to) in tables
     ]
     return {name: table for name, table in want.items() if table is not None}, {"tables": tables, "keys": keys}
 
@@ -104,7 +110,7 @@ def test_plan_matches_case_file(path):
                 assert list(filter(None, placement)) == values[2:]
         for name, value in case.get("settings", {}).items():
             assert [step["settings"][f"citus.{name}"] for step in steps] == value
-        assert notes(want, have) == expected(case.get("notes"))
+        assert collect_notes(want, have) == expected(case.get("notes"))
     assert (want, have) == untouched
 
 
@@ -143,5 +149,5 @@ def row(method=None, model=None, colocation=None):
     ],
 )
 def test_classifies_table_from_catalog_row(of_citus, kind, managed):
-    table = _table(row(*of_citus))
+    table = _parse_table(row(*of_citus))
     assert (table["type"], table["managed"]) == (kind, managed)

@@ -9,7 +9,11 @@ from pathlib import Path
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import LEFT, LOST, NONE
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import (
+    CA_MISSING,
+    CERTIFICATE_MISSING,
+    UNTRUSTED,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from certificates import Authority
@@ -22,7 +26,7 @@ redis:
   hosts: {cache1: {}}
   vars: {redis_deployment: cache, redis_mode: replication, redis_tls: required, redis_password: long enough for a test}
 citus:
-  vars: {citus_password: long enough for a test, citus_clients: [192.0.2.0/24]}
+  vars: {citus_password: long enough for a test, citus_client_networks: [192.0.2.0/24]}
   children: {citus_coordinator: {hosts: {db1: {}}}, citus_worker: {hosts: {db2: {}}}}
 """
 
@@ -97,11 +101,11 @@ def test_ca_at_previous_default_stays_in_use_until_moved(project):
     assert certificates.default_ca_dir(project / "mine", "citus") == str(previous)
     assert "[TLS_CA_DIR_DEPRECATED]" in ansible(project, "ansible-playbook", "-i", "mine", "cistern.core.citus_check")
 
-    [warning] = certificates.risks(previous, "citus_ca_dir", is_default=True)
+    [warning] = certificates.find_ca_warnings(previous, "citus_ca_dir", is_default=True)
     subprocess.run(warning.rpartition(": ")[2], shell=True, check=True)
     assert certificates.default_ca_dir(project / "mine", "citus") == str(current)
     assert {path.name for path in current.iterdir()} == {".gitignore", "ca.crt"}
-    assert [*certificates.risks(current, "citus_ca_dir", is_default=True)] == []
+    assert [*certificates.find_ca_warnings(current, "citus_ca_dir", is_default=True)] == []
 
 
 def test_signs_with_vault_encrypted_key(project):
@@ -109,7 +113,7 @@ def test_signs_with_vault_encrypted_key(project):
     plain = key.read_text()
     key.write_bytes(VaultLib().encrypt(plain, VaultSecret(b"secret")))
     (project / "password").write_text("secret")
-    assert [*certificates.problems(key.parent, "redis_ca_dir")] == []
+    assert [*certificates.find_ca_errors(key.parent, "redis_ca_dir")] == []
 
     # The other tasks of the role need root.
     tasks = role_files.read("certificates", "tasks/certificate.yml")
@@ -135,12 +139,12 @@ def test_signs_with_vault_encrypted_key(project):
 @pytest.mark.parametrize(
     ("has_ca", "reports", "errors", "warnings"),
     [
-        (False, {"a": NONE, "b": NONE}, [], ["TLS_CA_NEW"]),
-        (False, {"a": LOST, "b": NONE}, ["TLS_CA_LOST"], []),
-        (False, {"a": None, "b": NONE}, ["TLS_CA_HOSTS_UNCHECKED"], []),
+        (False, {"a": CERTIFICATE_MISSING, "b": CERTIFICATE_MISSING}, [], ["TLS_CA_NEW"]),
+        (False, {"a": CA_MISSING, "b": CERTIFICATE_MISSING}, ["TLS_CA_LOST"], []),
+        (False, {"a": None, "b": CERTIFICATE_MISSING}, ["TLS_CA_HOSTS_UNCHECKED"], []),
         (False, {"a": None, "b": None}, [], []),
-        (True, {"a": LEFT, "b": NONE}, ["TLS_CA_LOST"], []),
-        (True, {"a": None, "b": NONE}, [], []),
+        (True, {"a": UNTRUSTED, "b": CERTIFICATE_MISSING}, ["TLS_CA_LOST"], []),
+        (True, {"a": None, "b": CERTIFICATE_MISSING}, [], []),
     ],
 )
 def test_creates_ca_only_if_no_host_has_a_certificate(tmp_path, has_ca, reports, errors, warnings):
@@ -153,8 +157,8 @@ def test_creates_ca_only_if_no_host_has_a_certificate(tmp_path, has_ca, reports,
 @pytest.mark.parametrize(
     ("observed", "error"),
     [
-        ({"old1": {"instance": {"certificate": LOST}}, "watch1": {}}, Message("TLS_CA_LOST", "old1")),
-        ({"old1": {}, "watch1": {"sentinel": {"certificate": LOST}}}, Message("TLS_CA_LOST", "watch1")),
+        ({"old1": {"instance": {"certificate": CA_MISSING}}, "watch1": {}}, Message("TLS_CA_LOST", "old1")),
+        ({"old1": {}, "watch1": {"sentinel": {"certificate": CA_MISSING}}}, Message("TLS_CA_LOST", "watch1")),
         ({"watch1": {}}, Message("TLS_CA_HOSTS_UNCHECKED", "old1")),
     ],
 )
@@ -165,7 +169,7 @@ def test_new_deployment_does_not_replace_a_shared_ca(tmp_path, observed, error):
         "plain": {"name": "plain", "tls": "off", "nodes": [{"host": "plain1"}], "sentinels": []},
     }
     directories = dict.fromkeys(["old1", "new1", "plain1"], (str(tmp_path), ""))
-    observed = {**observed, "new1": {"instance": {"certificate": NONE}}}
+    observed = {**observed, "new1": {"instance": {"certificate": CERTIFICATE_MISSING}}}
     assert redis_certificates.check_presence(declared, directories, observed) == ([error], [])
 
 

@@ -9,7 +9,7 @@ import time
 import local_role
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import LEFT, NONE
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CERTIFICATE_MISSING, UNTRUSTED
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, role_files
@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from cryptography import x509
-from issued_certificates import authority, certificate, openssl
+from issued_certificates import create_authority, issue_certificate, openssl
 from messages import Message, codes_in
 from test_ca_directory import ROOT, ansible
 
@@ -28,10 +28,10 @@ PASSWORD = "long enough for a test"
 def source(tmp_path_factory):
     directory = tmp_path_factory.mktemp("source")
     (directory / "issued").mkdir()
-    authority(directory, "root")
-    authority(directory, "other")
-    authority(directory, "intermediate", by="root")
-    certificate(directory, "root", host="a")
+    create_authority(directory, "root")
+    create_authority(directory, "other")
+    create_authority(directory, "intermediate", by="root")
+    issue_certificate(directory, "root", host="a")
     openssl(directory, "pkey", "-in", "root.key", "-aes256", "-passout", "pass:right", "-out", "encrypted.key")
     return directory
 
@@ -56,7 +56,7 @@ def validate(role, directory, **hosts):
     if role == "citus":
         return citus_inventory.check([node.read(known, name) for name in hosts], schema.options(), {})[0]
     instances = [instance.read(known, name) for name in hosts]
-    return redis_inventory.check(instances, redis_schema.options(), redis_schema.load())[0]
+    return redis_inventory.validate_inventory(instances, redis_schema.load_options(), redis_schema.load())[0]
 
 
 for_each_role = pytest.mark.parametrize("role", ["redis", "citus"])
@@ -135,7 +135,9 @@ def test_deployments_with_a_shared_sentinel_need_the_same_certificate(pem, tmp_p
     play = {"redis_password": PASSWORD, "redis_mode": "sentinel", "redis_tls": "required"}
     known = local_role.resolve("redis", "a", hosts, {"redis": ["a", "b"], "redis_sentinel": ["watch"]}, **play)
     *servers, sentinel = (instance.read(known.inventory, host) for host in hosts)
-    errors, _warnings = redis_inventory.check(servers, redis_schema.options(), redis_schema.load(), [sentinel])
+    errors, _warnings = redis_inventory.validate_inventory(
+        servers, redis_schema.load_options(), redis_schema.load(), [sentinel]
+    )
     assert [code for code in codes_in(errors) if "TLS" in code] == ["TLS_SENTINEL_CA_MISMATCH"] * is_rejected
 
 
@@ -152,13 +154,15 @@ def test_application_receives_certificate_without_key(pem, tmp_path):
 
 
 def test_reports_expiring_or_expired_ca_variable(pem, tmp_path, monkeypatch):
-    given = {"folder": tmp_path, "variable": "citus_ca_dir", "certificate": pem["root.crt"]}
-    assert [*certificates.risks(**given)] == [Message("TLS_CA_EXPIRING", "citus_ca_certificate")]
+    given = {"directory": tmp_path, "variable": "citus_ca_dir", "certificate": pem["root.crt"]}
+    assert [*certificates.find_ca_warnings(**given)] == [Message("TLS_CA_EXPIRING", "citus_ca_certificate")]
     monkeypatch.setattr(time, "time", lambda: 2**33)
-    assert [*certificates.problems(**given)] == [Message("TLS_CA_EXPIRED", "citus_ca_certificate")]
+    assert [*certificates.find_ca_errors(**given)] == [Message("TLS_CA_EXPIRED", "citus_ca_certificate")]
 
 
-@pytest.mark.parametrize(("reason", "errors"), [(NONE, []), (LEFT, [Message("TLS_CA_LOST", "citus_ca_certificate")])])
+@pytest.mark.parametrize(
+    ("reason", "errors"), [(CERTIFICATE_MISSING, []), (UNTRUSTED, [Message("TLS_CA_LOST", "citus_ca_certificate")])]
+)
 def test_ca_variable_needs_no_directory_but_must_trust_existing_certificates(pem, tmp_path, reason, errors):
     reports = [("a", reason), ("b", None)]
     assert certificates.check_presence(tmp_path, "citus_ca_dir", reports, "/ca.crt", pem["root.crt"]) == (errors, [])
@@ -175,7 +179,7 @@ def test_signs_with_vaulted_key_in_memory(pem, tmp_path):
         "redis_ca_certificate": pem["chain"],
         "redis_ca_dir": f"{tmp_path}/pki",
         "certificates_authority": certificates.read_authority(
-            {name: f"{{{{ {name} }}}}" for name in role_files.options("redis")}, "redis"
+            {name: f"{{{{ {name} }}}}" for name in role_files.load_options("redis")}, "redis"
         ),
         "redis_ca_passphrase": "",
         "certificates_server": server,

@@ -3,12 +3,12 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.due import has_lasting_problem
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.pending_changes import has_lasting_problem
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.due import select_verifiers
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection import select_verifiers
 from messages import Message, raises
 
 NODES = [{"host": name, "address": f"10.0.0.{number}", "port": 6379} for number, name in enumerate("abc", 1)]
@@ -38,7 +38,7 @@ def instance(seen=None, decision=None, **more):
         "node": None,
         "seen": {"nodes": seen or HEALTHY},
     }
-    return redis_health.of_instance({"unit": "redis-server.service", "deployment": DEPLOYMENT}, {**have, **more})
+    return redis_health.check_instance({"unit": "redis-server.service", "deployment": DEPLOYMENT}, {**have, **more})
 
 
 def test_healthy_deployment_has_no_problems():
@@ -71,10 +71,10 @@ def test_health_reports_failed_persistence():
 
 def test_health_reports_stopped_server_only_if_it_is_installed():
     want = {"unit": "redis-server.service", "deployment": {}}
-    assert redis_health.of_instance(want, NOT_RUNNING)["instance"] == [
+    assert redis_health.check_instance(want, NOT_RUNNING)["instance"] == [
         Message("UNIT_NOT_RUNNING", "redis-server.service")
     ]
-    assert redis_health.of_instance(want, {**NOT_RUNNING, "version": ""})["instance"] == []
+    assert redis_health.check_instance(want, {**NOT_RUNNING, "version": ""})["instance"] == []
 
 
 def sentinel(**more):
@@ -88,7 +88,7 @@ def sentinel(**more):
         "open": [],
         "expected": {"cache": {"replica": {"10.0.0.2 6379"}, "sentinel": {"10.0.0.3 26379"}}},
     }
-    return redis_health.of_sentinel({"unit": "s.service", "deployments": [{"name": "cache"}]}, {**have, **more})
+    return redis_health.check_sentinel({"unit": "s.service", "deployments": [{"name": "cache"}]}, {**have, **more})
 
 
 @pytest.mark.parametrize(
@@ -118,7 +118,7 @@ def test_healthy_sentinel_has_no_problems():
 
 def test_connection_check_logs_in_to_peers_as_the_replication_user():
     want = {"deployment": DEPLOYMENT, "users": [], "addresses": ["*"], "port": 6379, "password": "new"}
-    checks = redis_prove.of_instance(want, {"running": {"masteruser": "replicator"}}, ["a", "b"])
+    checks = redis_prove.list_instance_connections(want, {"running": {"masteruser": "replicator"}}, ["a", "b"])
     # The instance itself and hosts outside this run are skipped.
     assert [(check["address"], check["user"], check["password"]) for check in checks] == [
         ("10.0.0.1", "replicator", "new")
@@ -128,7 +128,7 @@ def test_connection_check_logs_in_to_peers_as_the_replication_user():
 def test_failed_connection_check_names_the_role_endpoint_and_error():
     check = {"as": "a replica", "address": "127.0.0.1", "port": 1, "user": "", "password": "x", "words": [["PING"]]}
     with raises(Refused, "REDIS_CONNECTION_CHECK_FAILED", check["as"], ["127.0.0.1", 1, "refused"]):
-        redis_prove.prove([check], patience=0)
+        redis_prove.verify_connections([check], timeout=0)
 
 
 def test_health_reports_inactive_unreachable_and_unsynced_citus_nodes():
@@ -144,7 +144,7 @@ def test_health_reports_inactive_unreachable_and_unsynced_citus_nodes():
         },
     }
     have["nodes"]["w4 5432"] = {**node, "synced": False}
-    assert citus_health.health({**have, "metadata": {}}, {"w2 5432": "two"}) == [
+    assert citus_health.evaluate_health({**have, "metadata": {}}, {"w2 5432": "two"}) == [
         Message("CITUS_NODE_INACTIVE", "two"),
         Message("CITUS_NODE_UNREACHABLE", "w3 5432", "timeout"),
         Message("CITUS_METADATA_NOT_SYNCED", "w4 5432"),
@@ -162,9 +162,9 @@ def test_health_summary_prefers_verified_results_and_removes_duplicates():
                 "instance": {"health": {"instance": ["does not run"], "deployment": []}},
                 "sentinel": {"health": {"cache": ["[SENTINEL_NO_QUORUM] NOQUORUM"]}},
             },
-            "__redis_proven": {"health": {"instance": [], "deployment": []}},
+            "__redis_connections_verified": {"health": {"instance": [], "deployment": []}},
             # A skipped task contributes no result.
-            "__redis_sentinel_proven": {"skipped": True},
+            "__redis_sentinel_verified": {"skipped": True},
         },
         "d": {
             "__citus_joined": {"health": ["[CITUS_NODE_INACTIVE] w3"]},
@@ -172,7 +172,7 @@ def test_health_summary_prefers_verified_results_and_removes_duplicates():
         },
         "e": {},
     }
-    assert health.verdict(hosts, strict=False)["warnings"] == [
+    assert health.compute_verdict(hosts, strict=False)["warnings"] == [
         Message("REDIS_REPLICA_LINK_DOWN", "cache", "c"),
         Message("SENTINEL_ISOLATED", "cache", "c", "NOQUORUM"),
         Message("CITUS_NODE_INACTIVE", "w3"),
@@ -212,7 +212,7 @@ def registers(observed=(), verified=(), pending=()):
 )
 def test_run_fails_on_critical_problems_or_on_warnings_in_strict_mode(hosts, fails, fails_if_strict):
     for strict, expected in ((False, fails), (True, fails_if_strict)):
-        result = health.verdict(dict(zip("ab", hosts, strict=False)), strict)
+        result = health.compute_verdict(dict(zip("ab", hosts, strict=False)), strict)
         assert result.get("failed", False) is expected
         assert not expected or result["msg"] == Message("HEALTH_CHECK_FAILED", "cache")
 

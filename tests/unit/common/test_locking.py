@@ -66,4 +66,4 @@ def test_locks_affected_deployments_in_a_fixed_order(targets, hosts):
         "b": {"instances": ["b1"], "sentinels": ["shared"]},
         "a": {"instances": ["a2", "a1"], "sentinels": ["shared"]},
     }
-    assert [each["host"] for each in locking.lock_candidates(members, "redis", targets)] == hosts
+    assert [each["host"] for each in locking.list_lock_candidates(members, "redis", targets)] == hosts

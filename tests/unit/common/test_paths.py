@@ -1,7 +1,7 @@
 """Normalization and containment of paths on a host."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal, within
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import is_within, normalize_path
 
 
 @pytest.mark.parametrize(
@@ -16,17 +16,21 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import n
     ],
 )
 def test_normalizes_absolute_paths(path, normalized):
-    assert normal(path) == normalized
+    assert normalize_path(path) == normalized
 
 
 def test_normalization_resolves_known_symlinks():
     real = {"/var/run": "/run", "/var/lock": "/run/lock"}
-    assert [normal(path, real) for path in ("/var/run/", "/var/lock", "/var/log")] == ["/run", "/run/lock", "/var/log"]
+    assert [normalize_path(path, real) for path in ("/var/run/", "/var/lock", "/var/log")] == [
+        "/run",
+        "/run/lock",
+        "/var/log",
+    ]
 
 
 @pytest.mark.parametrize(
-    ("path", "folder", "is_inside"),
+    ("path", "directory", "is_inside"),
     [("/srv/a", "/srv", True), ("/srv", "/srv", True), ("/srv2", "/srv", False), ("/srv", "/srv/a", False)],
 )
-def test_directory_contains_itself_and_its_descendants(path, folder, is_inside):
-    assert within(path, folder) is is_inside
+def test_directory_contains_itself_and_its_descendants(path, directory, is_inside):
+    assert is_within(path, directory) is is_inside

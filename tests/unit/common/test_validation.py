@@ -41,7 +41,7 @@ def host(broken=None, origins=None, **values):
     ],
 )
 def test_accepts_values_that_match_the_spec(value, option):
-    assert variables.wrong(value, option) is None
+    assert variables.validate_value(value, option) is None
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_accepts_values_that_match_the_spec(value, option):
     ],
 )
 def test_rejects_values_that_do_not_match_the_spec(value, option, problem):
-    assert variables.wrong(value, option) == problem
+    assert variables.validate_value(value, option) == problem
 
 
 @pytest.mark.parametrize(
@@ -83,16 +83,16 @@ def test_rejects_values_that_do_not_match_the_spec(value, option, problem):
     [("list", " [a]", True), ("dict", "{a: 1}", True), ("list", "a", False), ("int", "{", False)],
 )
 def test_list_or_mapping_passed_as_a_string_gets_an_extra_vars_hint(kind, value, has_hint):
-    assert (variables.wrong(value, {"type": kind}) == Message("VAR_WRONG_TYPE", "-e")) is has_hint
+    assert (variables.validate_value(value, {"type": kind}) == Message("VAR_WRONG_TYPE", "-e")) is has_hint
 
 
 def test_boolean_given_for_a_choice_lists_the_choices():
     options = {"redis_tls": {"type": "str", "choices": ["off", "both"]}}
-    assert variables.usable({"redis_tls": True}, options) == (
+    assert variables.split_by_type_validity({"redis_tls": True}, options) == (
         {},
         {"redis_tls": Message("VAR_WRONG_TYPE", "off", "both", True)},
     )
-    assert variables.usable({"redis_tls": False}, options) == ({"redis_tls": False}, {})
+    assert variables.split_by_type_validity({"redis_tls": False}, options) == ({"redis_tls": False}, {})
 
 
 def test_reports_every_invalid_variable_with_its_location():
@@ -111,7 +111,7 @@ def test_reports_every_invalid_variable_with_its_location():
         redis_password=1234,
         mode=7,
     )
-    errors = list(variables.problems(invalid_host, options, home="group_vars/all"))
+    errors = list(variables.validate_variables(invalid_host, options, home="group_vars/all"))
     assert errors == [
         Message("VAR_TEMPLATE_ERROR", "mode"),
         Message("VAR_UNKNOWN", ["prot", "port"]),
@@ -133,16 +133,16 @@ def test_reports_every_invalid_variable_with_its_location():
     ],
 )
 def test_password_must_have_16_characters_and_no_line_break(value, problems):
-    assert list(variables.password(host(secret=value), "secret")) == problems
+    assert list(variables.validate_password(host(secret=value), "secret")) == problems
 
 
 @pytest.mark.parametrize(
     ("name", "value", "problem"),
     [
-        ("memory_share", 0.001, None),
-        ("memory_share", 0.999, None),
-        ("memory_share", 0, Message("VAR_OUT_OF_RANGE", [0, 1, 0])),
-        ("memory_share", 1, Message("VAR_OUT_OF_RANGE", [0, 1, 1])),
+        ("memory_ratio", 0.001, None),
+        ("memory_ratio", 0.999, None),
+        ("memory_ratio", 0, Message("VAR_OUT_OF_RANGE", [0, 1, 0])),
+        ("memory_ratio", 1, Message("VAR_OUT_OF_RANGE", [0, 1, 1])),
         ("hit_rate", 1, Message("VAR_OUT_OF_RANGE", [0, 1, 1])),
         ("hit_rate_lookups", 10, None),
         ("evictions", 0, None),
@@ -153,20 +153,20 @@ def test_password_must_have_16_characters_and_no_line_break(value, problems):
     ],
 )
 def test_validates_threshold_names_types_and_ranges(name, value, problem):
-    known = {"memory_share", "hit_rate", "hit_rate_lookups", "evictions"}
-    found = list(variables.thresholds(host(limits={name: value}), "limits", known))
+    known = {"memory_ratio", "hit_rate", "hit_rate_lookups", "evictions"}
+    found = list(variables.validate_thresholds(host(limits={name: value}), "limits", known))
     assert found == ([problem] if problem else [])
     assert all(name in error and "limits" in error for error in found)
-    assert list(variables.thresholds(host(limits=[name]), "limits", known)) == []
+    assert list(variables.validate_thresholds(host(limits=[name]), "limits", known)) == []
 
 
 @pytest.mark.parametrize(("value", "number"), [("7", 7), (7.9, 7), (None, 5), ("x", 5), ([], 5)])
 def test_integer_conversion_falls_back_to_the_default(value, number):
-    assert variables.integer(value, 5) == number
+    assert variables.to_integer(value, 5) == number
 
 
 def test_type_names_in_errors_use_yaml_terms():
-    names = [variables.kind_of(value) for value in ({}, [], None, "x", 1.5)]
+    names = [variables.describe_type(value) for value in ({}, [], None, "x", 1.5)]
     assert names[2:] == ["null", "str", "float"] and not {"dict", "list"} & {*names}
 
 
@@ -182,8 +182,8 @@ def test_type_names_in_errors_use_yaml_terms():
 )
 def test_errors_omit_the_values_of_secret_variables(value, option):
     options = {"redis_password": option}
-    [error] = variables.problems(host(redis_password=value), options, home="group_vars/all")
-    _values, broken = variables.usable({"redis_password": value}, options)
+    [error] = variables.validate_variables(host(redis_password=value), options, home="group_vars/all")
+    _values, broken = variables.split_by_type_validity({"redis_password": value}, options)
     assert "hunter2" not in f"{error} {broken}"
 
 
@@ -207,6 +207,6 @@ EXAMPLE = "replace-this-example-of-production"
     ],
 )
 def test_rejects_published_passwords(name, value, is_refused):
-    found = [*variables.problems(host(**{name: value}), {name: {"type": type(value).__name__}}, "group_vars")]
+    found = [*variables.validate_variables(host(**{name: value}), {name: {"type": type(value).__name__}}, "group_vars")]
     assert found == [Message("VAR_PASSWORD_PUBLISHED", name)] * is_refused
     assert EXAMPLE not in str(found)

@@ -17,8 +17,8 @@ def validate(name, **variables):
     role = name.partition("_")[0]
     inventory = resolve(role, "a", {"a": {name: UNEVALUABLE, **variables}}).inventory
     host = types.SimpleNamespace(**inventory.read("a", role, (f"{role}_",), ()))
-    options = {key: {**option, "required": False} for key, option in role_files.options(role).items()}
-    return list(validation.problems(host, options, "group_vars"))
+    options = {key: {**option, "required": False} for key, option in role_files.load_options(role).items()}
+    return list(validation.validate_variables(host, options, "group_vars"))
 
 
 @pytest.mark.parametrize(
@@ -61,9 +61,11 @@ def test_names_the_replacement_for_settings_of_other_redis_roles(name, replaceme
 
 
 def test_suggested_directives_are_accepted():
-    assert not variable_names.FOREIGN_VARIABLES.keys() & schema.options().keys()
+    assert not variable_names.FOREIGN_VARIABLES.keys() & schema.load_options().keys()
     for name in variable_names.FOREIGN_DIRECTIVES.values():
-        found = str([each.message for each in directives.problems({name: "1"}, schema.load(), "7.0", together=False)])
+        found = str(
+            [each.message for each in directives.find_problems({name: "1"}, schema.load(), "7.0", together=False)]
+        )
         assert "REDIS_DIRECTIVE_" not in found, name
 
 

@@ -15,14 +15,14 @@ from pathlib import Path
 import doctor_cluster
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks as doctor_judgement
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import context as doctor_case
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_judgement
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import variables as doctor_variables
 from case_files import Cases
-from doctor_evidence import LIMITS, assert_finding, judged, usual
+from doctor_evidence import LIMITS, assert_finding, evaluate_changes, make_healthy_deployment
 from messages import expected
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -32,16 +32,21 @@ CASES = Cases("doctor/findings", "fires", "quiet")
 
 def evaluate_case(path, part):
     """Return (findings, evidence) for the "fires" or "quiet" part of a case file."""
-    return judged(CASES.read(path)[part], doctor_cluster.usual if path.stem.startswith("cluster-") else usual)
+    return evaluate_changes(
+        CASES.read(path)[part],
+        doctor_cluster.make_healthy_cluster if path.stem.startswith("cluster-") else make_healthy_deployment,
+    )
 
 
-@pytest.mark.parametrize("base", [usual, doctor_cluster.usual], ids=["sentinels", "cluster"])
+@pytest.mark.parametrize(
+    "base", [make_healthy_deployment, doctor_cluster.make_healthy_cluster], ids=["sentinels", "cluster"]
+)
 def test_healthy_deployment_has_no_findings(base):
-    assert judged({}, base)[0] == []
+    assert evaluate_changes({}, base)[0] == []
 
 
 def test_every_finding_has_a_case_file():
-    assert {path.stem for path in CASES.paths} == set(doctor_case.catalogue()) and len(CASES) > 100
+    assert {path.stem for path in CASES.paths} == set(doctor_case.load_catalogue()) and len(CASES) > 100
 
 
 @CASES.each
@@ -51,7 +56,7 @@ def test_case_triggers_its_finding(path):
     assert sorted(f"{each.host} {each.id}" for each in found) == sorted(case["fires"]["findings"])
     [finding] = [each for each in found if each.id == name][:1]
     assert finding.message and finding.fix
-    assert_finding(finding, **{"severity": doctor_case.catalogue()[name]["severity"], **case["fires"]["finding"]})
+    assert_finding(finding, **{"severity": doctor_case.load_catalogue()[name]["severity"], **case["fires"]["finding"]})
     assert all(isinstance(value, (str, list)) for value in finding.evidence.values())
 
 
@@ -62,7 +67,7 @@ def test_remedies_are_valid_shell_commands():
 
 
 def test_suggested_playbooks_tags_and_variables_exist():
-    variables = {name for role in ("redis", "citus", "app_env") for name in role_files.options(role)}
+    variables = {name for role in ("redis", "citus", "app_env") for name in role_files.load_options(role)}
     tasks = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/tasks/*.yml"))
     commands = "\n".join(each.fix for path in CASES.paths for each in evaluate_case(path, "fires")[0])
     assert all((ROOT / path).exists() for path in re.findall(r"playbooks/\S+", commands))
@@ -72,7 +77,7 @@ def test_suggested_playbooks_tags_and_variables_exist():
 
 def test_remedies_quote_names_and_select_addresses():
     odd = "/srv/the app's; rm -rf x/.env"
-    case = doctor_case.Case({"inventory": "-i inventories/staging", "limits": {}}, {})
+    case = doctor_case.Diagnosis({"inventory": "-i inventories/staging", "limits": {}}, {})
     assert shlex.split(case.format_playbook("app_env", limit="app 1")) == [
         "ansible-playbook", "-i", "inventories/staging", "playbooks/app_env.yml", "--limit", "app 1",
     ]  # fmt: skip
@@ -104,9 +109,9 @@ def numbers_in(text):
 
 
 def test_report_has_severity_host_evidence_and_command():
-    found, evidence = judged(CASES.read("redis-failed")["fires"])
-    lines = doctor_report.lines(found, evidence)
-    assert lines[0] == doctor_report.summary(found, evidence) and numbers_in(lines[0]) == [5, 0, 1, 0]
+    found, evidence = evaluate_changes(CASES.read("redis-failed")["fires"])
+    lines = doctor_report.format_report(found, evidence)
+    assert lines[0] == doctor_report.format_summary(found, evidence) and numbers_in(lines[0]) == [5, 0, 1, 0]
     assert lines[2:5] == ["WARNING", "  redis2 (cache)", f"    redis-failed: {found[0].message}"]
     assert lines[-1].endswith(
         ": ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3"
@@ -124,7 +129,7 @@ def test_report_is_grouped_by_severity_and_by_host():
         found("note", "redis1", "cache", {}, ""),
     ]
     evidence = {"redis1": {}, "db1": {"state": "unreachable", "why": "no route"}}
-    summary, *lines = doctor_report.lines(findings, evidence)
+    summary, *lines = doctor_report.format_report(findings, evidence)
     assert numbers_in(summary) == [2, 1, 3, 0, 1]
     assert lines.pop(8).endswith(": a-command")
     assert lines == [
@@ -144,7 +149,7 @@ def test_report_is_grouped_by_severity_and_by_host():
         "  redis1 (cache)",
         "    id: It is so.",
     ]
-    assert doctor_report.document(findings[2:3], evidence, "now") == {
+    assert doctor_report.build_document(findings[2:3], evidence, "now") == {
         "version": 1,
         "time": "now",
         "hosts": {"redis1": "told", "db1": "unreachable"},
@@ -156,7 +161,7 @@ def test_report_is_grouped_by_severity_and_by_host():
             }
         ],
     }  # fmt: skip
-    assert [numbers_in(line) for line in doctor_report.lines([], {"redis1": {}})] == [[1]]
+    assert [numbers_in(line) for line in doctor_report.format_report([], {"redis1": {}})] == [[1]]
 
 
 @pytest.mark.parametrize(
@@ -179,13 +184,13 @@ def test_formats_duration_with_a_suitable_unit(seconds, text):
 
 
 def test_formats_counts_and_percentages():
-    assert [count_text(number, "host") for number in (0, 1, 2)] == ["0 hosts", "1 host", "2 hosts"]
+    assert [format_count(number, "host") for number in (0, 1, 2)] == ["0 hosts", "1 host", "2 hosts"]
     assert (doctor_case.format_percent(1, 8), doctor_case.format_percent(1, 0)) == ("12.5 %", "")
 
 
 def test_json_keys_are_documented():
-    found, evidence = judged(CASES.read("host-unreachable")["fires"])
-    document = json.loads(json.dumps(doctor_report.document(found, evidence, "2026-01-01T00:00:00Z")))
+    found, evidence = evaluate_changes(CASES.read("host-unreachable")["fires"])
+    document = json.loads(json.dumps(doctor_report.build_document(found, evidence, "2026-01-01T00:00:00Z")))
     page = PAGE.read_text(encoding="utf-8")
     assert all(f"`{key}`" in page for key in [*document, *document["findings"][0]])
     assert document["hosts"]["redis3"] == "unreachable" and document["counts"]["critical"] == 1
@@ -199,7 +204,7 @@ def test_every_finding_is_documented():
     }
     known = {
         name: (each["severity"] + "; warning on a replica" * ("warning_on_replica" in each), each["means"])
-        for name, each in doctor_case.catalogue().items()
+        for name, each in doctor_case.load_catalogue().items()
     }
     assert documented == known
 
@@ -224,28 +229,28 @@ def test_documented_thresholds_match_the_defaults():
     ],
 )
 def test_severity_depends_on_context(have, outcome):
-    [found] = judged({"have": {"redis1": have}})[0]
+    [found] = evaluate_changes({"have": {"redis1": have}})[0]
     assert (found.id, found.severity) == outcome
 
 
 @pytest.mark.parametrize(
     ("values", "error"),
     [
-        ({"doctor_thresholds": {"memory_shares": 0.9}}, ["VAR_UNKNOWN_KEY", "memory_shares", "memory_share"]),
-        ({"doctor_thresholds": {"memory_share": "0.95"}}, ["VAR_WRONG_TYPE", "memory_share", "doctor_thresholds"]),
-        ({"doctor_thresholds": {"memory_share": 95}}, ["VAR_OUT_OF_RANGE", "memory_share", 95]),
+        ({"doctor_thresholds": {"memory_shares": 0.9}}, ["VAR_UNKNOWN_KEY", "memory_shares", "memory_ratio"]),
+        ({"doctor_thresholds": {"memory_ratio": "0.95"}}, ["VAR_WRONG_TYPE", "memory_ratio", "doctor_thresholds"]),
+        ({"doctor_thresholds": {"memory_ratio": 95}}, ["VAR_OUT_OF_RANGE", "memory_ratio", 95]),
         ({"doctor_thresholds": {"replica_behind_mb": 0.5}}, ""),
         ({"doctor_seconds": 0}, ["VAR_OUT_OF_RANGE", "doctor_seconds", 0]),
         ({"doctor_seconds": 1}, ""),
         ({"doctor_seconds": "soon"}, ["VAR_WRONG_TYPE", "doctor_seconds", "soon"]),
-        ({"doctor_json": "/no/such/folder/f.json"}, ["DOCTOR_OUTPUT_DIR_MISSING", "/no/such/folder"]),
+        ({"doctor_json": "/no/such/directory/f.json"}, ["DOCTOR_OUTPUT_DIR_MISSING", "/no/such/directory"]),
         ({"doctor_json": "/tmp/f.json"}, ""),
         ({"doctor_stict": True}, ["VAR_UNKNOWN", "doctor_stict", "doctor_strict"]),
     ],
 )
 def test_validates_variables(values, error):
     host = doctor_variables.Host("redis1", values, {}, {})
-    errors = doctor_variables.check([host, host], role_files.options("doctor"), LIMITS)
+    errors = doctor_variables.check([host, host], role_files.load_options("doctor"), LIMITS)
     assert errors == expected([error] if error else [])
 
 
@@ -262,11 +267,11 @@ def test_validates_variables(values, error):
 def test_json_directory_must_be_writable(path, may_write, error, monkeypatch):
     monkeypatch.setattr(doctor_variables.os, "access", lambda *_words: may_write)
     host = doctor_variables.Host("redis1", {"doctor_json": path}, {}, {})
-    errors = doctor_variables.check([host], role_files.options("doctor"), LIMITS)
+    errors = doctor_variables.check([host], role_files.load_options("doctor"), LIMITS)
     assert errors == expected([error] if error else [])
 
 
 def test_accepts_fractional_thresholds():
-    want, evidence = usual()
+    want, evidence = make_healthy_deployment()
     want["limits"].update(replica_behind_mb=0.5, fragmentation_mb=0.5)
-    doctor_judgement.judge(want, evidence)
+    doctor_judgement.collect_findings(want, evidence)

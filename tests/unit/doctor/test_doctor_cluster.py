@@ -2,8 +2,8 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
-from doctor_cluster import HOSTS, PORTS, endpoint, usual
-from doctor_evidence import STOPPED, assert_finding, judged
+from doctor_cluster import HOSTS, PORTS, endpoint, make_healthy_cluster
+from doctor_evidence import STOPPED, assert_finding, evaluate_changes
 from messages import Message
 
 UNKNOWN_NODE = {
@@ -31,7 +31,10 @@ def config(**settings):
 
 
 def diagnose(have, want=None):
-    return {f"{each.host} {each.id}": each for each in judged({"have": have, "want": want or {}}, usual)[0]}
+    return {
+        f"{each.host} {each.id}": each
+        for each in evaluate_changes({"have": have, "want": want or {}}, make_healthy_cluster)[0]
+    }
 
 
 def test_stopped_shard_leaves_slots_uncovered():
@@ -72,7 +75,7 @@ def test_reports_duplicate_node_id():
 @pytest.mark.parametrize(("address", "known"), [("feed6.example.com", True), ("192.0.2.23", False)])
 def test_unresponsive_node_with_dns_name_is_not_reported_as_unknown(address, known):
     """Its peers list it by IP address, which is not in the inventory."""
-    want, _evidence = usual()
+    want, _evidence = make_healthy_cluster()
     nodes = want["deployments"]["feed"]["nodes"]
     nodes[5] = {**nodes[5], "address": address, "endpoint": f"{address} 6380"}
     have = stopped("feed6")
@@ -92,7 +95,7 @@ def test_reports_unprotected_bus_without_tls_support():
 
 
 def test_bus_protection_depends_on_loaded_firewall_rules():
-    want = usual()[0]["deployments"]["feed"]
+    want = make_healthy_cluster()[0]["deployments"]["feed"]
     guarded = {**want, "nodes": [{**each, "guarded": True} for each in want["nodes"]]}
     opened = config(tls_cluster="no")
     assert "feed1 cluster-bus-open" in diagnose(opened, {"deployments": {"feed": guarded}})

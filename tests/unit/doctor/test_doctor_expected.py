@@ -11,10 +11,12 @@ def variables(groups=None, **own):
 
 
 def test_paths_and_unit_follow_the_instance_name():
-    found = expected.redis(variables(redis_instance="sessions", redis_port="6380", redis_password="sesame"), False)
+    found = expected.describe_redis(
+        variables(redis_instance="sessions", redis_port="6380", redis_password="sesame"), False
+    )
     assert found["unit"] == "redis-server@sessions.service"
     assert (found["port"], found["password"]) == (6380, "sesame")
-    assert "sessions" in found["conf"] and "sessions" in found["folder"] and "sessions" in found["log"]
+    assert "sessions" in found["conf"] and "sessions" in found["directory"] and "sessions" in found["log"]
 
 
 @pytest.mark.parametrize(
@@ -26,11 +28,11 @@ def test_paths_and_unit_follow_the_instance_name():
     ],
 )
 def test_derives_connection_addresses_from_bind(bind, addresses):
-    assert expected.addresses(bind) == addresses
+    assert expected.list_connect_addresses(bind) == addresses
 
 
 def test_sentinel_options_come_from_sentinel_variables():
-    found = expected.sentinel(variables(redis_sentinel_bind=["::"], redis_sentinel_password="sesame"), False)
+    found = expected.describe_sentinel(variables(redis_sentinel_bind=["::"], redis_sentinel_password="sesame"), False)
     assert found == {
         "unit": "redis-sentinel.service",
         "conf": "/etc/redis/sentinel.conf",
@@ -43,7 +45,7 @@ def test_sentinel_options_come_from_sentinel_variables():
 
 def test_citus_paths_follow_the_version_and_cluster_name():
     mine = variables(postgresql_version="17", citus_cluster="main", citus_bind=["10.0.0.1"], citus_port=5433)
-    assert expected.citus(mine) == {
+    assert expected.describe_citus(mine) == {
         "unit": "postgresql@17-main.service",
         "log": "/var/log/postgresql/postgresql-17-main.log",
         "addresses": ["10.0.0.1"],
@@ -59,8 +61,8 @@ def test_probes_only_the_components_of_the_hosts_groups():
     def list_components(sentinels=(), **groups):
         groups = {group: ["a"] for group in groups}
         topology = {"deployments": {}, "sentinels": sentinels, "cluster": {}}
-        found = expected.of_host(variables(groups, redis_password="sesame"), topology)
-        return [part for part in found if part != "folders"], found["folders"]
+        found = expected.build_probe_options(variables(groups, redis_password="sesame"), topology)
+        return [part for part in found if part != "directories"], found["directories"]
 
     assert list_components() == ([], ["/"])
     assert list_components(redis=True) == (["redis"], ["/var/lib/redis", "/var/log/redis"])
@@ -82,8 +84,8 @@ def test_expects_only_generated_env_keys(monkeypatch):
         calls.append(words)
         return {"path": "/srv/app/.env", "values": values}
 
-    monkeypatch.setattr(expected.app_env, "file", file)
-    found = expected.application("a", {"a": {}}, {"deployments": {"cache": {}}, "cluster": {"nodes": []}})
+    monkeypatch.setattr(expected.app_env, "build_env_file", file)
+    found = expected.describe_application("a", {"a": {}}, {"deployments": {"cache": {}}, "cluster": {"nodes": []}})
     assert calls == [("a", {"a": {}}, {"cache": {}}, {}, {"nodes": []})]
     assert found == {
         "path": "/srv/app/.env",
@@ -95,10 +97,10 @@ def test_expects_only_generated_env_keys(monkeypatch):
 @pytest.mark.parametrize(("host_vars", "path"), [({}, "/srv/app/.env"), ({"app_env_path": "/opt/.env"}, "/opt/.env")])
 def test_expects_only_the_path_if_env_variables_are_invalid(host_vars, path, monkeypatch):
     def file(*_words):
-        raise expected.Wrong("app_env_deployment is missing")
+        raise expected.InvalidVariables("app_env_deployment is missing")
 
-    monkeypatch.setattr(expected.app_env, "file", file)
-    found = expected.application("a", variables(**host_vars).inventory, {"deployments": {}, "cluster": {}})
+    monkeypatch.setattr(expected.app_env, "build_env_file", file)
+    found = expected.describe_application("a", variables(**host_vars).inventory, {"deployments": {}, "cluster": {}})
     assert found == {"path": path, "values": {}, "secrets": {}}
 
 

@@ -4,17 +4,17 @@ import re
 
 import pytest
 from doctor_evidence import (
-    DEAF,
+    CONNECTION_REFUSED,
     HOSTS,
     PLAY,
-    REFUSES,
+    REFUSED_ENDPOINTS,
     STOPPED,
     assert_finding,
-    judged,
-    of_disk,
-    of_redis,
-    of_redis1,
-    replica,
+    evaluate_changes,
+    override_disk,
+    override_redis_evidence,
+    override_redis_info,
+    override_replica_info,
 )
 
 UNPROTECTED = {"protected-mode": "no"}
@@ -67,7 +67,7 @@ def kernel(container, **state):
             None,
         ),
         (
-            {"redis1": {"redis": {"answers": False, "endpoints": DEAF, "config": UNPROTECTED}}},
+            {"redis1": {"redis": {"answers": False, "endpoints": REFUSED_ENDPOINTS, "config": UNPROTECTED}}},
             "redis-protected-off",
             {"host": "redis1"},
         ),
@@ -82,7 +82,11 @@ def kernel(container, **state):
             {"evidence": ["WRONGPASS"], "evidence_count": 1},
         ),
         (
-            {"redis1": {"redis": {"answers": False, "why": "timed out", "endpoints": {"127.0.0.1 6379": REFUSES}}}},
+            {
+                "redis1": {
+                    "redis": {"answers": False, "why": "timed out", "endpoints": {"127.0.0.1 6379": CONNECTION_REFUSED}}
+                }
+            },
             "redis-hangs",
             {"evidence": ["timed out"]},
         ),
@@ -101,7 +105,7 @@ def kernel(container, **state):
             {"host": "redis2", "message": ["cache", "redis2", "redis3"]},
         ),
         (
-            of_redis1(**STOPPED, corruption={**CORRUPTION, "has_guard": False}),
+            override_redis_evidence(**STOPPED, corruption={**CORRUPTION, "has_guard": False}),
             "redis-data-corrupt",
             {"severity": "critical", "fix": "redis-check-aof /data/appendonly.aof"},
         ),
@@ -149,7 +153,10 @@ def kernel(container, **state):
         (
             {
                 "redis1": {
-                    "redis": {"sockets": [], "endpoints": {"127.0.0.1 6379": REFUSES, "192.0.2.11 6379": REFUSES}}
+                    "redis": {
+                        "sockets": [],
+                        "endpoints": {"127.0.0.1 6379": CONNECTION_REFUSED, "192.0.2.11 6379": CONNECTION_REFUSED},
+                    }
                 }
             },
             "redis-not-listening",
@@ -189,8 +196,8 @@ def kernel(container, **state):
         ),
         ({"redis1": {"machine": {"kernel": {"net.core.somaxconn": "gone"}}}}, "kernel-somaxconn", None),
         # The file system reports no sizes.
-        (of_disk(total=0, free=0), "disk-full", None),
-        (of_disk(total=0, free=0), "disk-low", None),
+        (override_disk(total=0, free=0), "disk-full", None),
+        (override_disk(total=0, free=0), "disk-low", None),
         ({"redis1": {"machine": {"clock": {"synchronized": None}}}}, "clock-unsynchronized", None),
         ({"redis1": {"machine": {"clock": {"synchronized": False}}}}, "clock-unsynchronized", {"evidence": ["chrony"]}),
         (
@@ -199,21 +206,39 @@ def kernel(container, **state):
             {"host": "redis2", "message": ["redis1"]},
         ),
         # Memory
-        (of_redis(maxmemory=1000, used_memory=900), "memory-at-limit", {"fix": "redis-cli config set maxmemory 64mb"}),
-        # No limit that is above the usage fits the machine.
-        (of_redis(maxmemory=0, used_memory=3 << 30), "memory-unlimited", {"fix": "redis-cli --bigkeys"}),
-        (of_redis(maxmemory=5 << 30, used_memory=3 << 30), "memory-over-machine", {"fix": "redis-cli --bigkeys"}),
-        (of_redis1(later={"evicted_keys": 1}, seconds=0.5), "memory-evicting", {"evidence": [[1, "0.5 s", 1]]}),
-        (of_redis(db0="keys=100"), "keys-without-ttl", {"severity": "note", "evidence": [100, [100, "100.0 %"]]}),
-        # Performance
-        (of_redis1(config={"maxclients": "gone"}), "clients-near-limit", None),
         (
-            of_redis1(config={"maxclients": "gone"}, later={"maxclients": 20}),
+            override_redis_info(maxmemory=1000, used_memory=900),
+            "memory-at-limit",
+            {"fix": "redis-cli config set maxmemory 64mb"},
+        ),
+        # No limit that is above the usage fits the machine.
+        (override_redis_info(maxmemory=0, used_memory=3 << 30), "memory-unlimited", {"fix": "redis-cli --bigkeys"}),
+        (
+            override_redis_info(maxmemory=5 << 30, used_memory=3 << 30),
+            "memory-over-machine",
+            {"fix": "redis-cli --bigkeys"},
+        ),
+        (
+            override_redis_evidence(later={"evicted_keys": 1}, seconds=0.5),
+            "memory-evicting",
+            {"evidence": [[1, "0.5 s", 1]]},
+        ),
+        (
+            override_redis_info(db0="keys=100"),
+            "keys-without-ttl",
+            {"severity": "note", "evidence": [100, [100, "100.0 %"]]},
+        ),
+        # Performance
+        (override_redis_evidence(config={"maxclients": "gone"}), "clients-near-limit", None),
+        (
+            override_redis_evidence(config={"maxclients": "gone"}, later={"maxclients": 20}),
             "clients-near-limit",
             {"evidence": [["connected_clients", 20], ["maxclients", 20]]},
         ),
         (
-            of_redis1(slow=[{"ms": ms, "seconds_ago": 1, "command": "GET"} for ms in (300, 700, 600, 200, 500, 400)]),
+            override_redis_evidence(
+                slow=[{"ms": ms, "seconds_ago": 1, "command": "GET"} for ms in (300, 700, 600, 200, 500, 400)]
+            ),
             "slow-commands",
             {
                 "evidence": [
@@ -250,10 +275,14 @@ def kernel(container, **state):
             {"evidence_count": 5},
         ),
         # Persistence
-        (of_redis1(may_write=False, config={"save": "", "appendonly": "yes"}), "disk-not-writable", {"host": "redis1"}),
-        (of_redis1(may_write=False, config={"save": "900 1"}), "disk-not-writable", {"host": "redis1"}),
-        (of_redis1(may_write=False, config="gone"), "disk-not-writable", {"host": "redis1"}),
-        (of_redis1(may_write=None), "disk-not-writable", None),
+        (
+            override_redis_evidence(may_write=False, config={"save": "", "appendonly": "yes"}),
+            "disk-not-writable",
+            {"host": "redis1"},
+        ),
+        (override_redis_evidence(may_write=False, config={"save": "900 1"}), "disk-not-writable", {"host": "redis1"}),
+        (override_redis_evidence(may_write=False, config="gone"), "disk-not-writable", {"host": "redis1"}),
+        (override_redis_evidence(may_write=None), "disk-not-writable", None),
         *(
             (
                 {"redis1": {"redis": {"later": {"rdb_last_bgsave_status": "err"}, "config": config}}},
@@ -271,7 +300,7 @@ def kernel(container, **state):
             "replication-min-replicas",
             {"evidence": [["min-replicas-to-write", 2], 1]},
         ),
-        (of_redis1(config={"min-replicas-to-write": "2"}), "replication-min-replicas", None),
+        (override_redis_evidence(config={"min-replicas-to-write": "2"}), "replication-min-replicas", None),
         (
             {
                 "redis1": {
@@ -283,27 +312,27 @@ def kernel(container, **state):
         ),
         ({"redis1": {"redis": {"later": {"min_slaves_good_slaves": "gone"}}}}, "replication-min-replicas", None),
         (
-            replica(master_link_status="down"),
+            override_replica_info(master_link_status="down"),
             "replication-link-down",
             {"evidence": ["192.0.2.11 6379"], "evidence_count": 1},
         ),
         (
-            replica(master_link_status="down", master_link_down_since_seconds=0),
+            override_replica_info(master_link_status="down", master_link_down_since_seconds=0),
             "replication-link-down",
             {"evidence": ["192.0.2.11 6379", "0.0 s"]},
         ),
         (
-            replica(master_link_status="down", master_link_down_since_seconds=-1),
+            override_replica_info(master_link_status="down", master_link_down_since_seconds=-1),
             "replication-link-down",
             {"evidence": ["192.0.2.11 6379"], "evidence_count": 1},
         ),
         (
-            replica(slave_repl_offset=5000 - (2 << 20), master_last_io_seconds_ago="gone"),
+            override_replica_info(slave_repl_offset=5000 - (2 << 20), master_last_io_seconds_ago="gone"),
             "replication-lag",
             {"evidence": ["2.0 MiB", "0 s"]},
         ),
         (
-            replica(slave_repl_offset=6000, master_last_io_seconds_ago=60),
+            override_replica_info(slave_repl_offset=6000, master_last_io_seconds_ago=60),
             "replication-lag",
             {"evidence": ["0 B", "60 s"]},
         ),
@@ -353,22 +382,22 @@ def kernel(container, **state):
         ),
         # A stopped replica has its own finding.
         (
-            {"redis1": {"redis": STOPPED}, "watch1": {"app": {"replicas": {"192.0.2.11:6379": REFUSES}}}},
+            {"redis1": {"redis": STOPPED}, "watch1": {"app": {"replicas": {"192.0.2.11:6379": CONNECTION_REFUSED}}}},
             "env-replica-unreachable",
             None,
         ),
         (
-            {"redis1": {"redis": STOPPED}, "watch1": {"app": {"replicas": {"[192.0.2.11]:6379": REFUSES}}}},
+            {"redis1": {"redis": STOPPED}, "watch1": {"app": {"replicas": {"[192.0.2.11]:6379": CONNECTION_REFUSED}}}},
             "env-replica-unreachable",
             None,
         ),
         (
-            {"redis1": {"redis": STOPPED}, "watch1": {"app": {"replicas": {"192.0.2.11:26379": REFUSES}}}},
+            {"redis1": {"redis": STOPPED}, "watch1": {"app": {"replicas": {"192.0.2.11:26379": CONNECTION_REFUSED}}}},
             "env-replica-unreachable",
             {"message": ["192.0.2.11:26379"]},
         ),
         (
-            {"redis1": "gone", "watch1": {"app": {"replicas": {"192.0.2.11:6379": REFUSES}}}},
+            {"redis1": "gone", "watch1": {"app": {"replicas": {"192.0.2.11:6379": CONNECTION_REFUSED}}}},
             "env-replica-unreachable",
             {"evidence": ["Connection refused"]},
         ),
@@ -509,7 +538,7 @@ def kernel(container, **state):
     ],
 )
 def test_finding_variant(have, name, expected):
-    found = [each for each in judged({"have": have})[0] if each.id == name]
+    found = [each for each in evaluate_changes({"have": have})[0] if each.id == name]
     assert len(found) == (expected is not None)
     for finding in found:
         assert_finding(finding, **expected)
@@ -519,7 +548,10 @@ def test_finding_variant(have, name, expected):
     ("name", "variants"),
     [
         ("redis-stopped", [unit(active=state) for state in ("activating", "deactivating", "inactive")]),
-        ("redis-password-refused", [of_redis1(login="refused", file={"password": same}) for same in (True, False)]),
+        (
+            "redis-password-refused",
+            [override_redis_evidence(login="refused", file={"password": same}) for same in (True, False)],
+        ),
         (
             "certificate-missing",
             [
@@ -530,7 +562,7 @@ def test_finding_variant(have, name, expected):
         (
             "hit-rate-low",
             [
-                of_redis(**NO_HITS, **cause)
+                override_redis_info(**NO_HITS, **cause)
                 for cause in (
                     {"evicted_keys": 50},
                     {"cmdstat_del": "calls=50"},
@@ -542,7 +574,7 @@ def test_finding_variant(have, name, expected):
     ],
 )
 def test_each_cause_has_its_own_explanation(name, variants):
-    found = [each for have in variants for each in judged({"have": have})[0] if each.id == name]
+    found = [each for have in variants for each in evaluate_changes({"have": have})[0] if each.id == name]
     # Ignore entries with numbers or a unit state, which differ anyway.
     texts = {
         (each.message, *(text for text in each.evidence.values() if not re.search(r"\d|\(", text))) for each in found

@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import applica
 from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
 from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
-from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.host import logs
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from env_values import VALUES
@@ -26,9 +26,9 @@ def read_by_dotenv(text):
 
 
 def test_parses_files_written_by_the_role():
-    read, wrong = doctor_dotenv.parse("\n".join(["# a comment", *env.lines(VALUES), ""]))
+    read, wrong = doctor_dotenv.parse("\n".join(["# a comment", *env.format_lines(VALUES), ""]))
     assert wrong == []
-    assert {key: read[key] for key in VALUES} == {key: env.as_text(value) for key, value in VALUES.items()}
+    assert {key: read[key] for key in VALUES} == {key: env.format_value(value) for key, value in VALUES.items()}
 
 
 @pytest.mark.parametrize(
@@ -116,18 +116,18 @@ def answering(*replies, wait=0):
     ],
 )
 def test_classifies_login_replies(replies, says):
-    with doctor_resp.Connection(*answering(*replies)) as connection:
-        assert doctor_resp.login(connection, "secret")[0] == says
+    with redis_queries.Connection(*answering(*replies)) as connection:
+        assert redis_queries.try_login(connection, "secret")[0] == says
 
 
 def test_incomplete_reply_times_out():
-    with doctor_resp.Connection(*answering(b"$100\r\nhalf", wait=60)) as connection, pytest.raises(socket.timeout):
+    with redis_queries.Connection(*answering(b"$100\r\nhalf", wait=60)) as connection, pytest.raises(socket.timeout):
         connection.extend(0.3)
         connection.call("PING")
 
 
 def test_rejects_reply_in_another_protocol():
-    with doctor_resp.Connection(*answering(b"HTTP/1.1 400\r\n")) as connection, pytest.raises(ConnectionError):
+    with redis_queries.Connection(*answering(b"HTTP/1.1 400\r\n")) as connection, pytest.raises(ConnectionError):
         connection.call("PING")
 
 
@@ -170,7 +170,7 @@ def test_reports_unreachable_database():
     ],
 )
 def test_masks_secrets_in_logs(line, shown):
-    assert logs.last(f"\n{line}\n") == [shown]
+    assert logs.extract_last_lines(f"\n{line}\n") == [shown]
 
 
 def test_reads_memory_disks_and_clock():
@@ -182,10 +182,10 @@ def test_reads_memory_disks_and_clock():
 
 def test_checks_directory_write_permission(tmp_path):
     tmp_path.chmod(0o700)
-    assert doctor_machine.may_write(str(tmp_path), "nobody") is False
+    assert doctor_machine.is_writable_by(str(tmp_path), "nobody") is False
     tmp_path.chmod(0o777)
-    assert doctor_machine.may_write(str(tmp_path), "nobody") is True
-    assert doctor_machine.may_write("/of/nothing", "nobody") is None
+    assert doctor_machine.is_writable_by(str(tmp_path), "nobody") is True
+    assert doctor_machine.is_writable_by("/of/nothing", "nobody") is None
 
 
 def test_cluster_client_may_start_at_a_replica(monkeypatch):

@@ -4,16 +4,16 @@ import runpy
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.firewall import doors
+from ansible_collections.cistern.core.plugins.plugin_utils.firewall import port_rules
 from messages import Message
 
-OPTIONS = role_files.options("firewall")
+OPTIONS = role_files.load_options("firewall")
 REDIS, BUS = {"variable": "redis_port", "port": 6379}, {"variable": "cluster-port", "port": 16379}
 CITUS = {"variable": "citus_port", "port": 5432}
 
 
 def host(name, address, *ports, callers=(), networks=None, machine=None, **values):
-    return doors.Host(
+    return port_rules.Host(
         name=name,
         machine=(machine or address, 22),
         addresses=[address],
@@ -29,7 +29,7 @@ def host(name, address, *ports, callers=(), networks=None, machine=None, **value
 
 def allowed_sources(hosts, name="a"):
     """Return {port: allowed networks} for the machine of a host."""
-    found = doors.doors(hosts, OPTIONS, [each.name for each in hosts])
+    found = port_rules.build_port_rules(hosts, OPTIONS, [each.name for each in hosts])
     return {rule["port"]: rule["networks"] for rule in found[name]["doors"]}
 
 
@@ -38,10 +38,10 @@ def test_allows_peers_and_networks_in_firewall_allow():
     hosts = [
         host("a", "192.0.2.1", REDIS, BUS, callers="abc", firewall_allow=allow),
         host("b", "192.0.2.2"),
-        host("c", "db.example.com", firewall_addresses=["192.0.2.3", "192.0.2.4"]),
+        host("c", "db.example.com", firewall_source_addresses=["192.0.2.3", "192.0.2.4"]),
         host("d", "192.0.2.9"),
     ]
-    assert doors.check(hosts, OPTIONS) == []
+    assert port_rules.check(hosts, OPTIONS) == []
     peers = ["192.0.2.2", "192.0.2.3", "192.0.2.4"]
     # The cluster bus has no authentication, so only nodes may reach it.
     assert allowed_sources(hosts) == {
@@ -57,14 +57,14 @@ def test_machine_protects_only_the_ports_of_hosts_with_the_firewall_enabled():
         host("c", "192.0.2.1", CITUS, networks={"citus_port": ["198.51.100.0/24"]}),
     ]
     assert allowed_sources(hosts) == allowed_sources(hosts, "b") == {6379: {}, 5432: {"ip": ["198.51.100.0/24"]}}
-    found = doors.doors(hosts, OPTIONS, ["b", "c"])
+    found = port_rules.build_port_rules(hosts, OPTIONS, ["b", "c"])
     assert [each["is_owner"] for each in found.values()] == [False, True, False]
 
 
 def test_rejects_port_out_of_range_unless_it_is_a_spare():
     spare = {"variable": "redis_tls_port", "port": 66535, "spare": True}
-    assert doors.check([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []
-    assert doors.check([host("a", "192.0.2.1", {**REDIS, "port": 65536}, spare)], OPTIONS) == [
+    assert port_rules.check([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []
+    assert port_rules.check([host("a", "192.0.2.1", {**REDIS, "port": 65536}, spare)], OPTIONS) == [
         Message("VAR_OUT_OF_RANGE", "redis_port", "a", [65536, 65535])
     ]
 
@@ -72,7 +72,7 @@ def test_rejects_port_out_of_range_unless_it_is_a_spare():
 def test_shared_port_gets_one_rule_with_all_allowed_sources():
     """The hosts of a machine share its exporter port. A spare port yields to the server that uses that port."""
     exporter, spare_port = (
-        {"variable": "monitoring_node_port", "port": 9100},
+        {"variable": "monitoring_node_exporter_port", "port": 9100},
         {"variable": "redis_tls_port", "spare": True},
     )
     hosts = [
@@ -98,19 +98,25 @@ def test_shared_port_gets_one_rule_with_all_allowed_sources():
             {"firewall_allow": ["fe80::1%eth0"]},
             ["FIREWALL_INVALID_NETWORK", "firewall_allow", ["fe80::1%eth0", "fe80::1/128"]],
         ),
-        ({"firewall_addresses": ["app"]}, ["FIREWALL_INVALID_NETWORK", "firewall_addresses", "app", "198.51.100.0/24"]),
+        (
+            {"firewall_source_addresses": ["app"]},
+            ["FIREWALL_INVALID_NETWORK", "firewall_source_addresses", "app", "198.51.100.0/24"],
+        ),
         ({"firewall_allow": None}, ["VAR_WRONG_TYPE", "firewall_allow", "None"]),
-        ({"firewall_strangers": "kill"}, ["VAR_INVALID_CHOICE", "firewall_strangers", "refuse", "drop", "kill"]),
+        (
+            {"firewall_on_blocked_clients": "kill"},
+            ["VAR_INVALID_CHOICE", "firewall_on_blocked_clients", "refuse", "drop", "kill"],
+        ),
         (
             {"networks": {"citus_port": ["app.example.com"]}},
             ["FIREWALL_CLIENT_NETWORK_REQUIRED", "citus_port", "app.example.com"],
         ),
-        ({"callers": "ab"}, ["FIREWALL_PEER_ADDRESS_MISSING", "firewall_addresses", ["b", "b.example.com"]]),
+        ({"callers": "ab"}, ["FIREWALL_PEER_ADDRESS_MISSING", "firewall_source_addresses", ["b", "b.example.com"]]),
     ],
 )
 def test_rejects_invalid_firewall_variables(more, error):
     hosts = [host("a", "192.0.2.1", CITUS, **more), host("b", "b.example.com")]
-    assert doors.check(hosts, OPTIONS) == [Message(*error)]
+    assert port_rules.check(hosts, OPTIONS) == [Message(*error)]
 
 
 # -- The firewall script on the host

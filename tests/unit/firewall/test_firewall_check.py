@@ -19,7 +19,7 @@ def hosts(*addresses, **more):
 @pytest.fixture(scope="module")
 def allowed_sources(tmp_path_factory):
     """Return {host: {port: allowed addresses}}."""
-    folder = tmp_path_factory.mktemp("firewall")
+    directory = tmp_path_factory.mktemp("firewall")
     feed = {"redis_deployment": "feed", "redis_mode": "sentinel", "redis_tls": "required"}
     second = {"ansible_host": "192.0.2.5", "redis_deployment": "second", "redis_port": 7379, "redis_instance": "b"}
     children = {
@@ -42,20 +42,25 @@ def allowed_sources(tmp_path_factory):
     }
     common = {"cistern_firewall": True, "redis_password": "of the test", "citus_password": "of the test"}
     common["cistern_monitoring"] = True
-    (folder / "hosts.json").write_text(json.dumps({"all": {"vars": common, "children": children}}), encoding="utf-8")
+    (directory / "hosts.json").write_text(json.dumps({"all": {"vars": common, "children": children}}), encoding="utf-8")
     tasks = [
         {"cistern.core.firewall_check": {}, "register": "checked"},
         {
-            "ansible.builtin.copy": {"content": "{{ checked.machines | to_json }}", "dest": f"{folder}/found"},
+            "ansible.builtin.copy": {"content": "{{ checked.machines | to_json }}", "dest": f"{directory}/found"},
             "delegate_to": "localhost",
         },
     ]
     play = [{"hosts": "h1", "gather_facts": False, "tasks": tasks}]
-    (folder / "play.json").write_text(json.dumps(play), encoding="utf-8")
-    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", folder / "hosts.json", folder / "play.json"]
+    (directory / "play.json").write_text(json.dumps(play), encoding="utf-8")
+    command = [
+        Path(sys.executable).with_name("ansible-playbook"),
+        "-i",
+        directory / "hosts.json",
+        directory / "play.json",
+    ]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
-    found = json.loads((folder / "found").read_text(encoding="utf-8"))
+    found = json.loads((directory / "found").read_text(encoding="utf-8"))
     return {
         name: {rule["port"]: rule["networks"].get("ip", []) for rule in machine["doors"]}
         for name, machine in found.items()

@@ -47,34 +47,34 @@ PACKAGES = {
     ],
 )
 def test_apt_error_names_the_failing_repository(output, message):
-    assert apt_candidates.complaint(output, [SOURCE, OTHER]) == message
+    assert apt_candidates.describe_update_error(output, [SOURCE, OTHER]) == message
 
 
 class Archive:
     """A signed repository in a directory, with its key."""
 
-    def __init__(self, folder):
-        self.folder, self.home = folder, folder / "home"
+    def __init__(self, directory):
+        self.directory, self.home = directory, directory / "home"
         self.home.mkdir(mode=0o700)
         self.gpg("--passphrase", "", "--quick-generate-key", "archive@example.org", "ed25519", "sign", "never")
         self.key = self.gpg("--armor", "--export", "archive@example.org")
-        lists = folder / "dists/noble/main" / f"binary-{self.run('dpkg', '--print-architecture').strip()}"
+        lists = directory / "dists/noble/main" / f"binary-{self.run('dpkg', '--print-architecture').strip()}"
         lists.mkdir(parents=True)
         (lists / "Packages").write_text("\n".join(stanzas()), encoding="utf-8")
         words = ("Suite=noble", "Components=main", f"Architectures={lists.name.removeprefix('binary-')}")
         options = [word for text in words for word in ("-o", f"APT::FTPArchive::Release::{text}")]
         release = self.run("apt-ftparchive", *options, "release", "dists/noble")
-        (folder / "dists/noble/Release").write_text(release, encoding="utf-8")
+        (directory / "dists/noble/Release").write_text(release, encoding="utf-8")
         self.gpg("--yes", "--clearsign", "--output", "dists/noble/InRelease", "dists/noble/Release")
 
     def run(self, *words):
-        return subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=True).stdout
+        return subprocess.run(words, cwd=self.directory, capture_output=True, text=True, check=True).stdout
 
     def gpg(self, *words):
         return self.run("gpg", "--homedir", str(self.home), "--batch", *words)
 
     def source(self, **change):
-        usual = {"name": "citus", "uri": f"file:{self.folder}", "suite": "noble", "components": ["main"]}
+        usual = {"name": "citus", "uri": f"file:{self.directory}", "suite": "noble", "components": ["main"]}
         return {**usual, "key": "/keys/citus.asc", "key_content": self.key, **change}
 
 
@@ -89,21 +89,21 @@ def stanzas():
 @pytest.fixture(scope="module")
 def archive():
     """Not in tmp_path: apt reads as an unprivileged user, and gpg needs a short path."""
-    folder = Path(tempfile.mkdtemp(prefix="archive-"))
-    folder.chmod(0o755)
-    repository = Archive(folder)
+    directory = Path(tempfile.mkdtemp(prefix="archive-"))
+    directory.chmod(0o755)
+    repository = Archive(directory)
     yield repository
     repository.run("gpgconf", "--homedir", str(repository.home), "--kill", "all")
-    shutil.rmtree(folder)
+    shutil.rmtree(directory)
 
 
 @pytest.fixture
 def lists():
-    folder = Path(tempfile.mkdtemp(prefix="offer-"))
+    directory = Path(tempfile.mkdtemp(prefix="offer-"))
     yield lambda source: apt_candidates.read_lists(
-        str(folder), [source], {source["name"]: apt_candidates.key_of(source)}
+        str(directory), [source], {source["name"]: apt_candidates.fetch_key(source)}
     )
-    shutil.rmtree(folder)
+    shutil.rmtree(directory)
 
 
 def package(name="cistern-test-15-citus-13.2", version=""):
@@ -123,7 +123,7 @@ def package(name="cistern-test-15-citus-13.2", version=""):
 )
 def test_chooses_the_newest_matching_package_version(archive, lists, version, chosen):
     options = lists(archive.source())
-    found = apt_candidates.chosen(options, package(version=version), [archive.source()])
+    found = apt_candidates.choose_version(options, package(version=version), [archive.source()])
     assert found == f"cistern-test-15-citus-13.2={chosen}"
 
 
@@ -131,12 +131,12 @@ def test_chooses_the_newest_matching_package_version(archive, lists, version, ch
 def test_missing_package_or_version_error_lists_the_available_ones(archive, lists):
     options, sources = lists(archive.source()), [archive.source()]
     with pytest.raises(apt_candidates.Missing) as raised:
-        apt_candidates.chosen(options, package(version="13.2.3"), sources)
+        apt_candidates.choose_version(options, package(version="13.2.3"), sources)
     versions = "13.2.10.citus-1, 13.2.2.citus-1, 13.2.1.citus-1"
-    where = f"file:{archive.folder} (noble)"
+    where = f"file:{archive.directory} (noble)"
     assert raised.value == Message("APT_VERSION_UNAVAILABLE", where, "cistern-test-15-citus-13.2", "13.2.3", versions)
     with pytest.raises(apt_candidates.Missing) as raised:
-        apt_candidates.chosen(options, package("cistern-test-15-citus-14.0"), sources)
+        apt_candidates.choose_version(options, package("cistern-test-15-citus-14.0"), sources)
     names = "cistern-test-15-citus, cistern-test-15-citus-12.1, cistern-test-15-citus-13.2"
     assert raised.value == Message("APT_PACKAGE_UNAVAILABLE", where, "cistern-test-15-citus-14.0", names)
     assert str(raised.value).count("cistern-test") == 4
@@ -145,12 +145,12 @@ def test_missing_package_or_version_error_lists_the_available_ones(archive, list
 @with_apt
 def test_querying_a_repository_does_not_change_the_apt_state(archive, lists):
     lists(archive.source())
-    assert apt_candidates.versions([], "cistern-test-15-citus-13.2") == []
+    assert apt_candidates.list_versions([], "cistern-test-15-citus-13.2") == []
 
 
 @with_apt
 def test_reports_repository_signed_with_a_different_key(archive, lists):
-    home = archive.folder / "other"
+    home = archive.directory / "other"
     home.mkdir(mode=0o700)
     gpg = ["gpg", "--homedir", str(home), "--batch", "--passphrase", ""]
     archive.run(*gpg, "--quick-generate-key", "other@example.org", "ed25519", "sign", "never")
@@ -169,4 +169,4 @@ def test_reports_missing_repository_suite(archive, lists):
 def test_reports_signing_key_that_cannot_be_downloaded(tmp_path):
     source = {**SOURCE, "key_url": f"file://{tmp_path}/none"}
     with raises(apt_candidates.Missing, "APT_KEY_UNAVAILABLE", source["key_url"]):
-        apt_candidates.key_of(source)
+        apt_candidates.fetch_key(source)

@@ -19,16 +19,21 @@ def authority():
 
 def renewal_reason(client_files, authority, name="chat", **more):
     pair = {"certificate": client_files["sslcert"], "key": client_files["sslkey"]}
-    return certificate.client_due({"client": pair, "authority": authority.pem(), "days_left": 30, **more}, name)
+    return certificate.find_client_renewal_reason(
+        {"client": pair, "authority": authority.pem(), "days_left": 30, **more}, name
+    )
 
 
 def test_reports_why_a_client_certificate_needs_renewal(authority, tmp_path):
     client_files = authority.certificate_for(tmp_path / "good", "chat", until=90 * DAY)
     assert renewal_reason(client_files, authority) == ""
-    assert renewal_reason(client_files, authority, rotate=True) == certificate.ROTATED
+    assert renewal_reason(client_files, authority, rotate=True) == certificate.ROTATION_REQUESTED
     assert renewal_reason(client_files, authority, name="cart") == Message("TLS_CERT_WRONG_COMMON_NAME", "cart")
     assert renewal_reason(client_files, certificates.Authority.unknown()) == Message("TLS_CERT_OTHER_CA")
-    assert renewal_reason({**client_files, "sslcert": str(tmp_path / "none")}, authority) == certificate.NONE
+    assert (
+        renewal_reason({**client_files, "sslcert": str(tmp_path / "none")}, authority)
+        == certificate.CERTIFICATE_MISSING
+    )
     soon = authority.certificate_for(tmp_path / "soon", "chat", until=29 * DAY)
     assert renewal_reason(soon, authority) == Message("TLS_CERT_EXPIRING", 30)
 
@@ -50,7 +55,13 @@ def test_client_certificate_moves_to_a_new_ca_only_after_servers_trust_it(author
     pair = {"certificate": client_files["sslcert"], "key": client_files["sslkey"]}
     tls = {"client": pair, "authority": another.pem(), "days_left": 30, "ca": str(trusted)}
     trusted.write_text(authority.pem())
-    assert (certificate.client_needed(tls), certificate.client_moves(tls)) == ("", "")
+    assert (certificate.find_urgent_client_renewal_reason(tls), certificate.find_client_ca_change(tls)) == ("", "")
     trusted.write_text(another.pem() + authority.pem())
-    assert (certificate.client_needed(tls), certificate.client_moves(tls)) == ("", certificate.OTHER_CA)
-    assert certificate.client_needed({**tls, "client": {**pair, "key": "none"}}) == certificate.NONE
+    assert (certificate.find_urgent_client_renewal_reason(tls), certificate.find_client_ca_change(tls)) == (
+        "",
+        certificate.OTHER_CA,
+    )
+    assert (
+        certificate.find_urgent_client_renewal_reason({**tls, "client": {**pair, "key": "none"}})
+        == certificate.CERTIFICATE_MISSING
+    )

@@ -7,13 +7,13 @@ import stat
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic, files, folders
+from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories, files
 
 
 @pytest.fixture
 def want(tmp_path):
     return {
-        "path": str(tmp_path / "folder" / "file"),
+        "path": str(tmp_path / "directory" / "file"),
         "content": "text ✓\n",
         "owner": pwd.getpwuid(os.getuid()).pw_name,
         "group": grp.getgrgid(os.getgid()).gr_name,
@@ -42,18 +42,18 @@ def observe_file(want):
 )
 def test_comparison_by_checksum_agrees_with_comparison_by_content(want, change, differs):
     missing = {**want, **change}
-    assert files.differs_by_marks(missing, None) == (not change.get("absent", False))
+    assert files.differs_from_fingerprint(missing, None) == (not change.get("absent", False))
     files.write(want)
-    have = files.marks(observe_file(want))
+    have = files.compute_fingerprint(observe_file(want))
     assert "text" not in have and "✓" not in str(have)
-    assert files.differs_by_marks({**want, **change}, have) == differs
-    assert bool(files.differs({**want, **change}, observe_file(want))) == differs
+    assert files.differs_from_fingerprint({**want, **change}, have) == differs
+    assert bool(files.list_differences({**want, **change}, observe_file(want))) == differs
 
 
 def test_written_file_no_longer_differs(want):
-    assert files.differs(want, observe_file(want)) == ["missing"]
+    assert files.list_differences(want, observe_file(want)) == ["missing"]
     files.write(want)
-    assert files.differs(want, observe_file(want)) == []
+    assert files.list_differences(want, observe_file(want)) == []
 
 
 @pytest.mark.parametrize(
@@ -62,13 +62,13 @@ def test_written_file_no_longer_differs(want):
 )
 def test_file_comparison_names_the_differing_attribute(want, change, attributes):
     files.write(want)
-    assert files.differs({**want, **change}, observe_file(want)) == attributes
+    assert files.list_differences({**want, **change}, observe_file(want)) == attributes
 
 
 def test_entry_without_content_creates_a_directory(want):
-    folder = {**want, "content": None, "mode": "0750"}
-    files.write(folder)
-    assert os.path.isdir(folder["path"]) and files.differs(folder, observe_file(folder)) == []
+    directory = {**want, "content": None, "mode": "0750"}
+    files.write(directory)
+    assert os.path.isdir(directory["path"]) and files.list_differences(directory, observe_file(directory)) == []
 
 
 def test_failed_write_keeps_the_old_file_and_leaves_no_temporary_file(want, monkeypatch):
@@ -91,8 +91,8 @@ def test_file_diff_applies_the_masking_function(want):
 def test_created_parent_directories_are_traversable_under_any_umask(tmp_path):
     before = os.umask(0o077)
     try:
-        folders.make(str(tmp_path / "a" / "b" / "c"))
-        folders.make(str(tmp_path / "a" / "b" / "c"))
+        directories.make(str(tmp_path / "a" / "b" / "c"))
+        directories.make(str(tmp_path / "a" / "b" / "c"))
     finally:
         os.umask(before)
     for name in ("a", "a/b", "a/b/c"):
@@ -104,11 +104,11 @@ def test_reports_directory_that_a_user_cannot_traverse(tmp_path):
     closed = tmp_path / "closed"
     closed.mkdir(mode=0o700)
     account = pwd.getpwuid(os.geteuid()).pw_name
-    assert folders.closed_to(str(closed / "x" / "y"), account) == ""
-    message = folders.closed_to(str(closed / "x" / "y"), "nobody")
+    assert directories.explain_inaccessible_parent(str(closed / "x" / "y"), account) == ""
+    message = directories.explain_inaccessible_parent(str(closed / "x" / "y"), "nobody")
     # The reported directory can be a parent of tmp_path.
     assert {"0700", account, "nobody"} <= {word.strip(",.()") for word in message.split()}
-    assert folders.closed_to("/etc/nothing/there", "nobody-of-this-name") == ""
+    assert directories.explain_inaccessible_parent("/etc/nothing/there", "nobody-of-this-name") == ""
 
 
 def test_interrupted_atomic_write_keeps_the_old_file(tmp_path):

@@ -1,7 +1,7 @@
 """Human-readable byte sizes."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size, size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size, format_size
 
 MIB = 1 << 20
 
@@ -17,11 +17,11 @@ MIB = 1 << 20
     ],
 )
 def test_formats_size_with_a_binary_unit(number, text, narrow):
-    assert (size(number), size(number, narrow=True)) == (text, narrow)
+    assert (format_size(number), format_size(number, narrow=True)) == (text, narrow)
 
 
 @pytest.mark.parametrize(
     ("number", "text"), [(0, "0 bytes"), (9000, "9000 bytes"), (20480, "20 kB"), (80 * MIB, "80 MB"), (3e15, "2728 TB")]
 )
 def test_formats_size_like_postgresql(number, text):
-    assert pg_size(number) == text
+    assert format_pg_size(number) == text

@@ -6,8 +6,8 @@ without `found` was not observed. `errors` and `warnings` are [CODE, value, ...]
 variables that are located at hosts.yml:1.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import judge
-from ansible_collections.cistern.core.plugins.module_utils.host.names import SLOW
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
+from ansible_collections.cistern.core.plugins.module_utils.host.names import TIMED_OUT
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -32,10 +32,10 @@ ENTRY_DEFAULTS = {
         "program": "/usr/bin/redis-server",
         "name": "",
         "is_sentinel": False,
-        "folder": "/",
+        "directory": "/",
         "unit": "",
     },
-    "clusters": {"name": "15/main", "port": 5432, "folder": "/var/lib/postgresql/15/main", "start": "auto"},
+    "clusters": {"name": "15/main", "port": 5432, "directory": "/var/lib/postgresql/15/main", "start": "auto"},
 }
 PASSWORD = "long enough for all"
 
@@ -49,7 +49,7 @@ def found(reported):
     usual = {"addresses": [], "why": "", "in_hosts": False}
     reported["names"] = {name: {**usual, **answer} for name, answer in reported["names"].items()}
     for answer in reported["names"].values():
-        answer["why"] = SLOW if answer["why"] == "TIMEOUT" else answer["why"]
+        answer["why"] = TIMED_OUT if answer["why"] == "TIMEOUT" else answer["why"]
     return reported
 
 
@@ -72,27 +72,29 @@ def claims_of_redis(case):
         group: [make_host(redis_instance.Instance, name, host, **usual) for name, host in case.get(group, {}).items()]
         for group in ("redis", "sentinels")
     }
-    instances, options = hosts_by_group["redis"], redis_schema.options()
+    instances, options = hosts_by_group["redis"], redis_schema.load_options()
     by_name = {each.name: each for each in instances}
     sentinel_hosts = [by_name.get(each.name, each) for each in hosts_by_group["sentinels"]]
-    deployments = redis_deployments.linked(redis_deployments.deployments(instances, sentinel_hosts, options))
-    claims = host_claims.of_redis(instances, sentinel_hosts, deployments, options)
+    deployments = redis_deployments.select_linked(
+        redis_deployments.build_deployments(instances, sentinel_hosts, options)
+    )
+    claims = host_claims.build_redis_claims(instances, sentinel_hosts, deployments, options)
     return claims, instances, sentinel_hosts, deployments
 
 
 def check_redis(case, reported):
     claims, *hosts = claims_of_redis(case)
-    return host_checks.of_redis(claims, reported, *hosts)
+    return host_checks.check_redis_hosts(claims, reported, *hosts)
 
 
 def claims_of_citus(case):
     nodes = [make_host(citus_node.Node, name, host, coordinates=False) for name, host in case["citus"].items()]
-    return host_claims.of_citus(nodes, citus_schema.options()), nodes
+    return host_claims.build_citus_claims(nodes, citus_schema.options()), nodes
 
 
 def check_citus(case, reported):
     claims, nodes = claims_of_citus(case)
-    return host_checks.of_citus(claims, reported, nodes)
+    return host_checks.check_citus_hosts(claims, reported, nodes)
 
 
 def claims_of_monitoring(case):
@@ -101,12 +103,12 @@ def claims_of_monitoring(case):
         make_host(monitoring_host.Host, name, host, **{part: host[part] for part in parts if part in host})
         for name, host in case["watched"].items()
     ]
-    return host_claims.of_monitoring(hosts, role_files.options("monitoring"))
+    return host_claims.build_monitoring_claims(hosts, role_files.load_options("monitoring"))
 
 
 def check_monitoring(case, reported):
     claims = claims_of_monitoring(case)
-    return [text for host in reported for text in judge.problems(claims[host], reported[host])], []
+    return [text for host in reported for text in conflicts.find_conflicts(claims[host], reported[host])], []
 
 
 def test_host_check_case_files_exist():
@@ -130,9 +132,9 @@ class HostVars(dict):
 
 def test_reads_facts_from_a_register_or_one_of_its_parts():
     hostvars = HostVars(a={"told": {"facts": {"of": "all"}, "redis": {"facts": {"of": "redis"}}}}, b={})
-    assert host_checks.facts_of(hostvars, "a", "told") == {"of": "all"}
-    assert host_checks.facts_of(hostvars, "a", "told", "redis") == {"of": "redis"}
-    assert host_checks.facts_of(hostvars, "a", "told", "citus") == {} == host_checks.facts_of(hostvars, "b", "told")
+    assert host_checks.get_facts(hostvars, "a", "told") == {"of": "all"}
+    assert host_checks.get_facts(hostvars, "a", "told", "redis") == {"of": "redis"}
+    assert host_checks.get_facts(hostvars, "a", "told", "citus") == {} == host_checks.get_facts(hostvars, "b", "told")
 
 
 def test_collects_observations_only_from_checked_hosts_that_responded():
@@ -144,12 +146,12 @@ def test_collects_observations_only_from_checked_hosts_that_responded():
         e={},
     )
     required = dict.fromkeys("abce", {})
-    assert host_checks.observed(required, hostvars, "told") == {"a": {"own": []}}
-    assert host_checks.observed(required, hostvars, "told", "redis") == {"c": {"own": ["10.0.0.3"]}}
+    assert host_checks.collect_observations(required, hostvars, "told") == {"a": {"own": []}}
+    assert host_checks.collect_observations(required, hostvars, "told", "redis") == {"c": {"own": ["10.0.0.3"]}}
 
 
 def test_no_conflicts_without_required_resources():
-    assert judge.problems({}, {}) == []
+    assert conflicts.find_conflicts({}, {}) == []
 
 
 # -- Required resources
@@ -160,7 +162,7 @@ def summarize(claims):
     return {
         "ours": claims["ours"],
         "ports": {each["variable"]: (each["port"], each["addresses"]) for each in claims["ports"]},
-        "folders": [each["path"] for each in claims["folders"]],
+        "directories": [each["path"] for each in claims["directories"]],
         "units": {each["unit"]: each.get("conf") for each in claims["units"]},
         "binds": {each["variable"]: (each["addresses"], each["is_list"]) for each in claims["binds"]},
         "names": claims["names"],
@@ -203,7 +205,7 @@ def test_lists_resources_required_by_instances_and_sentinels():
             "tls-port": (6390, bind),
             "redis_sentinel_port": (26379, ["127.0.0.1", "a.net"]),
         },
-        "folders": ["/var/lib/redis/x"],
+        "directories": ["/var/lib/redis/x"],
         "units": {
             "redis-server@x.service": "/etc/redis/redis-x.conf", "redis-sentinel.service": "/etc/redis/sentinel.conf",
         },
@@ -218,7 +220,7 @@ def test_lists_resources_required_by_instances_and_sentinels():
     assert found["b"] == {
         "ours": ours,
         "ports": {"redis_port": (6379, ["127.0.0.1", "10.0.0.2"])},
-        "folders": ["/srv/b"],
+        "directories": ["/srv/b"],
         "units": {"redis-server.service": "/etc/redis/redis.conf"},
         "binds": {"redis_bind": (["127.0.0.1", "10.0.0.2"], True)},
         "names": ["a.net"],
@@ -226,7 +228,7 @@ def test_lists_resources_required_by_instances_and_sentinels():
     assert found["c"] == {
         "ours": ["redis-sentinel.service"],
         "ports": {"redis_sentinel_port": (26380, ["127.0.0.1", "10.0.0.3"])},
-        "folders": [],
+        "directories": [],
         "units": {"redis-sentinel.service": "/etc/redis/sentinel.conf"},
         "binds": {"redis_sentinel_bind": (["127.0.0.1", "10.0.0.3"], True)},
         "names": ["a.net"],
@@ -267,7 +269,7 @@ def test_lists_resources_required_by_citus_nodes():
         "a": {
             "ours": ours,
             "ports": {"citus_port": (5433, ["10.0.0.1", "*", "c.net"])},
-            "folders": ["/var/lib/postgresql/17/citus"],
+            "directories": ["/var/lib/postgresql/17/citus"],
             "units": {"postgresql@17-citus.service": None},
             "binds": {"citus_bind": (["10.0.0.1", "c.net"], True)},
             "names": ["a.net", "c.net"],
@@ -275,7 +277,7 @@ def test_lists_resources_required_by_citus_nodes():
         "b": {
             "ours": ours,
             "ports": {"citus_port": (5433, ["127.0.0.1", "10.0.0.2"])},
-            "folders": ["/srv/b"],
+            "directories": ["/srv/b"],
             "units": {"postgresql@17-b.service": None},
             "binds": {"citus_bind": (["127.0.0.1", "10.0.0.2"], True)},
             "names": ["a.net"],
@@ -293,8 +295,8 @@ def test_single_citus_node_requires_no_name_resolution():
 def test_lists_resources_required_by_monitoring():
     node = "prometheus-node-exporter.service"
     exporters = {
-        "monitoring_node_port": (9100, ["10.0.0.1"]), "monitoring_redis_port": (9121, ["10.0.0.1"]),
-        "monitoring_postgresql_port": (9187, ["10.0.0.1"]),
+        "monitoring_node_exporter_port": (9100, ["10.0.0.1"]), "monitoring_redis_exporter_port": (9121, ["10.0.0.1"]),
+        "monitoring_postgresql_exporter_port": (9187, ["10.0.0.1"]),
     }  # fmt: skip
     claims = claims_of_monitoring(
         {
@@ -309,10 +311,10 @@ def test_lists_resources_required_by_monitoring():
     found = {host: summarize(each) for host, each in claims.items()}
     assert found["a"]["ports"] == found["b"]["ports"] == exporters
     assert found["a"]["ours"] == [node, "prometheus-redis-exporter.service", "prometheus-postgres-exporter.service"]
-    assert found["c"]["ports"] == {"monitoring_node_port": (9100, ["10.0.0.3"])}
+    assert found["c"]["ports"] == {"monitoring_node_exporter_port": (9100, ["10.0.0.3"])}
     assert found["c"]["binds"] == {"monitoring_address": (["10.0.0.3"], False)}
     assert found["d"]["ports"] == {
-        "monitoring_node_port": (9100, ["10.0.0.4"]),
+        "monitoring_node_exporter_port": (9100, ["10.0.0.4"]),
         "monitoring_prometheus_port": (9090, ["10.0.0.5"]),
         "monitoring_alertmanager_port": (9093, ["10.0.0.5"]),
     }

@@ -6,7 +6,7 @@ import pathlib
 import stat
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import files, folders
+from ansible_collections.cistern.core.plugins.module_utils.host import directories, files
 from ansible_collections.cistern.core.plugins.modules import cache_warm
 
 # A file without AnsibleModule only documents an action.
@@ -46,21 +46,21 @@ def test_writing_a_file_creates_traversable_parent_directories(strict_umask, tmp
     user, group = pathlib.Path(tmp_path).owner(), pathlib.Path(tmp_path).group()
     path = tmp_path / "srv" / "data" / "cache"
     files.write({"path": str(path), "content": content, "owner": user, "group": group, "mode": "0750"})
-    for folder in (tmp_path / "srv", tmp_path / "srv" / "data"):
-        assert stat.S_IMODE(folder.stat().st_mode) == 0o755
+    for directory in (tmp_path / "srv", tmp_path / "srv" / "data"):
+        assert stat.S_IMODE(directory.stat().st_mode) == 0o755
     assert stat.S_IMODE(path.stat().st_mode) == 0o750
 
 
 def test_existing_parent_directory_keeps_its_mode(strict_umask, tmp_path):
     existing = tmp_path / "there"
     existing.mkdir(mode=0o700)
-    folders.make(str(existing / "new"))
+    directories.make(str(existing / "new"))
     assert stat.S_IMODE(existing.stat().st_mode) == 0o700
 
 
 def test_cache_warming_state_directory_is_private(tmp_path):
     """The module can create it before the systemd units do, and must use the same mode."""
-    folder = tmp_path / "cistern" / "cache-warm" / "cache"
-    cache_warm.own_folder(str(folder))
-    modes = [stat.S_IMODE(each.stat().st_mode) for each in (folder, folder.parent, folder.parent.parent)]
+    directory = tmp_path / "cistern" / "cache-warm" / "cache"
+    cache_warm.create_state_directory(str(directory))
+    modes = [stat.S_IMODE(each.stat().st_mode) for each in (directory, directory.parent, directory.parent.parent)]
     assert modes == [0o700, 0o700, 0o755]

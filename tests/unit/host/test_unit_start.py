@@ -5,11 +5,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host import systemd, 
 
 
 def make_start_fail(monkeypatch, log, text):
-    def do(verb, unit):
+    def do(operation, unit):
         log.open("a", encoding="utf-8").write(text)
-        raise RuntimeError(f"systemctl {verb} {unit} failed")
+        raise RuntimeError(f"systemctl {operation} {unit} failed")
 
-    monkeypatch.setattr(systemd, "do", do)
+    monkeypatch.setattr(systemd, "run_systemctl", do)
 
 
 def test_start_error_includes_only_new_log_lines(monkeypatch, tmp_path):

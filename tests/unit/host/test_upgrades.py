@@ -25,11 +25,14 @@ POLICY = """redis-server:
 )
 def test_distinguishes_security_updates_from_other_updates(monkeypatch, suite, security):
     installed = "5:7.0.15-1~deb12u7"
-    monkeypatch.setattr(facts, "_policy", lambda names: POLICY.format(installed=installed, suite=suite))
-    monkeypatch.setattr(facts.packages, "installed", lambda names: {"redis-server": {"version": installed}})
+    monkeypatch.setattr(facts, "_run_apt_policy", lambda names: POLICY.format(installed=installed, suite=suite))
+    monkeypatch.setattr(facts.packages, "query_installed", lambda names: {"redis-server": {"version": installed}})
     found = {"version": installed, "offered": "5:7.0.15-1~deb12u10", "security": security}
     not_installed = {"version": "", "offered": "", "security": False}
-    assert facts.offered(["redis-server", "unknown"]) == {"redis-server": found, "unknown": not_installed}
+    assert facts.query_package_versions(["redis-server", "unknown"]) == {
+        "redis-server": found,
+        "unknown": not_installed,
+    }
 
 
 # A process that has loaded a library, and waits.
@@ -48,9 +51,9 @@ def test_detects_replaced_binary_or_library_of_a_running_process(tmp_path, repla
         try:
             if replaced_file == "library":
                 process.stdout.readline()
-            assert systemd._replaced(process.pid) == ""
+            assert systemd._find_replaced_binary(process.pid) == ""
             (program if replaced_file == "program" else library).unlink()
-            replaced = systemd._replaced(process.pid)
+            replaced = systemd._find_replaced_binary(process.pid)
             assert replaced and (library.name in replaced) == (replaced_file == "library")
         finally:
             process.kill()

@@ -14,14 +14,14 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import THRESHOLDS
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inventory as monitoring_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import Host, reachable
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import Host, format_connect_host
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, expected
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("monitoring/inventory", "all", "hosts", "errors", "hidden")
-OPTIONS = role_files.options("monitoring")
+OPTIONS = role_files.load_options("monitoring")
 REDIS = {"deployment": "cache", "uri": "redis://127.0.0.1:6379", "max_clients": 10000, "snapshots": 1}
 USUAL = {
     "redis1": {"fallback": "10.0.0.1", "instance": REDIS, "sentinel": "redis://127.0.0.1:26379"},
@@ -66,7 +66,7 @@ def test_error_that_affects_all_of_several_hosts_has_no_host_list(number, named)
 
 
 def test_scrape_targets_are_labeled_with_inventory_hostnames():
-    found = monitoring_inventory.targets(hosts({}), OPTIONS)
+    found = monitoring_inventory.build_scrape_targets(hosts({}), OPTIONS)
     assert found["redis"] == [
         {
             "targets": ["10.0.0.1:9121"],
@@ -78,11 +78,11 @@ def test_scrape_targets_are_labeled_with_inventory_hostnames():
     # One per machine, without a deployment label: Prometheus would rename that label in textfile metrics.
     assert [each["labels"] for each in found["node"]] == [{"instance": name} for name in ("redis1", "db1", "watch1")]
     assert found["postgresql"] == [{"targets": ["10.0.0.2:9187"], "labels": {"instance": "db1", "deployment": "citus"}}]
-    assert "redis" not in monitoring_inventory.targets([hosts({})[3]], OPTIONS)
+    assert "redis" not in monitoring_inventory.build_scrape_targets([hosts({})[3]], OPTIONS)
 
 
 def test_one_inventory_host_manages_the_exporters_of_its_machine():
-    found = monitoring_inventory.runs(hosts({}), OPTIONS, ["sessions1", "watch1"])
+    found = monitoring_inventory.assign_services(hosts({}), OPTIONS, ["sessions1", "watch1"])
     assert {name: each["is_owner"] for name, each in found.items()} == {
         "redis1": False,
         "sessions1": True,
@@ -98,29 +98,38 @@ def test_only_the_monitoring_host_manages_a_machine_that_runs_prometheus():
     """Only its variables configure the alert receivers."""
     both = [each._replace(machine=("m", 22), fallback="10.0.0.1") for each in hosts({}) if each.name != "db1"]
     for playing, owner in ((["redis1", "sessions1", "watch1"], "watch1"), (["watch1"], "watch1"), (["redis1"], None)):
-        found = monitoring_inventory.runs(both, OPTIONS, playing)
+        found = monitoring_inventory.assign_services(both, OPTIONS, playing)
         assert [name for name, each in found.items() if each["is_owner"]] == ([owner] if owner else [])
-    assert monitoring_inventory.notes(both, ["redis1"]) == [Message("MONITORING_HOST_SKIPPED", ["redis1", "watch1"])]
-    assert monitoring_inventory.notes(both, ["redis1", "watch1"]) == []
+    assert monitoring_inventory.list_warnings(both, ["redis1"]) == [
+        Message("MONITORING_HOST_SKIPPED", ["redis1", "watch1"])
+    ]
+    assert monitoring_inventory.list_warnings(both, ["redis1", "watch1"]) == []
 
 
 def test_redis_exporter_may_connect_to_its_non_loopback_targets():
     [one, *_others] = hosts({})
     far = one._replace(instance={**REDIS, "uri": "redis://[2001:db8::5]:6379"}, sentinel="redis://198.51.100.13:26379")
-    assert monitoring_inventory.runs([far], OPTIONS, [])["redis1"]["redis_hosts"] == ["198.51.100.13", "2001:db8::5"]
-    assert monitoring_inventory.runs([one], OPTIONS, [])["redis1"]["redis_hosts"] == []
+    assert monitoring_inventory.assign_services([far], OPTIONS, [])["redis1"]["redis_hosts"] == [
+        "198.51.100.13",
+        "2001:db8::5",
+    ]
+    assert monitoring_inventory.assign_services([one], OPTIONS, [])["redis1"]["redis_hosts"] == []
 
 
 def test_second_postgresql_on_a_machine_gets_a_warning_and_no_target():
     [_redis1, _sessions1, first, _watch1] = hosts({})
     two = [first, first._replace(name="db2", node={**first.node, "port": 5433})]
-    assert [each["labels"]["instance"] for each in monitoring_inventory.targets(two, OPTIONS)["postgresql"]] == ["db1"]
-    assert monitoring_inventory.notes(two, ["db1", "db2"]) == [Message("MONITORING_POSTGRESQL_NOT_SCRAPED", "db2")]
+    assert [
+        each["labels"]["instance"] for each in monitoring_inventory.build_scrape_targets(two, OPTIONS)["postgresql"]
+    ] == ["db1"]
+    assert monitoring_inventory.list_warnings(two, ["db1", "db2"]) == [
+        Message("MONITORING_POSTGRESQL_NOT_SCRAPED", "db2")
+    ]
 
 
 def test_ipv6_listen_address_is_in_brackets():
     [node] = [host._replace(fallback="2001:db8::1") for host in hosts({})[:1]]
-    assert monitoring_inventory.runs([node], OPTIONS, [])["redis1"]["listen"]["node"] == "[2001:db8::1]:9100"
+    assert monitoring_inventory.assign_services([node], OPTIONS, [])["redis1"]["listen"]["node"] == "[2001:db8::1]:9100"
 
 
 @pytest.mark.parametrize(
@@ -128,7 +137,7 @@ def test_ipv6_listen_address_is_in_brackets():
     [([], "127.0.0.1"), (["*"], "127.0.0.1"), (["::"], "[::1]"), (["-10.0.0.1", "::1"], "10.0.0.1")],
 )
 def test_derives_the_scrape_address_from_the_bind_addresses(bind, address):
-    assert reachable(bind) == address
+    assert format_connect_host(bind) == address
 
 
 def test_inline_vaulted_value_is_decrypted_in_alertmanager_yml(tmp_path):
@@ -163,20 +172,20 @@ def test_inline_vaulted_value_is_decrypted_in_alertmanager_yml(tmp_path):
 
 def test_sentinel_target_gets_the_deployment_label_of_the_local_instance():
     alone = hosts({})[0]._replace(instance=None)
-    [target] = monitoring_inventory.targets([alone], OPTIONS)["sentinel"]
+    [target] = monitoring_inventory.build_scrape_targets([alone], OPTIONS)["sentinel"]
     assert target["labels"] == {"instance": "redis1", "__param_target": "redis://127.0.0.1:26379"}
-    [target] = monitoring_inventory.targets(hosts({})[:1], OPTIONS)["sentinel"]
+    [target] = monitoring_inventory.build_scrape_targets(hosts({})[:1], OPTIONS)["sentinel"]
     assert target["labels"]["deployment"] == "cache"
 
 
 def test_no_warning_about_monitoring_hosts_outside_the_run():
     both = [each._replace(machine=("m", 22), fallback="10.0.0.1") for each in hosts({}) if each.name != "db1"]
-    assert monitoring_inventory.notes(both, []) == []
-    assert monitoring_inventory.notes(hosts({}), ["redis1"]) == []
+    assert monitoring_inventory.list_warnings(both, []) == []
+    assert monitoring_inventory.list_warnings(hosts({}), ["redis1"]) == []
 
 
 def test_unset_exporter_ports_use_their_defaults():
-    [host] = hosts({"all": {"monitoring_node_port": 9200, "monitoring_redis_port": None}})[:1]
-    found = monitoring_inventory.runs([host], OPTIONS, ["redis1"])["redis1"]
+    [host] = hosts({"all": {"monitoring_node_exporter_port": 9200, "monitoring_redis_exporter_port": None}})[:1]
+    found = monitoring_inventory.assign_services([host], OPTIONS, ["redis1"])["redis1"]
     assert found["listen"] == {"node": "10.0.0.1:9200", "redis": "10.0.0.1:9121", "postgresql": "10.0.0.1:9187"}
     assert (found["is_owner"], found["watches"], found["postgresql"]) == (True, False, None)

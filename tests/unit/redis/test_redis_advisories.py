@@ -33,29 +33,32 @@ BEFORE_8_2 = ["CVE-2025-48367", "CVE-2025-32023"]
     ],
 )
 def test_lists_unfixed_vulnerabilities_of_a_package(version, closed, unfixed):
-    assert [each["id"] for each in advisories.open_in(version, closed)] == unfixed
+    assert [each["id"] for each in advisories.find_unfixed(version, closed)] == unfixed
 
 
 def test_cluster_bus_vulnerability_is_reported_only_if_the_bus_is_exposed():
     package = ("5:8.0.2-3+deb13u3", [name for name in ALL if name not in (OLD_CVE, BUS_CVE)])
-    assert advisories.open_in(*package, bus=False) == []
+    assert advisories.find_unfixed(*package, bus=False) == []
     nodes = [{"host": "a", "guarded": False}, {"host": "b", "guarded": True}]
     cluster = {"mode": "cluster", "tls": "off", "nodes": nodes}
-    assert advisories.open_buses({"cache": cluster, "other": {"mode": "standalone"}}) == ["a"]
+    assert advisories.list_exposed_bus_hosts({"cache": cluster, "other": {"mode": "standalone"}}) == ["a"]
     # With `both`, only clients use TLS; the bus is still plaintext.
-    found = {tls: advisories.open_buses({"cache": {**cluster, "tls": tls}}) for tls in ("both", "linked", "required")}
+    found = {
+        tls: advisories.list_exposed_bus_hosts({"cache": {**cluster, "tls": tls}})
+        for tls in ("both", "linked", "required")
+    }
     assert found == {"both": ["a"], "linked": [], "required": []}
     facts = {"packages": {"redis-server": {"version": package[0]}}, "closed": package[1]}
     node = Instance("a", ("a", 22), {}, {}, {}, {}, facts=facts)
-    assert not list(advisories.problems(node))
-    [(refuse, text, _names)] = advisories.problems(node, ["a"])
+    assert not list(advisories.find_vulnerabilities(node))
+    [(refuse, text, _names)] = advisories.find_vulnerabilities(node, ["a"])
     assert not refuse and BUS_CVE in text and "cistern_firewall" in text
 
 
 def instance(tls, found):
     facts = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u9", "hold": False}}, "closed": ALL_BUT_TLS}
     values = {"redis_tls": tls}
-    return Instance("a", ("a", 22), values, {}, {}, {}, facts=facts, tls_found=found)
+    return Instance("a", ("a", 22), values, {}, {}, {}, facts=facts, observed_tls=found)
 
 
 @pytest.mark.parametrize(
@@ -63,7 +66,7 @@ def instance(tls, found):
     [("off", "off", False), ("both", "off", True), ("required", "", True), ("required", "both", False)],
 )
 def test_refuses_to_enable_tls_on_a_package_with_the_tls_vulnerability(tls, found, refused):
-    [(refuse, text, names)] = advisories.problems(instance(tls, found))
+    [(refuse, text, names)] = advisories.find_vulnerabilities(instance(tls, found))
     assert (refuse, names) == (refused, ["a"]) and TLS_CVE in text and "--only-upgrade" in text
     assert refused or str(advisories.load()["date"]) in text
 
@@ -85,42 +88,45 @@ NOT_INSTALLED = {"packages": {}, "offered": "5:7.0.15-1~deb12u9", "closed": ALL_
 )
 def test_refuses_first_install_with_tls_if_the_apt_candidate_is_vulnerable(tls, facts, refused):
     fresh = Instance("a", ("a", 22), {"redis_tls": tls}, {}, {}, {}, facts=facts)
-    found = list(advisories.problems(fresh))
+    found = list(advisories.find_vulnerabilities(fresh))
     assert [(refuse, names) for refuse, _text, names in found] == [(True, ["a"])] * refused
     assert all(TLS_CVE in text and "apt-get update" in text for _refuse, text, _names in found)
-    assert advisories.is_unjudged(fresh) == ("differing_files" in facts or facts["closed"] is None)
+    assert advisories.needs_post_install_check(fresh) == ("differing_files" in facts or facts["closed"] is None)
 
 
 def test_unknown_package_is_checked_for_vulnerabilities_after_installation():
     facts = {"packages": {}, "offered": "", "closed": None}
     fresh = Instance("a", ("a", 22), {"redis_tls": "required"}, {}, {}, {}, facts=facts)
-    assert advisories.is_unjudged(fresh) and not advisories.is_unjudged(fresh._replace(facts=None))
-    assert not advisories.is_unjudged(fresh._replace(values={}))
+    assert advisories.needs_post_install_check(fresh) and not advisories.needs_post_install_check(
+        fresh._replace(facts=None)
+    )
+    assert not advisories.needs_post_install_check(fresh._replace(values={}))
     installed = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u9"}}, "closed": ALL_BUT_TLS}
     assert (
-        TLS_CVE in advisories.opened_by_tls(installed) and advisories.opened_by_tls({**installed, "closed": ALL}) == ""
+        TLS_CVE in advisories.describe_tls_vulnerability(installed)
+        and advisories.describe_tls_vulnerability({**installed, "closed": ALL}) == ""
     )
 
 
 def test_reads_fixed_cves_from_a_deb_file(tmp_path):
-    folder = tmp_path / "redis-server"
-    (folder / "DEBIAN").mkdir(parents=True)
+    directory = tmp_path / "redis-server"
+    (directory / "DEBIAN").mkdir(parents=True)
     control = "Package: redis-server\nVersion: 1\nArchitecture: all\nMaintainer: a <a@example.com>\nDescription: a\n"
-    (folder / "DEBIAN/control").write_text(control, encoding="utf-8")
-    log = folder / "usr/share/doc/redis-server/changelog.Debian.gz"
+    (directory / "DEBIAN/control").write_text(control, encoding="utf-8")
+    log = directory / "usr/share/doc/redis-server/changelog.Debian.gz"
     log.parent.mkdir(parents=True)
     with gzip.open(log, "wt", encoding="utf-8") as file:
         file.write(f"  * {LUA_CVE}: x\n")
-    subprocess.run(["dpkg-deb", "--build", folder, tmp_path / "a.deb"], check=True, capture_output=True)
-    assert changelog.closed_by(tmp_path / "a.deb", "redis-server") == [LUA_CVE]
+    subprocess.run(["dpkg-deb", "--build", directory, tmp_path / "a.deb"], check=True, capture_output=True)
+    assert changelog.read_deb_fixed_cves(tmp_path / "a.deb", "redis-server") == [LUA_CVE]
 
 
 def test_reads_fixed_cves_from_installed_changelogs(tmp_path, monkeypatch):
     monkeypatch.setattr(changelog, "PATH", f"{tmp_path}/{{}}.gz")
-    assert changelog.closed(["redis-server"]) is None
+    assert changelog.read_fixed_cves(["redis-server"]) is None
     with gzip.open(tmp_path / "redis-tools.gz", "wt", encoding="utf-8") as file:
         file.write(f"redis (5:7.0.15-1~deb12u9)\n\n  * {LUA_CVE} / CVE-2025-46817: x\n  * CVE-2019-1, CVE-2022-0543\n")
-    assert changelog.closed(["redis-server", "redis-tools"]) == ["CVE-2025-46817", LUA_CVE]
+    assert changelog.read_fixed_cves(["redis-server", "redis-tools"]) == ["CVE-2025-46817", LUA_CVE]
 
 
 @pytest.mark.parametrize(
@@ -139,7 +145,7 @@ def test_checks_sentinel_only_hosts_for_vulnerabilities(facts, found, errors, wa
     instances = [Instance(name, (name, 22), deployment, {}, {}, {}) for name in "ab"]
     facts = {"memory_mb": 4096, "closed": ALL_BUT_TLS, **facts}
     alone = [Instance(name, (name, 22), common, {}, {}, {}, facts=facts, sentinel=found) for name in "st"]
-    checked = inventory.check(instances, schema.options(), schema.load(), alone)
+    checked = inventory.validate_inventory(instances, schema.load_options(), schema.load(), alone)
     reported = [[text for text in texts if TLS_CVE in text] for texts in checked]
     assert [len(texts) for texts in reported] == [errors, warnings], checked
     assert all("[s, t]" in text for texts in reported for text in texts)

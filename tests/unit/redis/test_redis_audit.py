@@ -17,7 +17,7 @@ def result(*users, **more):
 
 
 def report(**audited):
-    return audit.together(DEPLOYMENTS, audited)["cache"]
+    return audit.combine_audits(DEPLOYMENTS, audited)["cache"]
 
 
 def test_merges_audit_results_of_all_instances_of_a_deployment():
@@ -53,9 +53,9 @@ def test_audit_remembers_when_each_user_was_last_connected():
         ("2026-12-03", None),
         ("2026-12-09", disconnected),
     ):
-        found = audit.together(DEPLOYMENTS, {"a": result(user)} if user else {})
-        audit.remember(found, before, day)
-        shown += [line.split("; ")[-1].strip() for line in audit.lines(found) if line.startswith("  cart")]
+        found = audit.combine_audits(DEPLOYMENTS, {"a": result(user)} if user else {})
+        audit.update_last_seen(found, before, day)
+        shown += [line.split("; ")[-1].strip() for line in audit.format_report(found) if line.startswith("  cart")]
         before = found
     assert [re.findall(r"\d[\d.-]+\d", line) for line in shown] == [["2026-12-01"], ["10.0.0.9"], ["2026-12-02"]]
 
@@ -64,14 +64,18 @@ def test_audit_proposes_acl_rules_for_clients_of_the_default_user():
     """The rules include connection and transaction commands. Those that Sentinel also sends are listed separately."""
     connected_default = {**DEFAULT, "connected": ["10.0.0.9"]}
     calls = {"calls": {"set": 3, "get": 9, "publish": 4}, "loses": {"publish": 4, "keys": 1, "script|load": 1}}
-    lines = audit.lines(audit.together(DEPLOYMENTS, {"a": {**result(**calls), "users": [connected_default]}}))
+    lines = audit.format_report(
+        audit.combine_audits(DEPLOYMENTS, {"a": {**result(**calls), "users": [connected_default]}})
+    )
     losses = {match.groups(): line for line in lines if (match := re.match(r" +([A-Z|]+): (\d+)", line))}
     assert list(losses) == [("KEYS", "1"), ("SCRIPT|LOAD", "1"), ("PUBLISH", "4")]
     assert ["Sentinel" in line for line in losses.values()] == [False, False, True]
     rules = re.escape("'+@connection +@transaction -@dangerous +get +set ") + r"~<.+>\* &<.+>\*'"
     assert any(re.search(rules, line) for line in lines)
     assert any(line.endswith(" +publish") for line in lines)
-    assert not any("redis_users" in line for line in audit.lines(audit.together(DEPLOYMENTS, {"a": result(**calls)})))
+    assert not any(
+        "redis_users" in line for line in audit.format_report(audit.combine_audits(DEPLOYMENTS, {"a": result(**calls)}))
+    )
 
 
 def test_audit_proposes_acl_rules_from_denied_requests():
@@ -87,4 +91,4 @@ def test_audit_proposes_acl_rules_from_denied_requests():
     users = [CART, {**CART, "name": "cistern-report"}]
     found = report(a=result(*users, refused=refused))
     assert found["proposed"] == {"cart": "&news +set ~17 ~item* ~session:*:a?b"}
-    assert "    cart: &news +set ~17 ~item* ~session:*:a?b" in audit.lines({"cache": found})
+    assert "    cart: &news +set ~17 ~item* ~session:*:a?b" in audit.format_report({"cache": found})

@@ -34,15 +34,15 @@ TLS_1_2 = {"tls-protocols": "TLSv1.2"}
 )
 def test_rejects_unusable_ciphers(settings, error):
     instance = Instance("redis1", ("redis1", 22), {"redis_tls": "both", "redis_config": settings}, {}, {}, {})
-    found = [*ciphers.problems(instance)]
+    found = [*ciphers.validate_ciphers(instance)]
     assert found == ([error] if error else [])
-    assert ciphers.shared(instance) == settings
+    assert ciphers.get_cipher_settings(instance) == settings
 
 
 def test_cipher_check_leaves_type_errors_to_the_directive_check():
     settings = {"tls-protocols": 1.3, "tls-ciphers": ["DEFAULT"], "tls-ciphersuites": ["TLS_AES_256_GCM_SHA384"]}
     instance = Instance("redis1", ("redis1", 22), {"redis_tls": "both", "redis_config": settings}, {}, {}, {})
-    assert [*ciphers.problems(instance)] == []
+    assert [*ciphers.validate_ciphers(instance)] == []
 
 
 def test_accepts_rsa_ciphers_with_an_externally_issued_certificate(tmp_path):
@@ -50,4 +50,4 @@ def test_accepts_rsa_ciphers_with_an_externally_issued_certificate(tmp_path):
     (tmp_path / "issued/redis1.crt").write_text("of RSA")
     settings = {**TLS_1_2, "tls-ciphers": "ECDHE-RSA-AES256-GCM-SHA384"}
     instance = Instance("redis1", ("redis1", 22), {"redis_config": settings}, {}, {}, {}, authority=str(tmp_path))
-    assert [*ciphers.problems(instance)] == []
+    assert [*ciphers.validate_ciphers(instance)] == []

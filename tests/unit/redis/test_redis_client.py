@@ -53,7 +53,7 @@ def test_parses_info_for_the_topology(server):
     replies.append(bulk(INFO))
     thread.start()
     info = redis_server.Client("127.0.0.1", port).info()
-    state = redis_topology.node_state(info)
+    state = redis_topology.parse_node_state(info)
     assert (info["process_id"], info["db0"]["keys"]) == (7, 3)
     assert (state["role"], state["keys"], state["replicas"]) == ("primary", 3, ["10.0.0.2 6379"])
 
@@ -80,8 +80,8 @@ def test_rejected_login_raises_redis_error(server):
 
 def test_recognizes_errors_that_imply_a_successful_login():
     for text in ("MISCONF cannot save", "LOADING Redis is loading the dataset in memory", "BUSY a script runs"):
-        assert redis_server.serves(RuntimeError(text))
-    assert not redis_server.serves(RuntimeError("NOAUTH Authentication required."))
+        assert redis_server.is_logged_in_error(RuntimeError(text))
+    assert not redis_server.is_logged_in_error(RuntimeError("NOAUTH Authentication required."))
 
 
 def start_client(server, *replies):
@@ -189,10 +189,10 @@ def test_error_reply_keeps_its_prefix_and_the_connection(server, text):
     replies += [f"-{text}\r\n".encode(), b"+PONG\r\n"]
     thread.start()
     with redis_connection.Connection("127.0.0.1", port) as connection:
-        with pytest.raises(redis_connection.Refused) as caught:
+        with pytest.raises(redis_connection.ErrorReply) as caught:
             connection.call("GET", "a")
         assert str(caught.value) == text and connection.call("PING") == b"PONG"
-    assert seen == [redis_connection.packed("GET", "a"), redis_connection.packed("PING")]
+    assert seen == [redis_connection.pack_command("GET", "a"), redis_connection.pack_command("PING")]
 
 
 def test_connection_never_reconnects_implicitly(server):
@@ -204,7 +204,7 @@ def test_connection_never_reconnects_implicitly(server):
         with pytest.raises(OSError):
             connection.call("PING")
     assert len(seen) == 1
-    assert connection.revived() and connection.call("PING") == b"PONG"
+    assert connection.reconnect_if_closed() and connection.call("PING") == b"PONG"
 
 
 def test_job_client_sends_only_auth_and_select_and_does_not_retry(server):
@@ -227,7 +227,11 @@ def test_pipeline_returns_strings_and_raises_the_first_error(server):
 
 @pytest.mark.parametrize(
     ("reply", "error"),
-    [(b"\n\n$5\r\nREDIS", None), (b"$9\r\nREDIS", ConnectionError), (b"\n-NOMASTERLINK\r\n", redis_connection.Refused)],
+    [
+        (b"\n\n$5\r\nREDIS", None),
+        (b"$9\r\nREDIS", ConnectionError),
+        (b"\n-NOMASTERLINK\r\n", redis_connection.ErrorReply),
+    ],
 )
 def test_streams_a_snapshot_or_fails(server, reply, error):
     port, replies, _seen, thread = server

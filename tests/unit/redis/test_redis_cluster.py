@@ -17,10 +17,10 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, moves, placement
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import find_unknown_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import Silent, plan
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import strangers
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import differing
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import NodesUnreachable, plan
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import compare_clusters
 from case_files import Cases
 from simulated_cluster import Server, SimulatedCluster
 
@@ -67,7 +67,7 @@ def build_state(case):
     for name, each in described.items():
         server = Server(name, endpoint_of(each.get("host", name)), up=each.get("up", True), of=each.get("of") or "")
         server.failed, server.epoch = each.get("failed", not server.up), each.get("epoch", 0)
-        server.slots = set(redis_slots.expanded(each.get("slots", []))) if not server.of else set()
+        server.slots = set(redis_slots.expand_ranges(each.get("slots", []))) if not server.of else set()
         server.marks = {slot: tuple(mark) for slot, mark in each.get("marks", {}).items()}
         server.data = {slot: {f"{slot} {key}": name for key in keys} for slot, keys in each.get("keys", {}).items()}
         server.knows = {*each.get("knows", described)} - {name}
@@ -95,7 +95,7 @@ def test_cluster_plan_matches_case_file(path):
     have = cluster.observe(want)
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     if "strangers" in case:
-        found = [[each.id, each.endpoint, each.lost, *each.slots] for each in strangers(want, have)]
+        found = [[each.id, each.endpoint, each.lost, *each.slots] for each in find_unknown_nodes(want, have)]
         assert found == case["strangers"]
     if "refused" in case:
         with messages.raises(Refused, *case["refused"]) as caught:
@@ -138,27 +138,30 @@ def test_unobserved_cluster_node_is_reported_as_unreachable():
     want, cluster = build_state({"servers": {"r5": {"of": None}}})
     have = cluster.observe(want)
     del have["nodes"][endpoint_of("r4")]
-    with messages.raises(Silent, "CLUSTER_NODE_UNREACHABLE", "r4"):
+    with messages.raises(NodesUnreachable, "CLUSTER_NODE_UNREACHABLE", "r4"):
         plan(want, have)
 
 
 def test_finds_no_unknown_nodes_before_any_server_runs():
     want, _cluster = build_state({})
-    assert strangers(want, {"nodes": {}}) == []
+    assert find_unknown_nodes(want, {"nodes": {}}) == []
 
 
 def test_weighted_shares_add_up_to_all_slots():
-    assert moves.shares({"a": 1, "b": 1, "c": 1}) == {"a": 5462, "b": 5461, "c": 5461}
-    assert moves.shares({"a": 3, "b": 1}) == {"a": 12288, "b": 4096}
+    assert moves.divide_slots({"a": 1, "b": 1, "c": 1}) == {"a": 5462, "b": 5461, "c": 5461}
+    assert moves.divide_slots({"a": 3, "b": 1}) == {"a": 12288, "b": 4096}
 
 
 def test_rebalancing_moves_the_fewest_slots():
     """Slots move only to nodes below their share. Slots can have different weights."""
     owned = {"a": [0, 1, 2, 3, 4, 5], "b": [6, 7, 8], "c": []}
-    assert moves.balanced(owned, {"a": 3, "b": 3, "c": 3}) == [moves.Move("a", "c", [3, 4, 5])]
-    assert moves.balanced(owned, {"b": 5, "c": 4}) == [moves.Move("a", "c", [0, 1, 2, 3]), moves.Move("a", "b", [4, 5])]
+    assert moves.compute_moves(owned, {"a": 3, "b": 3, "c": 3}) == [moves.Move("a", "c", [3, 4, 5])]
+    assert moves.compute_moves(owned, {"b": 5, "c": 4}) == [
+        moves.Move("a", "c", [0, 1, 2, 3]),
+        moves.Move("a", "b", [4, 5]),
+    ]
     weights = {0: 6, 1: 1, 2: 1, 3: 1}
-    assert moves.balanced({"a": [0, 1, 2, 3], "b": []}, {"a": 4.5, "b": 4.5}, weights.get) == [
+    assert moves.compute_moves({"a": [0, 1, 2, 3], "b": []}, {"a": 4.5, "b": 4.5}, weights.get) == [
         moves.Move("a", "b", [1, 2, 3])
     ]
 
@@ -172,10 +175,10 @@ def test_replica_placement_is_optimal(seed):
     present = {str(n): rng.choice(["", *primaries]) for n in range(4, 8)}
 
     def cost(follows):
-        colocated = len(placement.beside(nodes, follows, "machine"))
+        colocated = len(placement.find_colocated(nodes, follows, "machine"))
         return colocated, sum(present[replica] != primary for replica, primary in follows.items())
 
-    found = placement.replicas(nodes, primaries, 1, present)
+    found = placement.assign_replicas(nodes, primaries, 1, present)
     others = [dict(zip(present, each)) for each in itertools.permutations(primaries)]
     assert sorted(found.values()) == primaries
     assert cost(found) == min(map(cost, others))
@@ -234,7 +237,7 @@ def validate(want, have, stopped, confirm=()):
     views = {node["host"]: have["nodes"][node["endpoint"]] for node in want["nodes"]}
     views |= {host: {"answers": False, "why": "stopped", **fields} for host, fields in stopped.items()}
     observed = {host: {"instance": {"node": view, "confirm": confirm}} for host, view in views.items()}
-    return differing({"feed": {**want, "mode": "cluster"}}, observed)[1]
+    return compare_clusters({"feed": {**want, "mode": "cluster"}}, observed)[1]
 
 
 def test_controller_distinguishes_a_stopped_shard_from_a_reinstalled_one():

@@ -29,8 +29,8 @@ SPECIAL_VALUES = [
 def test_rendered_value_is_parsed_back_unchanged_and_masked(word):
     [line] = redis_directives.to_lines({"requirepass": word}, redis_schema.load())
     assert redis_conf.split_arguments(line) == ["requirepass", word]
-    assert list(redis_conf.directives(line + "\r\n")) == [("requirepass", [word], line + "\r")]
-    assert redis_conf.masked(line + "\n") == "requirepass (hidden)\n"
+    assert list(redis_conf.parse_directives(line + "\r\n")) == [("requirepass", [word], line + "\r")]
+    assert redis_conf.mask_secrets(line + "\n") == "requirepass (hidden)\n"
 
 
 @pytest.mark.parametrize(
@@ -61,12 +61,12 @@ def test_splits_arguments_like_the_server(line, words):
 def test_rejects_line_with_malformed_quotes(line):
     with raises(ValueError, "REDIS_TEXT_AFTER_QUOTE" if "closed" in line else "REDIS_QUOTE_UNCLOSED"):
         redis_conf.split_arguments(line)
-    assert list(redis_conf.directives(f"# x\n{line}\n")) == [("x", None, line)]
+    assert list(redis_conf.parse_directives(f"# x\n{line}\n")) == [("x", None, line)]
 
 
 def test_last_value_wins_and_directive_names_are_case_insensitive():
-    assert redis_conf.value("# port 1\nport 2\nPort 3\n", "port") == "3"
-    assert redis_conf.value("save 1 1\n", "port", "none") == "none"
+    assert redis_conf.get_value("# port 1\nport 2\nPort 3\n", "port") == "3"
+    assert redis_conf.get_value("save 1 1\n", "port", "none") == "none"
 
 
 def test_keeps_replicaof_and_user_lines_written_by_the_server():
@@ -74,31 +74,31 @@ def test_keeps_replicaof_and_user_lines_written_by_the_server():
         "port 1\nreplicaof 10.0.0.1 6379\nuser default on #abc ~* &* +@all\nuser app on #def ~* +get\nmaxmemory 5\n"
     )
     assert (
-        redis_conf.with_server_lines("port 2\n", on_disk)
+        redis_conf.merge_server_lines("port 2\n", on_disk)
         == "port 2\nreplicaof 10.0.0.1 6379\nuser app on #def ~* +get\n"
     )
 
 
 def test_masks_secrets_in_redis_conf():
     text = 'port 1\nrequirepass "a b"\n# requirepass old\nmasterauth x\nuser app on >secret\ntls-key-file-pass p\n'
-    shown = redis_conf.masked(text)
+    shown = redis_conf.mask_secrets(text)
     assert not any(secret in shown for secret in ("a b", "masterauth x", ">secret", "pass p"))
     assert "port 1" in shown and shown.count(secrets.HIDDEN) == 4
 
 
 def test_removes_directives_by_name():
-    assert redis_conf.without("dir /a\nport 1\ndir /b\n", ["dir"]) == "port 1\n"
+    assert redis_conf.remove_directives("dir /a\nport 1\ndir /b\n", ["dir"]) == "port 1\n"
 
 
 def test_last_line_needs_no_trailing_newline():
-    assert redis_conf.lines_of("a\n\nb") == ["a", "", "b"]
-    assert redis_conf.lines_of("a\n\n") == ["a", ""] and redis_conf.lines_of("") == []
+    assert redis_conf.split_lines("a\n\nb") == ["a", "", "b"]
+    assert redis_conf.split_lines("a\n\n") == ["a", ""] and redis_conf.split_lines("") == []
 
 
 def test_ignores_directive_without_a_value():
     text = "dir\ndir /a\ndir\nrequirepass\n"
-    assert redis_conf.value(text, "dir") == "/a" and redis_conf.value(text, "requirepass") is None
-    assert redis_conf.masked(text) == text
+    assert redis_conf.get_value(text, "dir") == "/a" and redis_conf.get_value(text, "requirepass") is None
+    assert redis_conf.mask_secrets(text) == text
 
 
 @pytest.mark.parametrize(
@@ -112,7 +112,7 @@ def test_ignores_directive_without_a_value():
     ],
 )
 def test_parses_the_primary_from_replicaof_and_slaveof(text, primary):
-    assert redis_conf.replicaof(text) == primary
+    assert redis_conf.get_replicaof(text) == primary
 
 
 @pytest.mark.parametrize(
@@ -125,7 +125,7 @@ def test_parses_the_primary_from_replicaof_and_slaveof(text, primary):
 )
 def test_keeps_replaces_or_removes_the_replicaof_line(follow, more):
     on_disk = "replicaof 10.0.0.1 6379\nslaveof 10.0.0.2 6379\n"
-    assert sorted(redis_conf.with_server_lines("port 2\n", on_disk, follow).splitlines(keepends=True)) == sorted(
+    assert sorted(redis_conf.merge_server_lines("port 2\n", on_disk, follow).splitlines(keepends=True)) == sorted(
         ("port 2\n" + more).splitlines(keepends=True)
     )
 
@@ -133,7 +133,7 @@ def test_keeps_replaces_or_removes_the_replicaof_line(follow, more):
 def test_keeps_only_user_lines_of_unmanaged_users():
     kept = 'user app on\nuser "broken on\n'
     on_disk = f"user default on\nuser cistern-a on\n{kept}"
-    assert redis_conf.with_server_lines("user cistern-a off\n", on_disk, ours=["cistern-a"]) == (
+    assert redis_conf.merge_server_lines("user cistern-a off\n", on_disk, ours=["cistern-a"]) == (
         f"user cistern-a off\n{kept}"
     )
 
@@ -142,10 +142,10 @@ def test_resolves_symlinks_in_configured_paths(tmp_path):
     (tmp_path / "data").mkdir()
     (tmp_path / "link").symlink_to(tmp_path / "data")
     text = f'dir {tmp_path}/link\ndbfilename dump.rdb\nappenddirname aof\nlogfile {tmp_path}//log\nunixsocket ""\n'
-    assert redis_conf.paths(text) == {
+    assert redis_conf.resolve_written_paths(text) == {
         f"{tmp_path}/link": f"{tmp_path}/data",
         f"{tmp_path}/link/dump.rdb": f"{tmp_path}/data/dump.rdb",
         f"{tmp_path}/link/aof": f"{tmp_path}/data/aof",
         f"{tmp_path}/log": f"{tmp_path}/log",
     }
-    assert redis_conf.paths("dbfilename dump.rdb\naclfile /a\n") == {"/a": "/a"}
+    assert redis_conf.resolve_written_paths("dbfilename dump.rdb\naclfile /a\n") == {"/a": "/a"}

@@ -51,14 +51,14 @@ def render_default(settings):
 def test_default_template_writes_each_line_once_in_a_valid_order(settings):
     settings = {**MANAGED, **settings}
     text = render_default(settings)
-    lines = [line for _name, _arguments, line in conf.directives(text)]
+    lines = [line for _name, _arguments, line in conf.parse_directives(text)]
     assert sorted(lines) == sorted(directives.to_lines(settings, schema.load()))
-    assert conf.MARK in text and conf_template.find_errors(text, settings, {}) == []
+    assert conf.HEADER_MARKER in text and conf_template.find_errors(text, settings, {}) == []
 
 
 @pytest.mark.parametrize("name", [*MANAGED, "save", "include", "replica-priority"])
 def test_rejects_custom_template_that_omits_a_directive(name):
-    errors = conf_template.find_errors(conf.without(render_default(SETTINGS), [name]), SETTINGS, BASELINE)
+    errors = conf_template.find_errors(conf.remove_directives(render_default(SETTINGS), [name]), SETTINGS, BASELINE)
     assert errors == [Message("REDIS_TEMPLATE_MISMATCH", name, "absent")]
 
 
@@ -87,15 +87,15 @@ def test_validates_extra_template_lines_without_showing_secrets(line, error):
 @pytest.mark.parametrize("name", ["requirepass", "save"])
 def test_rejects_directive_on_the_wrong_side_of_an_include(name):
     text = render_default(SETTINGS)
-    parts = [conf.only(text, [name]), conf.without(text, [name])]
+    parts = [conf.select_directives(text, [name]), conf.remove_directives(text, [name])]
     text = "".join(reversed(parts) if name == "save" else parts)
     assert conf_template.find_errors(text, SETTINGS, BASELINE) == [Message("REDIS_TEMPLATE_ORDER", name)]
 
 
-@pytest.mark.parametrize("mode", schema.baselines()["mode_baseline"])
+@pytest.mark.parametrize("mode", schema.load_baselines()["mode_baseline"])
 def test_included_file_overrides_every_baseline_directive(mode, tmp_path):
-    host = Instance("a", ("a", 22), {"redis_mode": mode}, {}, {}, **schema.baselines())
-    settings, aliases = host.directives(), schema.aliases()
+    host = Instance("a", ("a", 22), {"redis_mode": mode}, {}, {}, **schema.load_baselines())
+    settings, aliases = host.directives(), schema.get_aliases()
     old_names = {name: alias for alias, name in aliases.items()}
     (tmp_path / "outer").write_text(f"include {tmp_path}/*.conf\n")
     (tmp_path / "inner.conf").write_text("".join(f"{old_names.get(name, name)} 7\n" for name in settings))
@@ -103,7 +103,7 @@ def test_included_file_overrides_every_baseline_directive(mode, tmp_path):
     text = baseline.apply_includes(
         render_default({**settings, **MANAGED, "include": f"{tmp_path}/outer"}), lines, aliases
     )
-    assert conf.only(text, settings) == ""
+    assert conf.select_directives(text, settings) == ""
     observed = host._replace(baseline_overrides=baseline.find_overrides(text, lines, aliases))
     assert observed.directives() == {**dict.fromkeys(settings, "7"), "save": ["7"]}
 

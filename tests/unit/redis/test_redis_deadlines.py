@@ -37,7 +37,7 @@ def test_unit_that_keeps_stopping_is_not_treated_as_stopped(stuck_unit, monkeypa
 
 def test_endless_synchronization_times_out(monkeypatch):
     state = {"role": "replica", "of": "10.0.0.1 6379", "link": False, "syncs": True}
-    monkeypatch.setattr(apply.redis_topology, "node_state", lambda _info: state)
+    monkeypatch.setattr(apply.redis_topology, "parse_node_state", lambda _info: state)
     monkeypatch.setattr(apply, "FULL_SYNC_TIMEOUT_SECONDS", 0)
     with raises(TimeoutError, "REDIS_SYNC_TIMEOUT", state["of"]):
-        apply.wait_linked(mock.Mock())
+        apply.wait_for_replica_link(mock.Mock())

@@ -24,7 +24,7 @@ def test_directive_case_files_exist():
 def test_directive_errors_match_case_file(name, version):
     """The errors of a case are [CODE, directive, value, ...], sorted by directive."""
     case = CASES.read(name)
-    found = sorted(redis.problems(case["config"], SCHEMA, version), key=lambda one: str(one.key))
+    found = sorted(redis.find_problems(case["config"], SCHEMA, version), key=lambda one: str(one.key))
     assert [with_context(one.key, one.message) for one in found] == expected(case["errors"])
 
 
@@ -159,7 +159,7 @@ REFUSED = [
 
 
 def errors_for(config, version="7.2", **more):
-    return [one.message for one in redis.problems(config, SCHEMA, version, **more)]
+    return [one.message for one in redis.find_problems(config, SCHEMA, version, **more)]
 
 
 @pytest.mark.parametrize("row", ACCEPTED, ids=lambda row: f"{row[0]} {row[1]!s:.30}")
@@ -217,7 +217,7 @@ BUS_PORT_TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
     ],
 )
 def test_validates_combinations_of_directives(config, found):
-    assert [(one.key, one.message) for one in redis.problems(config, SCHEMA, "8.0.2")] == found
+    assert [(one.key, one.message) for one in redis.find_problems(config, SCHEMA, "8.0.2")] == found
 
 
 @pytest.mark.parametrize(
@@ -271,12 +271,14 @@ def test_rejects_numeric_directive_name():
 
 
 def test_directive_error_includes_the_invalid_value():
-    assert [(one.key, one.value) for one in redis.problems({"maxmemory": "x"}, SCHEMA, "7.0")] == [("maxmemory", "x")]
+    assert [(one.key, one.value) for one in redis.find_problems({"maxmemory": "x"}, SCHEMA, "7.0")] == [
+        ("maxmemory", "x")
+    ]
 
 
 def test_rejects_invalid_version_string():
     with raises(ValueError, "REDIS_VERSION_INVALID", "newest"):
-        redis.entry("maxmemory", SCHEMA, "newest")
+        redis.get_entry("maxmemory", SCHEMA, "newest")
 
 
 @pytest.mark.parametrize(
@@ -398,16 +400,16 @@ def test_identifies_directives_that_config_set_can_change(name, version, live):
 )
 def test_returns_directive_default_for_the_version(name, version, value):
     """The default is what CONFIG GET returns if redis.conf does not set the directive."""
-    assert redis.default(name, SCHEMA, version) == value
+    assert redis.get_default(name, SCHEMA, version) == value
 
 
 def test_single_config_layer_is_not_checked_for_missing_directives():
     """Another layer of the inventory may provide them."""
-    assert redis.problems({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
+    assert redis.find_problems({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
 
 
 def test_directive_errors_contain_no_secrets():
-    found = redis.problems(
+    found = redis.find_problems(
         {"requirepass": "hunter2\n", "user": "a >hunter2 <x", "rename-command": "keys hunter2 x"}, SCHEMA, "7.0"
     )
     assert len(found) == 3
@@ -461,6 +463,6 @@ def test_schema_file_lists_the_supported_series():
 
 
 def test_directive_alias_never_points_to_another_alias():
-    aliases = redis_schema.aliases()
+    aliases = redis_schema.get_aliases()
     assert aliases["slave-priority"] == "replica-priority" and len(aliases) > 10
     assert all("alias" not in SCHEMA[name] for name in aliases.values())

@@ -13,9 +13,9 @@ from ansible_collections.cistern.core.plugins.action.redis_failover import Actio
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import pause as redis_switchover_pause
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import guarded_plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_guarded
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe, plan
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import names
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import map_endpoints_to_hosts
 from case_files import Cases
 from messages import Message, expected, messages_in, raises
 
@@ -88,11 +88,11 @@ def test_switchover_plan_matches_case_file(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as refusal:
-            guarded_plan(want, have)
+            plan_guarded(want, have)
         assert messages_in(refusal.value) == expected(case["refused"])
     else:
-        hosts = names(want["deployment"])
-        steps = [describe(step, hosts) for step in guarded_plan(want, have)]
+        hosts = map_endpoints_to_hosts(want["deployment"])
+        steps = [describe(step, hosts) for step in plan_guarded(want, have)]
         assert steps == expected(case["steps"])
         # The steps must not involve any other host.
         assert sorted(re.findall(r"redis\d", str(steps))) == sorted(re.findall(r"redis\d", str(case["steps"])))
@@ -151,7 +151,7 @@ class Servers:
 
     def __init__(self, have, fails):
         want, _have = usual()
-        self.deployment, self.hosts = want["deployment"], names(want["deployment"])
+        self.deployment, self.hosts = want["deployment"], map_endpoints_to_hosts(want["deployment"])
         self.sentinels = {SHORT[f"s{n}"]: f"redis{n}" for n in (1, 2, 3)}
         self.have, self.fails, self.done, self.failed_over = have, fails, [], False
 
@@ -181,7 +181,7 @@ class Servers:
     def master(self, _endpoint):
         return {"flags": "master", "failover_timeout": 1}
 
-    def replicas_known_to(self, _endpoint):
+    def list_known_replicas(self, _endpoint):
         done = [endpoint for endpoint, text in self.done if text.startswith("CONFIG SET replica-priority 1000")]
         return {
             endpoint: {"priority": 1000100 if endpoint in done else 100, "age": 650, "flags": []}
@@ -209,12 +209,12 @@ GONE = {(R1, "CONFIG SET min-replicas-to-write 1"): ConnectionError("gone")}
     ids=["replica lags", "failover refused", "failover aborted", "lost connection"],
 )
 def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, change, now, fails, error):
-    monkeypatch.setattr(redis_switchover_pause, "CATCH_UP", 0.05 if not now else 1)
+    monkeypatch.setattr(redis_switchover_pause, "CATCH_UP_TIMEOUT_SECONDS", 0.05 if not now else 1)
     want, have = usual()
     have = deep_merge(have, change)
     servers = Servers(deep_merge(have, now), fails)
     with pytest.raises(Failed) as failure:
-        redis_switchover.take(servers, plan({**want, "target": R2}, have), have, lambda _text: None)
+        redis_switchover.apply_steps(servers, plan({**want, "target": R2}, have), have, lambda _text: None)
     assert messages_in(failure.value) == [error, Message("SWITCHOVER_PRIMARY_UNCHANGED")]
     assert (R1, "CLIENT PAUSE 3000 WRITE") in servers.done
     assert (R1, "CLIENT UNPAUSE") in servers.done
@@ -233,5 +233,5 @@ def test_gives_up_on_endless_failover_without_resuming_writes(monkeypatch):
     servers = Servers(have, {})
     servers.master = lambda _endpoint: {"flags": "master,failover_in_progress", "failover_timeout": 86400}
     with raises(Failed, "SWITCHOVER_FAILOVER_TIMEOUT", "redis3"):
-        redis_switchover.take(servers, plan(want, have), have, lambda _text: None)
+        redis_switchover.apply_steps(servers, plan(want, have), have, lambda _text: None)
     assert (R1, "CLIENT UNPAUSE") not in servers.done

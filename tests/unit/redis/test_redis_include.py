@@ -9,7 +9,7 @@ from messages import Message, raises
 
 
 @pytest.fixture
-def folder(tmp_path):
+def directory(tmp_path):
     (tmp_path / "local.conf").write_text("# a comment\nmaxclients 500\nappendonly yes\n", encoding="utf-8")
     (tmp_path / "a.conf").write_text(f'include "{tmp_path}/local.conf"\nmaxclients 600\n', encoding="utf-8")
     (tmp_path / "loop.conf").write_text(f"include {tmp_path}/loop.conf\n", encoding="utf-8")
@@ -20,19 +20,24 @@ def folder(tmp_path):
     return tmp_path
 
 
-def test_included_file_is_expanded_in_place(folder):
-    text = redis_include.expanded(f"maxclients 400\nINCLUDE {folder}/a.conf\nport 6380\n")
-    assert redis_conf.value(text, "maxclients") == "600" and redis_conf.value(text, "appendonly") == "yes"
-    assert redis_conf.value(redis_include.expanded(f"include {folder}/local.conf\nmaxclients 7\n"), "maxclients") == "7"
+def test_included_file_is_expanded_in_place(directory):
+    text = redis_include.expand_includes(f"maxclients 400\nINCLUDE {directory}/a.conf\nport 6380\n")
+    assert redis_conf.get_value(text, "maxclients") == "600" and redis_conf.get_value(text, "appendonly") == "yes"
+    assert (
+        redis_conf.get_value(
+            redis_include.expand_includes(f"include {directory}/local.conf\nmaxclients 7\n"), "maxclients"
+        )
+        == "7"
+    )
     assert "include" not in text.lower()
 
 
-def test_include_glob_expands_in_order_and_may_match_nothing(folder):
-    (folder / "z").mkdir()
+def test_include_glob_expands_in_order_and_may_match_nothing(directory):
+    (directory / "z").mkdir()
     for number in (2, 1):
-        (folder / "z" / f"{number}.conf").write_text(f"hz {number}0\n", encoding="utf-8")
-    assert redis_conf.value(redis_include.expanded(f"include {folder}/z/*.conf\n"), "hz") == "20"
-    assert redis_include.expanded(f"include {folder}/nobody/*.conf\n") == ""
+        (directory / "z" / f"{number}.conf").write_text(f"hz {number}0\n", encoding="utf-8")
+    assert redis_conf.get_value(redis_include.expand_includes(f"include {directory}/z/*.conf\n"), "hz") == "20"
+    assert redis_include.expand_includes(f"include {directory}/nobody/*.conf\n") == ""
 
 
 @pytest.mark.parametrize(
@@ -46,23 +51,23 @@ def test_include_glob_expands_in_order_and_may_match_nothing(folder):
         ("nested.conf", ["REDIS_INCLUDE_UNREADABLE", "gone.conf", "nested.conf"]),
     ],
 )
-def test_rejects_invalid_include(folder, name, error):
+def test_rejects_invalid_include(directory, name, error):
     with raises(redis_include.Unreadable, *error):
-        redis_include.expanded(f"include {folder}/{name}\n")
+        redis_include.expand_includes(f"include {directory}/{name}\n")
 
 
-def test_rejects_include_that_the_server_user_cannot_read(folder):
-    for parent in [folder, *folder.parents][:4]:
+def test_rejects_include_that_the_server_user_cannot_read(directory):
+    for parent in [directory, *directory.parents][:4]:
         if str(parent) not in ("/", "/tmp"):
             parent.chmod(0o755)
-    (folder / "local.conf").chmod(0o600)
-    with raises(redis_include.Unreadable, "REDIS_INCLUDE_PERMISSION_DENIED", "0600", folder.owner(), "nobody"):
-        redis_include.expanded(f"include {folder}/local.conf\n", user="nobody")
-    (folder / "local.conf").chmod(0o644)
-    assert "500" in redis_include.expanded(f"include {folder}/local.conf\n", user="nobody")
+    (directory / "local.conf").chmod(0o600)
+    with raises(redis_include.Unreadable, "REDIS_INCLUDE_PERMISSION_DENIED", "0600", directory.owner(), "nobody"):
+        redis_include.expand_includes(f"include {directory}/local.conf\n", user="nobody")
+    (directory / "local.conf").chmod(0o644)
+    assert "500" in redis_include.expand_includes(f"include {directory}/local.conf\n", user="nobody")
 
 
-SHA = redis_acl_file.digest("secret")
+SHA = redis_acl_file.hash_password("secret")
 
 
 @pytest.mark.parametrize(
@@ -88,25 +93,31 @@ SHA = redis_acl_file.digest("secret")
 )
 def test_rejects_underprivileged_or_passwordless_default_user(line, error):
     with raises(redis_acl_file.Unusable, *error):
-        redis_acl_file.judge("/etc/redis/users.acl", redis_acl_file.of_default(line, channels=False), "sentinel")
+        redis_acl_file.validate_default_user(
+            "/etc/redis/users.acl", redis_acl_file.parse_default_user(line, channels=False), "sentinel"
+        )
 
 
 def test_accepts_default_user_with_password_and_required_permissions():
     for line in (
         f"user default on #{SHA} ~* &* +@all",
         f"user default on nopass #{SHA} &__sentinel__:hello +@all -flushall -@geo",
-        f"user default on #{SHA} &* +@all -@dangerous " + " +".join(["", *redis_commands.needed("sentinel")]),
+        f"user default on #{SHA} &* +@all -@dangerous " + " +".join(["", *redis_commands.list_required("sentinel")]),
         "  user default on >secret allkeys allchannels allcommands (+get ~x)\r",
     ):
-        state = redis_acl_file.of_default(f"user a on >b\n{line}\n", channels=False)
-        redis_acl_file.judge("users.acl", state, "sentinel")
+        state = redis_acl_file.parse_default_user(f"user a on >b\n{line}\n", channels=False)
+        redis_acl_file.validate_default_user("users.acl", state, "sentinel")
         assert state["digests"] == {SHA}
     # Only Sentinel needs a channel.
-    redis_acl_file.judge("users.acl", redis_acl_file.of_default(f"user default on #{SHA} +@all", channels=False))
+    redis_acl_file.validate_default_user(
+        "users.acl", redis_acl_file.parse_default_user(f"user default on #{SHA} +@all", channels=False)
+    )
 
 
 def test_acl_file_for_the_temporary_server_keeps_all_lines_and_opens_default():
-    text = redis_acl_file.for_shadow("# a comment\nuser default off +@all\nuser app on #aa ~app:* +@read\n")
+    text = redis_acl_file.adapt_for_temporary_server(
+        "# a comment\nuser default off +@all\nuser app on #aa ~app:* +@read\n"
+    )
     assert text.split("\n") == [
         "# a comment",
         "user cistern-default off +@all",
@@ -123,8 +134,8 @@ def test_acl_error_from_the_server_names_the_original_file():
         "applying operation '+@foo': Unknown command or category name in ACL. WARNING: ACL errors detected, no change\n"
     )
     with raises(redis_acl_file.Unusable, "ACL_FILE_REJECTED", ["users.acl:1: Error in applying", "+@foo"]):
-        redis_acl_file.refuse_complaint(output, "/proc/self/fd/5", "users.acl")
-    assert redis_acl_file.refuse_complaint("*** FATAL CONFIG FILE ERROR", "/proc/self/fd/5", "users.acl") is None
+        redis_acl_file.raise_acl_errors(output, "/proc/self/fd/5", "users.acl")
+    assert redis_acl_file.raise_acl_errors("*** FATAL CONFIG FILE ERROR", "/proc/self/fd/5", "users.acl") is None
 
 
 @pytest.mark.parametrize(
@@ -139,19 +150,19 @@ def test_acl_error_from_the_server_names_the_original_file():
     ],
 )
 def test_detects_default_user_line_that_contradicts_requirepass(line, contradicts):
-    assert redis_acl_file.contradicts(f"requirepass secret\n{line}\n", "secret") is contradicts
+    assert redis_acl_file.has_conflicting_default_user(f"requirepass secret\n{line}\n", "secret") is contradicts
 
 
 def test_users_are_preserved_when_moving_to_or_from_an_acl_file(tmp_path):
     path = tmp_path / "users.acl"
     path.write_text(f"user default on #{SHA} +@all\nuser app on #aa +@read\n", encoding="utf-8")
     conf = "port 6379\nuser app on #aa +@read\n"
-    redis_acl_file.refuse_lost_users("redis.conf", ["app", "default"], str(path))
+    redis_acl_file.validate_no_users_lost("redis.conf", ["app", "default"], str(path))
     with raises(redis_acl_file.Unusable, "ACL_FILE_USERS_MISSING", "b, c", "redis.conf"):
-        redis_acl_file.refuse_lost_users("redis.conf", ["b", "app", "c"], str(path))
-    assert redis_acl_file.with_users(conf, "", str(path)) == "port 6379\n"
+        redis_acl_file.validate_no_users_lost("redis.conf", ["b", "app", "c"], str(path))
+    assert redis_acl_file.migrate_user_lines(conf, "", str(path)) == "port 6379\n"
     # In the other direction, the users of the ACL file move to redis.conf.
-    kept = redis_conf.with_server_lines("", redis_acl_file.with_users("port 6379\n", str(path), ""))
+    kept = redis_conf.merge_server_lines("", redis_acl_file.migrate_user_lines("port 6379\n", str(path), ""))
     assert kept == "user app on #aa +@read\n"
 
 
@@ -159,6 +170,6 @@ def test_warns_about_world_readable_acl_file(tmp_path):
     path = tmp_path / "users.acl"
     path.touch()
     path.chmod(0o644)
-    assert redis_acl_file.risks(str(path)) == [Message("ACL_FILE_WORLD_READABLE", f"chmod o= {path}")]
+    assert redis_acl_file.check_file_mode(str(path)) == [Message("ACL_FILE_WORLD_READABLE", f"chmod o= {path}")]
     path.chmod(0o640)
-    assert redis_acl_file.risks(str(path)) == []
+    assert redis_acl_file.check_file_mode(str(path)) == []

@@ -23,7 +23,7 @@ from messages import Message, expected
 HOST = ("says", "machine", "origins", "broken", "facts")
 CASES = Cases("redis/inventory", "common", "errors", "warnings", hosts=HOST, sentinel_hosts=HOST)
 ROOT = Path(__file__).resolve().parents[3]
-DERIVED = role_files.derived("redis")
+DERIVED = role_files.load_vars("redis")
 USUAL = {"redis_deployment": "cache", "redis_password": "long enough for all"}
 FACTS = {"memory_mb": 4096, "container": False, "packages": {}, "offered": ""}
 
@@ -40,7 +40,7 @@ def instances(case, hosts="hosts", usual=USUAL):
                 values={variable: value for variable, value in values.items() if value != "absent"},
                 origins=dict.fromkeys(host.get("origins", []), "hosts.yml:1"),
                 broken=host.get("broken", {}),
-                **redis_schema.baselines(),
+                **redis_schema.load_baselines(),
                 facts={**FACTS, **host["facts"]} if "facts" in host else None,
             )
         )
@@ -49,11 +49,13 @@ def instances(case, hosts="hosts", usual=USUAL):
 
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
 @pytest.mark.parametrize("value", [5, "word", ["word"], {"word": 5}, None, True], ids=repr)
-@pytest.mark.parametrize("name", redis_schema.options())
+@pytest.mark.parametrize("name", redis_schema.load_options())
 def test_inventory_check_handles_any_value_type_without_crashing(name, value, mode):
-    values, broken = variables.usable({"redis_mode": mode, name: value}, redis_schema.options())
+    values, broken = variables.split_by_type_validity({"redis_mode": mode, name: value}, redis_schema.load_options())
     case = {"hosts": {"a": {"says": values, "broken": broken}, "b": {}, "c": {}}, "common": {"redis_mode": mode}}
-    errors, _warnings = redis_inventory.check(instances(case), redis_schema.options(), redis_schema.load())
+    errors, _warnings = redis_inventory.validate_inventory(
+        instances(case), redis_schema.load_options(), redis_schema.load()
+    )
     assert [text for text in errors if f"] {name}: " in text] or not broken
 
 
@@ -77,7 +79,9 @@ def test_inventory_errors_and_warnings_match_case_file(path):
     known = {instance.name: instance for instance in found}
     others = instances(case, "sentinel_hosts", {"redis_password": USUAL["redis_password"]})
     sentinel_hosts = [known.get(sentinel_host.name, sentinel_host) for sentinel_host in others]
-    errors, warnings = redis_inventory.check(found, redis_schema.options(), redis_schema.load(), sentinel_hosts)
+    errors, warnings = redis_inventory.validate_inventory(
+        found, redis_schema.load_options(), redis_schema.load(), sentinel_hosts
+    )
     assert errors == expected(case.get("errors"))
     assert warnings == expected(case.get("warnings"))
     for message, entry in zip(errors + warnings, case.get("errors", []) + case.get("warnings", []), strict=True):
@@ -103,14 +107,14 @@ def secrets_of(declared):
 @pytest.mark.parametrize("path", BACKUPS, ids=lambda path: path.stem)
 def test_backup_messages_contain_no_secrets(path):
     found = instances(CASES.read(path))
-    errors, warnings = redis_inventory.check(found, redis_schema.options(), redis_schema.load())
+    errors, warnings = redis_inventory.validate_inventory(found, redis_schema.load_options(), redis_schema.load())
     secrets = {secret for each in found for secret in secrets_of(each.values.get("redis_backup", {}))}
     assert [(text, secret) for text in [*errors, *warnings] for secret in secrets if secret in text] == []
     assert "geheim" not in "".join([*errors, *warnings])
 
 
 def test_secrets_of_finds_every_backup_secret():
-    declared = instances(CASES.read("backup_of_a_deployment_that_is_well"))[0].values["redis_backup"]
+    declared = instances(CASES.read("backup_accepts_complete_configuration"))[0].values["redis_backup"]
     assert secrets_of(declared) == {"geheim", "geheim-geheim-geheim", "geheim-id", "geheim-2"}
     assert secrets_of("s3:https://a:b@c") == {"s3:https://a:b@c"}
     assert len(BACKUPS) >= 40
@@ -133,7 +137,7 @@ def test_secrets_of_finds_every_backup_secret():
     ],
 )
 def test_repository_url_is_shown_without_credentials(repository, shown):
-    assert redis_backup.shown(repository) == shown
+    assert redis_backup.redact_repository(repository) == shown
 
 
 def test_one_instance_per_machine_manages_machine_wide_settings():
@@ -144,13 +148,13 @@ def test_one_instance_per_machine_manages_machine_wide_settings():
             "c": {"says": {"redis_instance": "three"}},
         }
     }
-    declared = redis_inventory.machines(instances(case), ["a", "b", "c"])
+    declared = redis_inventory.describe_machines(instances(case), ["a", "b", "c"])
     assert {name: entry["is_owner"] for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
     assert {name: entry["is_first"] for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
     assert {name: entry["unnamed"] for name, entry in declared.items()} == {"a": True, "b": True, "c": False}
     assert {name: entry["tcp_backlog"] for name, entry in declared.items()} == {"a": 9000, "b": 9000, "c": 511}
     # With --limit b, b manages the machine, and the other instance on it still counts.
-    declared = redis_inventory.machines(instances(case), ["b"])
+    declared = redis_inventory.describe_machines(instances(case), ["b"])
     assert {name: entry["is_owner"] for name, entry in declared.items()} == {"a": False, "b": True, "c": False}
     assert declared["b"]["unnamed"] is True
 
@@ -158,7 +162,7 @@ def test_one_instance_per_machine_manages_machine_wide_settings():
 def deployments(case):
     known = {instance.name: instance for instance in instances(case)}
     sentinel_hosts = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
-    return redis_deployments.deployments(list(known.values()), sentinel_hosts, redis_schema.options())
+    return redis_deployments.build_deployments(list(known.values()), sentinel_hosts, redis_schema.load_options())
 
 
 SENTINEL = {"redis_mode": "sentinel"}
@@ -175,7 +179,7 @@ def test_one_sentinel_per_machine_monitors_all_its_deployments():
     other = {"redis_deployment": "sessions", "redis_instance": "sessions", "redis_port": 6380}
     hosts = {**THREE_HOSTS, **{f"{name}2": {**host, "says": other} for name, host in THREE_HOSTS.items()}}
     declared = deployments({"common": SENTINEL, "hosts": hosts})
-    assert redis_deployments.sentinels(declared) == {
+    assert redis_deployments.list_sentinels(declared) == {
         name: {"address": f"10.0.0.{n}", "port": 26379, "deployments": ["cache", "sessions"]}
         for n, name in enumerate("abc", start=1)
     }
@@ -193,7 +197,7 @@ def split_removed(name, **more):
     common = {**more, "redis_mode": "sentinel", "redis_deployment": "cache", "redis_password": "long enough for all"}
     alone = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "other"}}
     found = instances({"common": common, "hosts": {**THREE_HOSTS, "d": alone}})
-    return redis_deployments.split_removed(found, [], [name] if name else [], redis_schema.options())
+    return redis_deployments.split_removed(found, [], [name] if name else [], redis_schema.load_options())
 
 
 def test_removing_a_host_keeps_the_rest_of_its_deployment():
@@ -224,13 +228,13 @@ def test_removes_nothing_without_a_target():
 
 
 def split_replaced(names=(), **replaces):
-    """Return (remaining, removed) for the cluster a to g and a separate host h. `replaces` sets redis_replace."""
+    """Return (remaining, removed) for the cluster a to g and a separate host h. `replaces` sets redis_cluster_replaces."""
     hosts = {name: {"machine": f"10.0.0.{number}"} for number, name in enumerate("abcdefgh", 1)}
     for name, gone in replaces.items():
-        hosts[name]["says"] = {"redis_replace": gone}
+        hosts[name]["says"] = {"redis_cluster_replaces": gone}
     hosts["h"].setdefault("says", {})["redis_deployment"] = "other"
     found = instances({"common": {"redis_mode": "cluster"}, "hosts": hosts})
-    return redis_deployments.split_removed(found, [], names, redis_schema.options())
+    return redis_deployments.split_removed(found, [], names, redis_schema.load_options())
 
 
 def test_replaced_host_leaves_the_cluster_without_being_stopped():
@@ -255,7 +259,7 @@ def split_two_deployments(name, sentinel_hosts):
     found = instances(case)
     known = {each.name: each for each in found}
     sentinels = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
-    return redis_deployments.split_removed(found, sentinels, [name] if name else [], redis_schema.options())
+    return redis_deployments.split_removed(found, sentinels, [name] if name else [], redis_schema.load_options())
 
 
 def test_removed_sentinel_host_monitors_no_deployment():
@@ -290,7 +294,7 @@ def test_assigns_the_sentinel_of_a_machine_to_one_inventory_host():
     )
     assert [each["host"] for each in declared["cache"]["sentinels"]] == ["a", "b", "c"]
     assert declared["alone"]["sentinels"] == [] and declared["alone"]["quorum"] == 0
-    assert list(redis_deployments.linked(declared)) == ["cache"]
+    assert list(redis_deployments.select_linked(declared)) == ["cache"]
 
 
 def test_endpoints_use_the_announced_address_and_port():
@@ -360,7 +364,7 @@ def test_password_rotation_requires_all_hosts_that_share_the_password(playing, m
         "single": {"nodes": [{"host": "d"}], "sentinels": []},
     }
     target_errors = list(
-        redis_deployments.rotated_in_part("cache", declared, {"x": "cache", "y": "single"}, [*playing])
+        redis_deployments.check_partial_rotation("cache", declared, {"x": "cache", "y": "single"}, [*playing])
     )
     assert target_errors == ([Message("REDIS_ROTATION_PARTIAL", "--limit", ", ".join(missing))] if missing else [])
     assert {*re.findall(r"\b[bcdwxy]\b", " ".join(target_errors))} <= {*missing}

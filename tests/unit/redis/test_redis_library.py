@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import client, 
 from messages import Message, raises
 
 ROOT = Path(__file__).resolve().parents[3]
-MISSING = {"failed": True, "msg": connection.MISSING, "needs_redis_py": True}
+MISSING = {"failed": True, "msg": connection.LIBRARY_MISSING_MESSAGE, "needs_redis_py": True}
 OBSERVED = {"changed": False, "notes": []}
 APT_FAILED = {"failed": True, "msg": "No package matching 'python3-redis' is available"}
 
@@ -23,9 +23,9 @@ def test_listening_server_is_not_reported_as_down_without_the_library(monkeypatc
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
         with raises(connection.LibraryMissing, "HOST_PYTHON_LIBRARY_MISSING", sys.executable):
-            client.reach("127.0.0.1", port, ["secret"], 5)
+            client.connect_remote("127.0.0.1", port, ["secret"], 5)
     with pytest.raises(ConnectionError):
-        client.reach("127.0.0.1", port, ["secret"], 5)
+        client.connect_remote("127.0.0.1", port, ["secret"], 5)
 
 
 def test_imports_the_packaged_library_lazily_in_an_interpreter_that_does_not_search_it():

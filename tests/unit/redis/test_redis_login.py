@@ -29,7 +29,7 @@ class FakeConnection(connection.Connection):
         _auth, *names, _password = words
         self.tried.append("".join(names))
         if self.tried[-1] not in self.accepted:
-            raise connection.Refused("WRONGPASS invalid username-password pair or user is disabled.")
+            raise connection.ErrorReply("WRONGPASS invalid username-password pair or user is disabled.")
 
 
 def test_tries_the_next_user_after_a_rejected_login():
@@ -37,5 +37,5 @@ def test_tries_the_next_user_after_a_rejected_login():
         fake = FakeConnection(*accepted)
         fake.log_in("sesame", USERS)
         assert fake.tried == tried
-    with pytest.raises(connection.Refused):
+    with pytest.raises(connection.ErrorReply):
         FakeConnection().log_in("sesame", USERS)

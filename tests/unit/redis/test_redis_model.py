@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import site, su
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import SPECS
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, instance, inventory, schema, tls
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import COMPUTED
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import MANAGED_DIRECTIVES
 from local_role import resolve
 from messages import Message
 
@@ -22,13 +22,13 @@ def resolve_checked(hosts, host=None, registers=None, groups=None, **play):
     host, groups = host or next(iter(hosts)), groups or {"redis": list(hosts)}
     known = resolve("redis", host, hosts, groups, **play).inventory
     instances = [instance.read(known, name) for name in groups["redis"]]
-    declared = deployments.deployments(instances, [], schema.options())
+    declared = deployments.build_deployments(instances, [], schema.load_options())
     check = {
         "deployments": declared,
         "instances": groups["redis"],
-        "sentinels": deployments.sentinels(declared),
+        "sentinels": deployments.list_sentinels(declared),
         "members": deployments.list_members(instances, declared),
-        "machines": inventory.machines(instances, hosts),
+        "machines": inventory.describe_machines(instances, hosts),
         "leaving": {"instances": {}, "sentinels": []},
         "claims": {},
     }
@@ -43,7 +43,7 @@ def replicated(names, deployment="cache", mode="replication"):
 @pytest.mark.parametrize("variables", [{}, {"redis_instance": "b", "redis_port": 7000, "redis_mode": "sentinel"}])
 def test_validation_assumes_the_defaults_of_the_role(variables):
     model = RedisInstance(resolve_checked({"a": variables}))
-    validated, options = model.validated, schema.options()
+    validated, options = model.validated, schema.load_options()
     assert {
         "redis_address": validated.address(),
         "redis_bind": validated.bind(),
@@ -60,7 +60,10 @@ def test_validation_assumes_the_defaults_of_the_role(variables):
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
 def test_validation_rejects_every_managed_directive(mode):
     variables = {"redis_mode": mode, "redis_tls": "required"}
-    assert RedisInstance(resolve_checked({"a": variables})).managed_settings.keys() <= {*COMPUTED, *tls.COMPUTED}
+    assert RedisInstance(resolve_checked({"a": variables})).managed_settings.keys() <= {
+        *MANAGED_DIRECTIVES,
+        *tls.MANAGED_DIRECTIVES,
+    }
 
 
 @pytest.mark.parametrize(
@@ -124,7 +127,7 @@ def test_certificate_tasks_keep_their_input_after_another_member_fails():
 
 
 def test_ignores_the_plan_of_an_earlier_play():
-    earlier = {"__redis_due": {"id": "earlier", "deployments": {"sessions": {}}}}
+    earlier = {"__redis_plan": {"id": "earlier", "deployments": {"sessions": {}}}}
     assert [*RedisInstance(resolve_checked(replicated("a"), registers={"a": earlier})).deployments] == ["cache"]
 
 

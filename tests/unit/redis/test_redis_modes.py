@@ -52,22 +52,22 @@ def test_mode_names_are_hard_coded_only_in_modes_py():
 
 
 def test_mode_table_matches_the_choices_of_redis_mode():
-    option = role_files.options("redis")["redis_mode"]
+    option = role_files.load_options("redis")["redis_mode"]
     assert option["choices"] == list(modes.NAMES) and option["default"] == modes.STANDALONE.name
-    assert list(role_files.derived("redis")["__redis_mode_baseline"]) == list(modes.NAMES)
+    assert list(role_files.load_vars("redis")["__redis_mode_baseline"]) == list(modes.NAMES)
 
 
 @pytest.mark.parametrize("name", ["", None, 5, [], {"sentinel": 1}, "Sentinel"])
 def test_unknown_mode_has_no_features(name):
-    assert modes.of(name) is modes.UNKNOWN and not any(modes.UNKNOWN)
+    assert modes.get_mode(name) is modes.UNKNOWN and not any(modes.UNKNOWN)
 
 
 def test_looks_up_the_mode_of_a_deployment():
-    assert [modes.of_deployment({"mode": name}).name for name in modes.NAMES] == list(modes.NAMES)
+    assert [modes.get_deployment_mode({"mode": name}).name for name in modes.NAMES] == list(modes.NAMES)
 
 
 def test_server_baseline_matches_the_setup_guide():
-    assert role_files.derived("redis")["__redis_baseline"] == {
+    assert role_files.load_vars("redis")["__redis_baseline"] == {
         "timeout": 300,
         "maxmemory": "256mb",
         "maxmemory-policy": "allkeys-lru",
@@ -81,7 +81,7 @@ def test_server_baseline_matches_the_setup_guide():
 
 def test_sentinel_baseline_matches_the_documentation():
     """docs/redis-deployments.md shows these values, and the measurements in docs/reliability.md depend on them."""
-    baseline = role_files.derived("redis")["__redis_monitor_baseline"]
+    baseline = role_files.load_vars("redis")["__redis_monitor_baseline"]
     text = (PLUGINS.parent / "docs/redis-deployments.md").read_text(encoding="utf-8")
     assert baseline == {"down-after-milliseconds": 5000, "failover-timeout": 60000, "parallel-syncs": 1}
     assert all(f"\n  {name}: {value}" in text for name, value in baseline.items())

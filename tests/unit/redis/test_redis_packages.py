@@ -1,7 +1,7 @@
 """Selection of packages to install or hold, and the directives that need a restart in each series."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import immutable
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import get_immutable_directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages as redis_packages
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 
@@ -23,7 +23,7 @@ NAMES = ["redis-server", "python3-redis"]
 )
 def test_installs_only_missing_packages_or_those_that_differ_from_the_pin(installed, version, wanted):
     packages = {name: {"version": text, "hold": False} for name, text in installed.items()}
-    assert redis_packages.wanted(NAMES, packages, version) == wanted
+    assert redis_packages.list_packages_to_install(NAMES, packages, version) == wanted
 
 
 @pytest.mark.parametrize(
@@ -40,7 +40,7 @@ def test_installs_only_missing_packages_or_those_that_differ_from_the_pin(instal
 def test_finds_server_packages_with_the_wrong_hold_state(held, hold, mismatched):
     names = ["redis-server", "redis-tools", "python3-redis"]
     installed = {name: {"version": "5:7.0.15-1", "hold": name in held} for name in names}
-    assert redis_packages.wrongly_held(installed, hold) == mismatched
+    assert redis_packages.find_hold_mismatches(installed, hold) == mismatched
 
 
 INSTALLED = {name: {"version": "5:7.0.15-1", "hold": False} for name in NAMES}
@@ -62,12 +62,12 @@ def test_package_or_configuration_drift_marks_a_host_as_needing_changes(packages
     observed = {"facts": {"packages": packages, "differing_files": files}}
     observed |= dict.fromkeys(("instance", "sentinel"), {"differs": differs})
     args = {"packages": NAMES, "apt": {"version": "7.0", "hold": False}}
-    assert redis_packages.instance_is_due(observed, args) is instance
-    assert redis_packages.sentinel_is_due(observed, args) is sentinel
+    assert redis_packages.needs_instance_changes(observed, args) is instance
+    assert redis_packages.needs_sentinel_changes(observed, args) is sentinel
 
 
 def test_immutable_directives_differ_by_series():
-    by_series = redis_schema.immutable()
+    by_series = redis_schema.list_immutable_directives()
     assert "port" in by_series["6.0"] and "port" not in by_series["6.2"]
     assert "dir" in by_series["7.0"] and "dir" not in by_series["6.2"]
     assert all("databases" in names and "maxmemory" not in names for names in by_series.values())
@@ -75,4 +75,6 @@ def test_immutable_directives_differ_by_series():
 
 @pytest.mark.parametrize("version, series", [("7.0.15", "7.0"), ("7.3.0", "7.2"), ("9.1.0", "8.0"), ("", None)])
 def test_unlisted_version_uses_the_next_older_series(version, series):
-    assert immutable({"7.0": ["7.0"], "7.2": ["7.2"], "8.0": ["8.0"]}, version) == ([series] if series else [])
+    assert get_immutable_directives({"7.0": ["7.0"], "7.2": ["7.2"], "8.0": ["8.0"]}, version) == (
+        [series] if series else []
+    )

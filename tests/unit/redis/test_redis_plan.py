@@ -11,14 +11,18 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe, diffs, notes
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import (
+    build_diffs,
+    describe,
+    list_notices,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan, restarts
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan, select_restart_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.replication_risks import describe_recovery
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import decide
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import determine_primary
 from case_files import Cases
+from converged_instance import SETTINGS, make_converged_instance
 from deep_merge import deep_merge
-from instance_usual import SETTINGS, usual
 from messages import Message, expected, raises
 
 CASES = Cases("redis/instance", "want", "have", "deployment", "steps", "snapshot", "recovers_from", "refused")
@@ -51,19 +55,19 @@ def add_deployment(case, want, have):
     )
     state = seen["nodes"][deployment["me"]]
     have = {**have, "state": state if state["answers"] else None, "seen": seen, "replicaof": endpoints["a"]}
-    return {**want, "deployment": deployment}, {**have, "decision": decide(deployment, seen)}
+    return {**want, "deployment": deployment}, {**have, "decision": determine_primary(deployment, seen)}
 
 
 def test_warns_about_acl_file_risks_and_unmanaged_kernel_parameters():
     """The role manages neither the kernel of a container nor the contents of an ACL file."""
-    want, have = usual()
+    want, have = make_converged_instance()
     want, have = {**want, "kernel": {"vm.overcommit_memory": 1}}, {**have, "kernel": {}, "risks": ["a risk"]}
-    assert notes(want, have) == ["a risk"]
-    assert notes(want, {**have, "container": True}) == [
+    assert list_notices(want, have) == ["a risk"]
+    assert list_notices(want, {**have, "container": True}) == [
         "a risk",
         Message("HOST_KERNEL_PARAMETER_UNMANAGED", ["vm.overcommit_memory", 1]),
     ]
-    assert notes(want, {**have, "container": True, "kernel": {"vm.overcommit_memory": "1"}}) == ["a risk"]
+    assert list_notices(want, {**have, "container": True, "kernel": {"vm.overcommit_memory": "1"}}) == ["a risk"]
 
 
 def test_instance_case_files_exist():
@@ -84,7 +88,7 @@ def assert_lists_every_detail(values, step, want):
 @CASES.each
 def test_instance_plan_matches_case_file(path):
     case = CASES.read(path)
-    want, have = add_deployment(case, *usual())
+    want, have = add_deployment(case, *make_converged_instance())
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     have["current"] = have["running"] or have["on_disk"] or SETTINGS
     untouched = copy.deepcopy((want, have))
@@ -109,15 +113,15 @@ def test_instance_plan_matches_case_file(path):
 )
 def test_restart_phase_contains_only_the_conf_write_and_the_restart(force_restart, with_file, operations):
     """The previous phase has applied the other steps, or reported them in check mode."""
-    want = {**usual()[0], "force_restart": force_restart}
+    want = {**make_converged_instance()[0], "force_restart": force_restart}
     steps = [{"do": "set", "want": {}}, {"do": "write", "path": want["conf"]["path"]}, {"do": "restart"}]
     steps += [{"do": "write", "path": "/etc/other"}]
-    assert [step["do"] for step in restarts(steps, want, with_file)] == operations
-    assert restarts(steps[:2], want, with_file) == []
+    assert [step["do"] for step in select_restart_steps(steps, want, with_file)] == operations
+    assert select_restart_steps(steps[:2], want, with_file) == []
 
 
 def test_diff_shows_changes_without_secrets():
-    want, have = usual()
+    want, have = make_converged_instance()
     conf, unit = want["conf"], want["files"][0]
     conf["content"] = "requirepass new\nport 1\n"
     have["files"][conf["path"]]["text"] = "requirepass old\n"
@@ -129,7 +133,7 @@ def test_diff_shows_changes_without_secrets():
         {"do": "write", "path": conf["path"]},
         {"do": "remove", "path": unit["path"]},
     ]
-    conf_diff, unit_diff, server_diff = diffs(steps, {**want, "files": [{**unit, "absent": True}]}, have)
+    conf_diff, unit_diff, server_diff = build_diffs(steps, {**want, "files": [{**unit, "absent": True}]}, have)
     assert (conf_diff["before"], conf_diff["after"]) == ("requirepass (hidden)\n", "requirepass (hidden)\nport 1\n")
     assert (unit_diff["before_header"], unit_diff["before"], unit_diff["after"]) == (unit["path"], "u\n", "")
     assert server_diff == {
@@ -138,13 +142,13 @@ def test_diff_shows_changes_without_secrets():
         "before": "hz 1\nrequirepass (hidden)\n",
         "after": "hz 2\nrequirepass (hidden)\n",
     }
-    assert diffs([], want, have) == []
+    assert build_diffs([], want, have) == []
 
 
 def test_warns_about_wrong_kernel_parameter_only_in_a_container():
-    want, have = usual()
+    want, have = make_converged_instance()
     have = {**have, "risks": [], "kernel": {"vm.overcommit_memory": "0"}}
-    assert notes(want, have) == []
-    assert notes(want, {**have, "container": True}) == [
+    assert list_notices(want, have) == []
+    assert list_notices(want, {**have, "container": True}) == [
         Message("HOST_KERNEL_PARAMETER_UNMANAGED", ["vm.overcommit_memory", 0, 1])
     ]

@@ -12,12 +12,17 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import RedisError
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply as restore_apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import acts, describe, fits, plan
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import names
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
+    describe,
+    is_restore_target,
+    plan,
+    validate_capacity,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import map_endpoints_to_hosts
 from case_files import Cases
 from messages import Message, codes_in, expected, messages_in, raises
 
@@ -66,7 +71,7 @@ def usual():
             each: {"answers": True, "primary": R1, "flags": ["master"], "replicas": [R2, R3]} for each in (S1, S2, S3)
         },
         "settings": {REPLICAS: "1", "min-replicas-max-lag": "10", "maxmemory": "0", "save": "3600 1"},
-        "patience": {S1: 5000, S2: 5000, S3: 5000},
+        "timeout": {S1: 5000, S2: 5000, S3: 5000},
     }
     return want, have
 
@@ -90,7 +95,7 @@ def build_state(change=None):
 
 def describe_plan(want, have):
     sentinels = {endpoint: f"redis{endpoint[9]}" for endpoint in have["sentinels"]}
-    return [describe(step, want, names(want["deployment"]), sentinels) for step in plan(want, have)]
+    return [describe(step, want, map_endpoints_to_hosts(want["deployment"]), sentinels) for step in plan(want, have)]
 
 
 def test_restore_case_files_exist():
@@ -128,8 +133,8 @@ def test_restore_resets_min_replicas_to_write_to_its_original_value(found, block
 
 
 def test_restore_resets_each_sentinel_to_its_own_down_after_time():
-    patience = {"s1": 5000, "s2": 1000030000, "s3": 1000000001}
-    steps = plan(*build_state({"have": {"patience": patience}}))
+    timeout = {"s1": 5000, "s2": 1000030000, "s3": 1000000001}
+    steps = plan(*build_state({"have": {"timeout": timeout}}))
     assert [step["endpoint"] for step in steps if step["do"] == "hold"] == [S1]
     found = [(step["endpoint"], step["to"]) for step in steps if step["do"] == "release"]
     assert found == [(S1, 5000), (S2, 30000), (S3, 1)]
@@ -146,21 +151,21 @@ def test_restore_resets_each_sentinel_to_its_own_down_after_time():
     ],
 )
 def test_restore_runs_on_the_primary_or_on_the_host_with_a_journal(me, change, is_responsible):
-    assert acts(me, {**usual()[1], **change}) is is_responsible
+    assert is_restore_target(me, {**usual()[1], **change}) is is_responsible
 
 
 def test_refuses_backup_that_exceeds_maxmemory_or_the_database_count():
     limit = 64 << 20
     settings = {"maxmemory": str(limit), "databases": "16"}
-    fits({"settings": settings}, {"memory": limit, "databases": 16})
+    validate_capacity({"settings": settings}, {"memory": limit, "databases": 16})
     with raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", [64, 64]):
-        fits({"settings": settings}, {"memory": limit + 1, "databases": 16})
+        validate_capacity({"settings": settings}, {"memory": limit + 1, "databases": 16})
     with raises(Refused, "RESTORE_TOO_FEW_DATABASES", [16, 16]):
-        fits({"settings": settings}, {"memory": limit, "databases": 17})
-    fits({"settings": {"maxmemory": "0", "databases": "17"}}, {"memory": 1 << 60, "databases": 17})
+        validate_capacity({"settings": settings}, {"memory": limit, "databases": 17})
+    validate_capacity({"settings": {"maxmemory": "0", "databases": "17"}}, {"memory": 1 << 60, "databases": 17})
     # Missing settings mean the server's defaults, not "unlimited".
     with raises(Refused, "RESTORE_TOO_FEW_DATABASES", 16):
-        fits({"settings": {}}, {"memory": 1 << 60, "databases": 17})
+        validate_capacity({"settings": {}}, {"memory": 1 << 60, "databases": 17})
 
 
 # -- Applying the steps to fake servers
@@ -221,22 +226,22 @@ class FakeDeployment:
     command takes effect and its reply is lost.
     """
 
-    def __init__(self, folder, want, have, fails=None):
+    def __init__(self, directory, want, have, fails=None):
         self.want, self.have, self.fails, self.done, self.memory = want, have, fails or {}, [], 1000
-        self.state = folder / "state"
+        self.state = directory / "state"
         self.state.mkdir()
-        self.dump = folder / "dump.rdb"
-        have["settings"].update(dir=str(folder), dbfilename="dump.rdb")
+        self.dump = directory / "dump.rdb"
+        have["settings"].update(dir=str(directory), dbfilename="dump.rdb")
         self.settings = {name: int(have["settings"][name]) for name in (REPLICAS, "min-replicas-max-lag")}
-        self.patience = dict(have["patience"])
-        self.deployment, self.hosts = {**want["deployment"], "me": None}, names(want["deployment"])
+        self.timeout = dict(have["timeout"])
+        self.deployment, self.hosts = {**want["deployment"], "me": None}, map_endpoints_to_hosts(want["deployment"])
         self.sentinels = {endpoint: f"redis{endpoint[9]}" for endpoint in have["sentinels"]}
         old = {0: {"old": "1", "more": "2"}}
         self.nodes = {endpoint: Server(self, host, copy.deepcopy(old)) for endpoint, host in self.hosts.items()}
         self.source = Server(self, "source", {0: {"a": "1", "b": "2"}, 3: {"c": "3"}}, ttl=("b",))
         self.states, self.steps, self.requests, self.renews = [], [], [], False
         if have["journal"]:
-            restore_observe.write(self.state, have["journal"])
+            restore_observe.write_journal(self.state, have["journal"])
 
     # The interface of Servers
 
@@ -279,7 +284,7 @@ class FakeDeployment:
     def execute(self, name, words):
         me = self.nodes[R1]
         if words[:2] == ("SET", "cache"):
-            self.patience[name] = words[3]
+            self.timeout[name] = words[3]
         elif list(words[:2]) == ["CONFIG", "SET"]:
             self.settings[words[2]] = int(words[3])
         elif words[0] == "REPLICAOF":
@@ -303,14 +308,14 @@ class FakeDeployment:
 
     # The interface of Programs
 
-    def run(self, verb, request=None):
+    def run(self, operation, request=None):
         self.requests += [request] if request else []
-        self.do("program", (verb, *([request["from"]] if request else ())))
-        if verb == "fetch":
-            folder = self.state / "restore"
-            folder.mkdir()
-            (folder / "dump.rdb").write_bytes(b"REDIS")
-            return {"folder": str(folder)}
+        self.do("program", (operation, *([request["from"]] if request else ())))
+        if operation == "fetch":
+            directory = self.state / "restore"
+            directory.mkdir()
+            (directory / "dump.rdb").write_bytes(b"REDIS")
+            return {"directory": str(directory)}
         return {"id": "4e00c3e7"}
 
     def copy(self, path, name):
@@ -319,14 +324,14 @@ class FakeDeployment:
     # Helpers for assertions
 
     def journal(self):
-        return restore_observe.read(self.state)
+        return restore_observe.read_journal(self.state)
 
     def has_original_state(self):
         """Return whether the original settings are in effect and no journal or temporary file remains."""
         settings = int(self.have["settings"][REPLICAS]) % 1_000_000
         return (self.settings[REPLICAS], self.nodes[R1].follows, self.journal(), sorted(os.listdir(self.state))) == (
             *(settings, None, None, []),
-        ) and self.patience == {each: value % 1_000_000_000 for each, value in self.have["patience"].items()}
+        ) and self.timeout == {each: value % 1_000_000_000 for each, value in self.have["timeout"].items()}
 
     def commands(self, *excluded):
         return [(name, text) for name, text, _journal in self.done if text.split()[0] not in excluded]
@@ -337,9 +342,9 @@ class Source:
 
     world = None
 
-    def __init__(self, folder, login, _settings):
+    def __init__(self, directory, login, _settings):
         self.world.do("source", ("login", *login))
-        assert os.listdir(folder) == ["dump.rdb"] and os.stat(folder).st_mode & 0o777 == 0o700
+        assert os.listdir(directory) == ["dump.rdb"] and os.stat(directory).st_mode & 0o777 == 0o700
         self.port = self.link = PORT
         self.client, self.ended = self.world.source, 0
 
@@ -350,14 +355,14 @@ class Source:
     def __exit__(self, *_):
         self.world.do("source", ("end",))
 
-    def leave_out(self, only, without):
+    def filter_keys(self, only, without):
         self.world.do("source", ("leave out", only, without))
 
 
 @pytest.fixture
 def run_restore(tmp_path, monkeypatch):
     """Return a function that applies the plan of a case and returns (fake deployment, error message or None)."""
-    monkeypatch.setattr(restore_apply, "Source", Source)
+    monkeypatch.setattr(restore_apply, "TemporaryServer", Source)
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
 
     def take(fails=None, change=None, before=None):
@@ -365,7 +370,7 @@ def run_restore(tmp_path, monkeypatch):
         world = Source.world = FakeDeployment(tmp_path, want, have, fails)
         if before:
             before(world)
-        programs = Programs("cistern-redis-backup-redis", str(world.state))
+        programs = BackupJobRunner("cistern-redis-backup-redis", str(world.state))
         programs.run, programs.copy = world.run, world.copy
         restore = restore_apply.Restore(world, programs, want, have, world.steps.append)
         world.way_back = lambda: restore.way_back
@@ -404,7 +409,7 @@ def test_restore_fetches_and_loads_the_backup_before_changing_the_deployment(run
     ]
     assert world.commands() == expected
     assert world.has_original_state() and world.way_back() == "4e00c3e7"
-    rollback_point = Message("RESTORE_ROLLBACK_POINT", "-e redis_restore_from=4e00c3e7")
+    rollback_point = Message("RESTORE_ROLLBACK_POINT", "-e redis_restore_to=4e00c3e7")
     assert rollback_point in world.steps
     assert [text for text in world.steps if text != rollback_point] == describe_plan(world.want, world.have)
 
@@ -510,12 +515,12 @@ def test_incomplete_rollback_is_reported_and_keeps_the_journal(run_restore):
     world, found = run_restore(failures)
     assert found == Message("RESTORE_FAILED", ["timed out", "RESTORE_ROLLBACK_INCOMPLETE", "nothing answers"])
     # Everything else is rolled back, and the next run resumes.
-    assert world.settings[REPLICAS] == 1 and world.patience[S1] == world.patience[S3] == 5000
+    assert world.settings[REPLICAS] == 1 and world.timeout[S1] == world.timeout[S3] == 5000
     assert world.nodes[R1].follows is None
     assert world.journal() == {"snapshot": "3810fb4c", "way_back": "4e00c3e7"}
 
 
-KILLED = {"settings": {REPLICAS: "1000000"}, "patience": {"s1": 1000030000, "s2": 1000005000}}
+KILLED = {"settings": {REPLICAS: "1000000"}, "timeout": {"s1": 1000030000, "s2": 1000005000}}
 
 
 @pytest.mark.parametrize(
@@ -537,7 +542,7 @@ OTHER_PRIMARY = {"master_port": 1}
 def assert_not_rolled_back(world):
     """Assert that writes and failovers are still blocked and that the journal exists for the next run."""
     assert world.journal()["snapshot"] == "3810fb4c"
-    assert world.settings[REPLICAS] >= 1_000_000 and min(world.patience.values()) >= 1_000_000_000
+    assert world.settings[REPLICAS] >= 1_000_000 and min(world.timeout.values()) >= 1_000_000_000
     assert not (world.state / "restore").exists() and not Path(f"{world.state}.restore").exists()
     return True
 
@@ -562,7 +567,7 @@ def test_restore_is_not_rolled_back_once_loading_has_started(run_restore, states
     ("states", "restored_nothing"), [([{"master_sync_read_bytes": 5}] * 9, True), ([{"loading": 1}] * 9, False)]
 )
 def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, restored_nothing):
-    monkeypatch.setattr(restore_apply, "STALLED", 0)
+    monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(before=lambda world: world.states.extend(states))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1")
     assert (world.has_original_state() and "RESTORE_ROLLED_BACK" in codes_in(found)) is restored_nothing
@@ -572,7 +577,7 @@ def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, resto
 def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
     clock = iter(range(0, 10**6, 100))
     monkeypatch.setattr(time, "monotonic", lambda: next(clock))
-    monkeypatch.setattr(restore_apply, "STALLED", 250)
+    monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 250)
     states = [{"master_sync_read_bytes": number} for number in range(20)]
     states += [{"loading": 1, "loading_loaded_bytes": number} for number in range(20)]
     world, error = run_restore(before=lambda world: world.states.extend(states))
@@ -581,13 +586,13 @@ def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
 
 def test_restore_follows_a_changed_replication_id_of_the_temporary_server(run_restore, monkeypatch):
     """The ID changes with the first replica if the backed-up server had none, and always in 6.x (syncCommand)."""
-    monkeypatch.setattr(restore_apply, "STALLED", 0)
+    monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
     world, error = run_restore(before=lambda world: setattr(world, "renews", True))
     assert error is None and world.has_original_state()
 
 
 def test_link_with_a_different_replication_id_does_not_count_as_loaded(run_restore, monkeypatch):
-    monkeypatch.setattr(restore_apply, "STALLED", 0)
+    monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
     other = {"master_link_status": "up", "master_replid": "id of an older source"}
     world, found = run_restore(before=lambda world: world.states.extend([other] * 9))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1") and assert_not_rolled_back(world)
@@ -623,7 +628,7 @@ def drop_a_key(world):
     ids=["promotion fails", "primary unreachable", "AOF rewrite fails", "keys missing"],
 )
 def test_failure_after_loading_reports_an_incomplete_restore(run_restore, monkeypatch, fails, before, outcome):
-    monkeypatch.setattr(restore_apply, "ALL", 0)
+    monkeypatch.setattr(restore_apply, "TOTAL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(fails, before=before)
     assert found == outcome and INCOMPLETE in messages_in(found) and assert_not_rolled_back(world)
 
@@ -658,7 +663,7 @@ INTERRUPTED = {
     "primary": None,
     "settled": False,
     "settings": {REPLICAS: "1000001"},
-    "patience": {"s1": 1000005000, "s2": 1000005000, "s3": 1000005000},
+    "timeout": {"s1": 1000005000, "s2": 1000005000, "s3": 1000005000},
     "journal": {"snapshot": "3810fb4c", "way_back": "4e00c3e7"},
 }
 
@@ -703,7 +708,7 @@ def compare_with_backup(tmp_path):
         restore = restore_apply.Restore(world, None, want, have, None)
         world.source.keys = {0: source or {}}
         world.source.draws = []
-        restore._had = {"db0": {"keys": 5, "expires": 2}} if keyspace is None else keyspace
+        restore._backup_keyspace = {"db0": {"keys": 5, "expires": 2}} if keyspace is None else keyspace
         restore.source = type("Source", (), {"client": world.source})
         for endpoint in world.nodes:
             world.nodes[endpoint].keys = keys.get(world.hosts[endpoint], {0: dict.fromkeys("abcde", "1")})
@@ -763,7 +768,7 @@ def test_verifies_sampled_values_against_the_backup(compare_with_backup, source,
 
 def test_value_that_expires_during_verification_is_not_a_mismatch(compare_with_backup, monkeypatch):
     gone = iter(["one", "other", ""])
-    monkeypatch.setattr(restore_apply.value, "digest", lambda *_: next(gone))
+    monkeypatch.setattr(restore_apply.value, "hash_value", lambda *_: next(gone))
     assert compare_with_backup(source={"a": "1"}) == ""
 
 

@@ -14,7 +14,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import client a
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import send as restore_send
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import describe, fits, idle, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
+    describe,
+    get_skip_reason,
+    plan,
+    validate_capacity,
+)
 from case_files import Cases
 
 CASES = Cases("redis/restore_shards", "want", "have", "steps", "refused", "idle")
@@ -80,7 +85,7 @@ def test_cluster_restore_plan_matches_case_file(path):
     case = CASES.read(path)
     want, have = (merged(base, case.get(name, {})) for base, name in zip(usual(), ("want", "have")))
     untouched = copy.deepcopy((want, have))
-    skip_reason = idle(want["me"], have, HOSTS)
+    skip_reason = get_skip_reason(want["me"], have, HOSTS)
     if "idle" in case:
         assert skip_reason == (messages.Message(*case["idle"]) if case["idle"] else "")
     elif "refused" in case:
@@ -107,12 +112,12 @@ def test_refuses_shard_backup_that_exceeds_the_maxmemory_of_its_node():
     want, have = usual()
     size = 100 << 20
     have["nodes"][F1]["maxmemory"] = size
-    fits(want, have, [size, 9 * size])
+    validate_capacity(want, have, [size, 9 * size])
     with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", "feed1", [101, 100]):
-        fits(want, have, [size + (1 << 20), 0])
+        validate_capacity(want, have, [size + (1 << 20), 0])
     # The backup of a single server is spread across all shards.
     with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", 150):
-        fits({**want, "snapshot": {"id": "3810fb4c"}}, have, [3 * size])
+        validate_capacity({**want, "snapshot": {"id": "3810fb4c"}}, have, [3 * size])
 
 
 # -- Blocking writes
@@ -138,8 +143,8 @@ class Nodes:
 
 def test_blocking_writes_and_reopening_restores_the_original_acl_rules():
     nodes = Nodes()
-    assert not users.closed(nodes, F1)
-    write_gate = users.Door(nodes, {F1: users.present(nodes, F1)})
+    assert not users.is_write_blocked(nodes, F1)
+    write_gate = users.WriteBlock(nodes, {F1: users.read_user_rules(nodes, F1)})
     write_gate.close()
     assert [words for _endpoint, words in nodes.commands] == [
         f"ACL SETUSER cistern-restore reset on >{write_gate.password} ~* +@write +select +ping",
@@ -157,10 +162,10 @@ def test_blocking_writes_and_reopening_restores_the_original_acl_rules():
 
 def test_unreachable_node_does_not_prevent_reopening_the_others():
     nodes = Nodes(gone=[F2])
-    write_gate = users.Door(nodes, {endpoint: {"default": ["on"]} for endpoint in HOSTS})
+    write_gate = users.WriteBlock(nodes, {endpoint: {"default": ["on"]} for endpoint in HOSTS})
     assert write_gate.open() == [F2] and {endpoint for endpoint, _words in nodes.commands} == {F1, F3, F4}
     nodes.users.append("user cistern-restore on")
-    assert users.closed(nodes, F1) and "cistern-restore" not in users.present(nodes, F1)
+    assert users.is_write_blocked(nodes, F1) and "cistern-restore" not in users.read_user_rules(nodes, F1)
 
 
 # -- Routing keys
@@ -203,14 +208,14 @@ def test_sends_each_key_to_the_owner_of_its_slot(sender):
     sent = dict(source.sent)
     assert sorted(sent) == [F1, F2] and sorted(sent[F1] + sent[F2]) == sorted(keys)
     for endpoint, first in ((F1, True), (F2, False)):
-        slots = [redis_slots.of_key(key.encode(errors="surrogateescape")) for key in sent[endpoint]]
+        slots = [redis_slots.compute_key_slot(key.encode(errors="surrogateescape")) for key in sent[endpoint]]
         assert all((slot < 8192) == first for slot in slots)
 
 
 def test_skips_keys_outside_the_slots_of_the_shard_backup(sender):
     """A shard's backup can contain keys of a slot that had already migrated to another shard."""
     source = Source(["key:1", "key:2", "key:3"])
-    slot = redis_slots.of_key(b"key:2")
+    slot = redis_slots.compute_key_slot(b"key:2")
     assert sender.send(source, [str(slot)]) == 1 and [keys for _endpoint, keys in source.sent] == [["key:2"]]
 
 
@@ -220,6 +225,6 @@ def test_refreshes_slot_ownership_after_moved(sender):
 
 
 def test_restore_fails_if_a_node_keeps_rejecting_keys(sender, monkeypatch):
-    monkeypatch.setattr(restore_send, "AWAY_SECONDS", -1)
+    monkeypatch.setattr(restore_send, "RETRY_SECONDS", -1)
     with messages.raises(Failed, "RESTORE_KEY_TRANSFER_FAILED", "feed1", "IOERR"):
         sender.send(Source(["key:1"], refuse=["IOERR error or timeout writing to target instance"]), ["0-16383"])

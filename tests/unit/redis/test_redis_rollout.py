@@ -42,7 +42,7 @@ def find_codes(instance=None, sentinel=None, limit="abc", **variables):
     """Return the error codes after applying the same overrides to every host in `limit`."""
     hosts = make_hosts(**variables)
     observed = {host: observe(host, instance or {}, sentinel or {}) for host in limit}
-    declared = deployments.deployments(hosts, [], schema.options())
+    declared = deployments.build_deployments(hosts, [], schema.load_options())
     return codes_in(rollout.find_obstacles(hosts, declared, observed, {*ADDRESSES} - {*limit}))
 
 
@@ -94,7 +94,7 @@ def test_tls_port_changes_only_while_sentinel_is_stopped():
 
 def test_rejects_duplicate_monitor_name_on_shared_sentinel():
     hosts = make_hosts() + make_hosts("s", redis_deployment="sessions", redis_sentinel_master_name="cache")
-    declared = deployments.deployments(hosts, [], schema.options())
+    declared = deployments.build_deployments(hosts, [], schema.load_options())
     assert "SENTINEL_MONITOR_NAME_DUPLICATE" in codes_in(
-        [*deployment_checks.check(hosts, [], declared, schema.options())]
+        [*deployment_checks.validate_deployments(hosts, [], declared, schema.load_options())]
     )

@@ -42,7 +42,7 @@ def test_schema_lists_the_directives_that_need_a_restart(version, names):
 
 
 def is_known(name, version):
-    found = redis.problems({name: "x"}, SCHEMA, version, together=False)
+    found = redis.find_problems({name: "x"}, SCHEMA, version, together=False)
     unsupported = {"REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_REMOVED", "REDIS_DIRECTIVE_VALKEY_ONLY"}
     return not any(code_of(one.message) in unsupported for one in found)
 
@@ -96,7 +96,7 @@ LENGTHS = {
 
 def is_accepted(name, value):
     version = "valkey 8.0" if SCHEMA[name].get("valkey") == "only" else "8.0.2"
-    return redis.problems({name: value}, SCHEMA, version, together=False) == []
+    return redis.find_problems({name: value}, SCHEMA, version, together=False) == []
 
 
 @pytest.mark.parametrize("name", BOUNDS)
@@ -147,13 +147,13 @@ def test_schema_has_no_untested_bounds():
 )
 def test_schema_lists_the_choices_of_enum_directives(names, words):
     for name in names:
-        [found] = redis.problems({name: "other"}, SCHEMA, "8.0", together=False)
+        [found] = redis.find_problems({name: "other"}, SCHEMA, "8.0", together=False)
         assert found.message == Message("VAR_INVALID_CHOICE", words, "'other'")
-        assert redis.entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
+        assert redis.get_entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
 
 
 def test_loglevel_nothing_is_rejected_before_7_2():
-    [found] = redis.problems({"loglevel": "nothing"}, SCHEMA, "6.0")
+    [found] = redis.find_problems({"loglevel": "nothing"}, SCHEMA, "6.0")
     assert found.message == Message("VAR_INVALID_CHOICE", "debug, verbose, notice, warning", "'nothing'")
 
 
@@ -176,7 +176,7 @@ def test_loglevel_nothing_is_rejected_before_7_2():
     ],
 )
 def test_schema_has_the_defaults_of_string_directives(name, text):
-    assert redis.default(name, SCHEMA, "8.0") == text
+    assert redis.get_default(name, SCHEMA, "8.0") == text
 
 
 def test_schema_marks_secret_directives():
@@ -221,6 +221,6 @@ def test_repeatable_directive_renders_one_line_per_item(name, values):
 
 def test_schema_lists_file_only_directives():
     in_6, in_7 = (
-        {name for name in SCHEMA if redis.entry(name, SCHEMA, series).get("file_only")} for series in ("6.2", "7.0")
+        {name for name in SCHEMA if redis.get_entry(name, SCHEMA, series).get("file_only")} for series in ("6.2", "7.0")
     )
     assert in_7 == {"include", "loadmodule", "rename-command", "user"} and in_6 == {*in_7, "cluster-config-file"}

@@ -11,12 +11,16 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import apply as redis_sentinel_apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
+    build_diffs,
     describe,
-    diffs,
-    notes,
-    waiting,
+    describe_pending_restart,
+    list_notices,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import PHASES, needed, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
+    PHASES,
+    list_monitors_to_query,
+    plan,
+)
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, expected, raises
@@ -36,7 +40,7 @@ sentinel resolve-hostnames no
 sentinel announce-hostnames no
 """
 OPTIONS = {"down-after-milliseconds": "5000", "failover-timeout": "60000", "parallel-syncs": "1"}
-HASH = conf.digest("sesame")
+HASH = conf.hash_password("sesame")
 CACHE = {"name": "cache", "nodes": [], "sentinels": [], "settings": {}}
 
 
@@ -58,7 +62,7 @@ def usual():
         "hooks": {"notification-script": "", "client-reconfig-script": ""},
         "deployments": [{**CACHE, "quorum": 2, "auth_pass": "open", "settings": OPTIONS}],
     }
-    parsed = conf.read(CONTENT)
+    parsed = conf.parse_config(CONTENT)
     have = {
         "files": {
             file["path"]: {**file, "kind": "file", "mtime": 300, "text": "x"},
@@ -72,7 +76,7 @@ def usual():
         "version": "7.0.15",
         "running_version": "7.0.15",
         "settings": parsed["settings"],
-        "own": {**conf.OWN_DEFAULTS, **parsed["own"]},
+        "own": {**conf.GLOBAL_DEFAULTS, **parsed["own"]},
         "monitors": {"cache": {**conf.DEFAULTS, **OPTIONS, "quorum": "2", "auth-pass": "open", "flags": "master"}},
         "passwords": [HASH],
         "passwords_on_disk": [HASH],
@@ -121,15 +125,15 @@ def test_sentinel_plan_matches_case_file(path):
         phases = [step["phase"] for step in steps]
         assert phases == sorted(phases, key=PHASES.index)
         assert list(dict.fromkeys(phases)) == case.get("phases", ["change"] if steps else [])
-    assert notes(want, have) == expected(case.get("notes"))
-    assert needed(want, have) == case["observed"] if "observed" in case else True
+    assert list_notices(want, have) == expected(case.get("notes"))
+    assert list_monitors_to_query(want, have) == case["observed"] if "observed" in case else True
     assert (want, have) == untouched
 
 
 def test_announces_new_tls_port_only_after_restart():
     want, have = usual()
     running = CONTENT.replace("\nport 26379", "\nport 0\ntls-port 26379")
-    have["settings"] = conf.read(running)["settings"]
+    have["settings"] = conf.parse_config(running)["settings"]
     want["conf"]["content"] = running.replace("26379", "26380")
     restart = Message("UNIT_RESTART", ["tls-port", 26379, 26380], ["announce-port", 26379, 26380])
     assert [describe(step) for step in plan(want, have)] == [restart]
@@ -157,7 +161,7 @@ sentinel config-epoch cache 3
 sentinel known-replica cache 10.0.0.1 6379
 sentinel known-sentinel cache 10.0.0.3 26379 7a
 sentinel current-epoch 3
-""".replace("NEW", HASH).replace("OLD", conf.digest("o\\ld"))
+""".replace("NEW", HASH).replace("OLD", conf.hash_password("o\\ld"))
 
 
 def test_tls_migration_rewrites_the_ports_of_all_known_peers():
@@ -165,7 +169,9 @@ def test_tls_migration_rewrites_the_ports_of_all_known_peers():
     nodes = [{"address": f"10.0.0.{n}", "port": 7379, "other": f"10.0.0.{n} 6379"} for n in (1, 2)]
     sentinels = [{"address": "10.0.0.3", "port": 27379, "other": "10.0.0.3 26379"}]
     twice = REWRITTEN + "sentinel known-replica cache 10.0.0.1 7379\nsentinel failover-timeout cache 86400000\n"
-    text = conf.edited(twice, CONTENT, [{**CACHE, "nodes": nodes, "sentinels": sentinels, "settings": OPTIONS}], {})
+    text = conf.update_config(
+        twice, CONTENT, [{**CACHE, "nodes": nodes, "sentinels": sentinels, "settings": OPTIONS}], {}
+    )
     known = [
         line for line in text.splitlines() if any(word in line for word in (" monitor ", "known-", "epoch", "failover"))
     ]
@@ -180,19 +186,19 @@ def test_tls_migration_rewrites_the_ports_of_all_known_peers():
 
 
 def test_parses_sentinel_conf_after_config_rewrite():
-    parsed = conf.read(REWRITTEN)
+    parsed = conf.parse_config(REWRITTEN)
     assert parsed["own"]["sentinel-pass"] == "o\\ld" and parsed["own"]["announce-ip"] == "10.0.0.1"
-    assert parsed["passwords"] == [HASH, conf.digest("o\\ld")]
+    assert parsed["passwords"] == [HASH, conf.hash_password("o\\ld")]
     assert parsed["monitors"]["cache"]["auth-pass"] == "a\\b#c"
     assert parsed["monitors"]["cache"]["parallel-syncs"] == "1" and parsed["monitors"]["cache"]["quorum"] == "2"
-    assert conf.read("requirepass x\n")["passwords"] == [conf.digest("x")]
-    assert conf.read("user default on >x\n")["passwords"] == [conf.digest("x")]
-    assert conf.read("SENTINEL resolve-hostnames yes\n")["own"] == {"resolve-hostnames": "yes"}
+    assert conf.parse_config("requirepass x\n")["passwords"] == [conf.hash_password("x")]
+    assert conf.parse_config("user default on >x\n")["passwords"] == [conf.hash_password("x")]
+    assert conf.parse_config("SENTINEL resolve-hostnames yes\n")["own"] == {"resolve-hostnames": "yes"}
 
 
 def test_editing_sentinel_conf_keeps_the_discovered_state():
     hooks = {"notification-script": "/n", "client-reconfig-script": ""}
-    text = conf.edited(REWRITTEN, CONTENT, [CACHE], hooks)
+    text = conf.update_config(REWRITTEN, CONTENT, [CACHE], hooks)
     assert text.startswith(CONTENT)
     kept = [line for line in REWRITTEN.splitlines() if "epoch" in line or "known" in line or "my" in line]
     assert len(kept) == 5 and set(kept) <= set(text.splitlines())
@@ -200,7 +206,7 @@ def test_editing_sentinel_conf_keeps_the_discovered_state():
     assert "notification-script cache /n\n" in text and "gone" not in text
     # Redis 6.0 requires the monitor line before the monitor's options.
     assert text.index("sentinel monitor cache") < text.index("notification-script")
-    assert conf.edited(text, CONTENT, [CACHE], hooks) == text
+    assert conf.update_config(text, CONTENT, [CACHE], hooks) == text
 
 
 def test_initial_sentinel_conf_contains_its_monitors():
@@ -211,8 +217,8 @@ def test_initial_sentinel_conf_contains_its_monitors():
         "quorum": 2,
         "set": {"auth-pass": "p", **OPTIONS},
     }
-    text = conf.first(CONTENT, [monitor], {"notification-script": "/n", "client-reconfig-script": ""})
-    assert conf.read(text)["monitors"] == {
+    text = conf.build_initial_config(CONTENT, [monitor], {"notification-script": "/n", "client-reconfig-script": ""})
+    assert conf.parse_config(text)["monitors"] == {
         "cache": {
             **conf.DEFAULTS,
             **OPTIONS,
@@ -231,7 +237,7 @@ def test_masks_only_the_auth_pass_in_the_sentinel_log(tmp_path):
     log.write_text(before, encoding="utf-8")
     with log.open("a", encoding="utf-8") as server:
         server.write("# +set master cache 10.0.0.1 6379 auth-pass n.w\n# +set master cache 10.0.0.1 6379 quorum n.w\n")
-    redis_sentinel_apply.hide(str(log), len(before), "n.w")
+    redis_sentinel_apply.mask_logged_password(str(log), len(before), "n.w")
     logged = log.read_text(encoding="utf-8")[len(before) :]
     assert (
         logged == before.replace("n.w", "***").replace("* +", "# +") + "# +set master cache 10.0.0.1 6379 quorum n.w\n"
@@ -239,8 +245,8 @@ def test_masks_only_the_auth_pass_in_the_sentinel_log(tmp_path):
 
 
 def test_omits_sentinel_directives_that_redis_6_0_does_not_support():
-    assert conf.known_to(CONTENT, "7.0.15") == CONTENT
-    old = conf.known_to(CONTENT, "6.0.16")
+    assert conf.adapt_to_version(CONTENT, "7.0.15") == CONTENT
+    old = conf.adapt_to_version(CONTENT, "6.0.16")
     assert "sentinel announce-ip" in old and "sentinel-pass" not in old and "hostnames" not in old
 
 
@@ -256,33 +262,33 @@ def test_omits_sentinel_directives_that_redis_6_0_does_not_support():
     ],
 )
 def test_binds_the_announced_address_first_before_redis_7(bind, version, written):
-    text = conf.known_to(CONTENT.replace("127.0.0.1 10.0.0.1", bind), version)
-    assert conf.read(text)["settings"]["bind"] == written.split()
+    text = conf.adapt_to_version(CONTENT.replace("127.0.0.1 10.0.0.1", bind), version)
+    assert conf.parse_config(text)["settings"]["bind"] == written.split()
 
 
 def test_masks_secrets_in_sentinel_conf():
-    shown = conf.masked(REWRITTEN)
+    shown = conf.mask_secrets(REWRITTEN)
     assert "o\\ld" not in shown and "o\\\\ld" not in shown and "a\\b#c" not in shown and HASH not in shown
     assert "sentinel auth-pass cache (hidden)" in shown and "sentinel monitor cache 10.0.0.2 6379 2" in shown
 
 
 @pytest.mark.parametrize("password", ["a b", 'a"b', "a'b", "", "a\tb"])
 def test_rejects_passwords_that_sentinel_would_rewrite_without_quotes(password):
-    assert not conf.unquoted(password)
+    assert not conf.is_safe_unquoted(password)
 
 
 @pytest.mark.parametrize("password", ["a\\b", "#a", "ä$%{}", "a;b"])
 def test_accepts_passwords_that_need_no_quotes(password):
-    assert conf.unquoted(password)
+    assert conf.is_safe_unquoted(password)
 
 
 def test_sentinel_setting_diff_shows_old_and_new_values_without_secrets():
     want, have = usual()
     step = {"do": "set", "name": "cache", "have": {"quorum": "1"}, "want": {"quorum": "2", "auth-pass": "sesame"}}
-    [found] = diffs([step, {"do": "forget"}], want, have)
+    [found] = build_diffs([step, {"do": "forget"}], want, have)
     assert (found["before_header"], found["before"]) == ("sentinel cache", "quorum 1\n")
     assert found["after"].splitlines()[0] == "quorum 2" and "sesame" not in found["after"]
-    [found] = diffs([{**step, "do": "set own"}], want, have)
+    [found] = build_diffs([{**step, "do": "set own"}], want, have)
     assert found["after_header"] == "sentinel"
 
 
@@ -290,12 +296,14 @@ def test_sentinel_conf_diff_masks_passwords():
     want, have = usual()
     have["files"][want["conf"]["path"]]["text"] = have["text"] = REWRITTEN
     for do in ("edit", "restart"):
-        [found] = diffs([{"do": do, "path": want["conf"]["path"]}], want, have)
-        assert (found["before_header"], found["before"]) == (want["conf"]["path"], conf.masked(REWRITTEN))
-        assert found["after"] == conf.masked(conf.edited(REWRITTEN, CONTENT, want["deployments"], want["hooks"]))
+        [found] = build_diffs([{"do": do, "path": want["conf"]["path"]}], want, have)
+        assert (found["before_header"], found["before"]) == (want["conf"]["path"], conf.mask_secrets(REWRITTEN))
+        assert found["after"] == conf.mask_secrets(
+            conf.update_config(REWRITTEN, CONTENT, want["deployments"], want["hooks"])
+        )
     # No diff once the file is up to date.
-    have["text"] = conf.edited(REWRITTEN, CONTENT, want["deployments"], want["hooks"])
-    assert diffs([{"do": "restart"}], want, have) == []
+    have["text"] = conf.update_config(REWRITTEN, CONTENT, want["deployments"], want["hooks"])
+    assert build_diffs([{"do": "restart"}], want, have) == []
 
 
 def test_initial_sentinel_conf_diff_includes_monitors():
@@ -306,7 +314,7 @@ def test_initial_sentinel_conf_diff_includes_monitors():
         for step in plan(want, {**have, "first": True, "running_version": None, "users_on_disk": True})
         if "monitors" in step
     ]
-    [found] = diffs([step], want, have)
+    [found] = build_diffs([step], want, have)
     assert found["before"] == "" and "sentinel monitor cache 10.0.0.2 6379 2\n" in found["after"]
     assert "sesame" not in found["after"] and "sentinel auth-pass cache (hidden)\n" in found["after"]
 
@@ -315,10 +323,10 @@ def test_diff_shows_other_written_and_removed_files():
     want, have = usual()
     path = "/etc/x.d/cistern.conf"
     want["files"][0]["content"] = "new"
-    [found] = diffs([{"do": "write", "path": path}, {"do": "start", "unit": "x"}], want, have)
+    [found] = build_diffs([{"do": "write", "path": path}, {"do": "start", "unit": "x"}], want, have)
     assert (found["before_header"], found["before"], found["after"]) == (path, "u", "new")
     have["files"][want["files"][1]["path"]] = {**want["files"][1], "text": "gone"}
-    [found] = diffs([{"do": "remove", "path": want["files"][1]["path"]}], want, have)
+    [found] = build_diffs([{"do": "remove", "path": want["files"][1]["path"]}], want, have)
     assert (found["before"], found["after"]) == ("gone", "")
 
 
@@ -329,7 +337,7 @@ def test_pending_sentinel_restart_lists_its_reasons():
         {"name": "cache notification-script", "have": "", "want": "/n"},
         {"name": "/etc/x.d/cistern.conf"},
     ]
-    assert waiting({"do": "restart", "unit": "redis-sentinel.service", "why": why}) == Message(
+    assert describe_pending_restart({"do": "restart", "unit": "redis-sentinel.service", "why": why}) == Message(
         "SENTINEL_RESTART_PENDING",
         "redis-sentinel.service",
         ["port", 26380, 26379],
@@ -351,7 +359,7 @@ def test_pending_sentinel_restart_lists_its_reasons():
     ],
 )
 def test_sentinel_capabilities_depend_on_the_version(version, live, calls_from_bind, logs_passwords):
-    found = (conf.live(version), conf.calls_from_bind(version), conf.logs_passwords(version))
+    found = (conf.supports_live_config(version), conf.connects_from_bind_address(version), conf.logs_passwords(version))
     assert found == (live, calls_from_bind, logs_passwords)
 
 
@@ -367,23 +375,23 @@ def test_sentinel_capabilities_depend_on_the_version(version, live, calls_from_b
     ],
 )
 def test_masks_only_sentinel_lines_that_contain_a_password(line, shown):
-    assert conf.masked(f"port 1\n{line}\n") == f"port 1\n{shown}\n"
+    assert conf.mask_secrets(f"port 1\n{line}\n") == f"port 1\n{shown}\n"
 
 
 def test_parses_truncated_or_malformed_sentinel_conf_lines():
-    parsed = conf.read(
+    parsed = conf.parse_config(
         "sentinel\nsentinel monitor cache 10.0.0.2\nsentinel auth-pass cache\nsentinel quorum other 2\n"
         'requirepass a"b\nuser other on >x\nsentinel known-replica gone 10.0.0.9 6379\n'
     )
     # A line with an unclosed quote is split on whitespace. An incomplete monitor line yields no address or port.
     assert parsed["settings"] == {"sentinel": [], "requirepass": ['a"b'], "user": ["other", "on", ">x"]}
-    assert parsed["passwords"] == [conf.digest('a"b')] and parsed["own"] == {}
+    assert parsed["passwords"] == [conf.hash_password('a"b')] and parsed["own"] == {}
     assert parsed["monitors"] == {
         "cache": {**conf.DEFAULTS, "monitor": "10.0.0.2"},
         "other": {**conf.DEFAULTS, "quorum": "2"},
     }
-    assert conf.read(None) == {"settings": {}, "own": {}, "monitors": {}, "passwords": []}
-    assert conf.read("user default on nopass\nrequirepass x\n")["passwords"] == []
+    assert conf.parse_config(None) == {"settings": {}, "own": {}, "monitors": {}, "passwords": []}
+    assert conf.parse_config("user default on nopass\nrequirepass x\n")["passwords"] == []
 
 
 def test_editing_sentinel_conf_keeps_scripts_of_unmanaged_monitors():
@@ -392,7 +400,7 @@ def test_editing_sentinel_conf_keeps_scripts_of_unmanaged_monitors():
         "sentinel notification-script mine /mine\nsentinel client-reconfig-script cache /old\n"
         "requirepass x\nuser app on\nuser default on\n"
     )
-    assert conf.edited(text, "port 1\n", [CACHE, {**CACHE, "name": "new"}], {"notification-script": "/n"}) == (
+    assert conf.update_config(text, "port 1\n", [CACHE, {**CACHE, "name": "new"}], {"notification-script": "/n"}) == (
         "port 1\nsentinel monitor cache 10.0.0.2 6379 2\nsentinel monitor mine 10.0.0.3 6379 2\n"
         "sentinel notification-script mine /mine\nuser app on\nsentinel notification-script cache /n\n"
     )
@@ -400,7 +408,7 @@ def test_editing_sentinel_conf_keeps_scripts_of_unmanaged_monitors():
 
 def test_monitor_lines_omit_empty_scripts():
     monitor = {"name": "cache", "address": "10.0.0.2", "port": "6379", "quorum": 2, "set": {"auth-pass": "p"}}
-    assert conf.monitor_lines(monitor, {"notification-script": "", "client-reconfig-script": "/c"}) == [
+    assert conf.format_monitor(monitor, {"notification-script": "", "client-reconfig-script": "/c"}) == [
         "sentinel monitor cache 10.0.0.2 6379 2",
         "sentinel auth-pass cache p",
         "sentinel client-reconfig-script cache /c",
@@ -419,9 +427,9 @@ def test_monitor_lines_omit_empty_scripts():
     ],
 )
 def test_only_bind_order_is_ignored_and_only_from_redis_7(name, wanted, found, version, same):
-    assert conf.same(name, wanted, found, version) is same
+    assert conf.is_same_setting(name, wanted, found, version) is same
 
 
 def test_reads_the_log_path_from_sentinel_conf():
-    assert conf.log_file(CONTENT) == "/var/log/redis/redis-sentinel.log"
-    assert conf.log_file("port 1\n") == conf.log_file('logfile ""\n') == ""
+    assert conf.get_log_file(CONTENT) == "/var/log/redis/redis-sentinel.log"
+    assert conf.get_log_file("port 1\n") == conf.get_log_file('logfile ""\n') == ""

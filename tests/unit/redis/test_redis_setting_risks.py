@@ -6,8 +6,8 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Lo
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import TEMPORARY_SAVE_POINT
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
+from converged_instance import SETTINGS, make_converged_instance
 from deep_merge import deep_merge
-from instance_usual import SETTINGS, usual
 from messages import codes_in
 
 EVICTS, BLOCKS = ["REDIS_SETTING_EVICTS_KEYS"], ["REDIS_SETTING_BLOCKS_WRITES"]
@@ -21,7 +21,7 @@ def limit(megabytes):
 
 
 def find_refusals(old, change, running=True, keys=5, confirm=(), **observed):
-    want, have = usual()
+    want, have = make_converged_instance()
     old = SETTINGS | old
     have |= {"current": old, "on_disk": old, "wanted": old | change, "running": None, "online_replicas": None}
     if running:

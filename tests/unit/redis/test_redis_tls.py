@@ -3,26 +3,30 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import trust
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import doors, drift
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import drift, tls_ports
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
-from ansible_collections.cistern.core.plugins.module_utils.redis.tls import level
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.certificates import shown
+from ansible_collections.cistern.core.plugins.module_utils.redis.tls import detect_level
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.certificates import find_client_certificate
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls import clients, levels, on_the_way
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls import (
+    describe_pending_steps,
+    plan_client_authentication,
+    plan_levels,
+)
 from messages import Message
 
 
 def instance(name, deployment="cache", tls="required", found=None, mode="sentinel", **more):
     values = {"redis_deployment": deployment, "redis_mode": mode, "redis_tls": tls}
-    return Instance(name, (name, 22), values, {}, {}, {}, tls_found=found, **more)
+    return Instance(name, (name, 22), values, {}, {}, {}, observed_tls=found, **more)
 
 
 def next_stages(*members, sentinel_hosts=None):
     by_name = {}
     for each in members:
         by_name.setdefault(each.values["redis_deployment"], []).append(each)
-    found = levels(by_name, {name: sentinel_hosts or [] for name in by_name})
-    next_stages.warnings = [*on_the_way(by_name, {name: {"tls": each} for name, each in found.items()})]
+    found = plan_levels(by_name, {name: sentinel_hosts or [] for name in by_name})
+    next_stages.warnings = [*describe_pending_steps(by_name, {name: {"tls": each} for name, each in found.items()})]
     return found
 
 
@@ -103,32 +107,32 @@ def test_deployments_that_share_a_sentinel_roll_out_tls_together():
 
 def test_tls_with_an_unmanaged_certificate_counts_as_off():
     settings = {"port": "0", "tls-port": "6380", "tls-replication": "yes", "tls-cert-file": "/etc/ssl/own.crt"}
-    assert level(settings) == "off"
-    assert level({**settings, "tls-cert-file": f"{trust.FOLDER}/cache/redis.crt"}) == "required"
+    assert detect_level(settings) == "off"
+    assert detect_level({**settings, "tls-cert-file": f"{trust.DIRECTORY}/cache/redis.crt"}) == "required"
 
 
 def test_loopback_endpoint_selects_the_ca_of_the_local_deployment(tmp_path, monkeypatch):
     """The endpoints file is the same on all machines, and two deployments can use one port on different machines."""
-    monkeypatch.setattr(trust, "FOLDER", str(tmp_path))
+    monkeypatch.setattr(trust, "DIRECTORY", str(tmp_path))
     for name, lines in {"cart": ["127.0.0.1 7379 192.0.2.3"], "queue": ["127.0.0.1 7379 127.0.0.1"]}.items():
         (tmp_path / name).mkdir()
         (tmp_path / name / trust.ENDPOINTS).write_text("# a comment\n" + "\n".join(lines) + "\n")
-    assert trust.authorities("127.0.0.1", 7379) == f"{tmp_path}/queue/{trust.AUTHORITIES}"
-    assert trust.authorities("127.0.0.1", 7380) == ""
+    assert trust.find_ca_file("127.0.0.1", 7379) == f"{tmp_path}/queue/{trust.CA_FILE}"
+    assert trust.find_ca_file("127.0.0.1", 7380) == ""
 
 
 def test_reports_blocked_tls_port_before_replication_switches_to_it(monkeypatch):
     closed = {("192.0.2.2", "7379")}
-    monkeypatch.setattr(doors, "_lets_in", lambda address, port: (address, str(port)) not in closed)
+    monkeypatch.setattr(tls_ports, "_is_unfiltered", lambda address, port: (address, str(port)) not in closed)
     nodes = [{"address": f"192.0.2.{number}", "port": 7379, "other": f"192.0.2.{number} 6379"} for number in (1, 2)]
     want = {"port": 7379, "deployment": {"nodes": nodes}}
-    running = {"port": "6379", "tls-port": "7379", "tls-cert-file": f"{trust.FOLDER}/cache/redis.crt"}
-    assert doors.closed_to(want, {"running": running}) == [
+    running = {"port": "6379", "tls-port": "7379", "tls-cert-file": f"{trust.DIRECTORY}/cache/redis.crt"}
+    assert tls_ports.check_tls_ports(want, {"running": running}) == [
         Message("TLS_PORT_UNREACHABLE", "redis_tls", "192.0.2.2", 7379)
     ]
     # Replication already uses TLS, or is not going to.
-    assert doors.closed_to(want, {"running": {**running, "tls-replication": "yes"}}) == []
-    assert doors.closed_to({**want, "port": 6379}, {"running": running}) == []
+    assert tls_ports.check_tls_ports(want, {"running": {**running, "tls-replication": "yes"}}) == []
+    assert tls_ports.check_tls_ports({**want, "port": 6379}, {"running": running}) == []
 
 
 @pytest.mark.parametrize(
@@ -154,16 +158,18 @@ def test_requires_client_certificates_only_when_every_machine_has_one(
     ]
     for member in members:
         member.values["redis_tls_clients"] = "both"
-    assert clients(members) == auth_clients
+    assert plan_client_authentication(members) == auth_clients
     members[0].values["redis_tls_clients"] = "password"
-    assert clients(members) == "no"
+    assert plan_client_authentication(members) == "no"
 
 
 def test_tls_stage_ignores_the_default_conf_file_of_the_package():
     """Otherwise a new instance would count as plaintext and go through the staged rollout."""
     want, settings = {"conf": {"path": "redis.conf"}}, {"port": "6379"}
     for text, found in (("# Written by Cistern\nport 6379\n", settings), ("port 6379\n", None)):
-        assert drift._left_by_a_run(want, {"files": {"redis.conf": {"text": text}}, "on_disk": settings}) == found
+        assert (
+            drift._get_managed_settings(want, {"files": {"redis.conf": {"text": text}}, "on_disk": settings}) == found
+        )
 
 
 def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch, tmp_path):
@@ -172,17 +178,17 @@ def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch
     def refuses(*_arguments):
         raise Refused("nothing answers")
 
-    monkeypatch.setattr(drift, "unreachable", lambda want: [])
+    monkeypatch.setattr(drift, "check_path_access", lambda want: [])
     monkeypatch.setattr(drift, "observe", refuses)
     monkeypatch.setattr(sentinel_drift.redis_sentinel_state, "observe", refuses)
     pair = {"certificate": str(tmp_path / "none.crt"), "key": str(tmp_path / "none.key")}
     trusts = {"ca": str(tmp_path / "none.crt"), "ca_content": "another", "authority": ""}
     want = {"conf": {"content": ""}, "certificate": {**pair, **trusts, "client": pair, "names": []}}
     want |= {"baseline": [], "aliases": {}, "template_errors": []}
-    for found in (drift.drift(want), sentinel_drift.drift(want)):
+    for found in (drift.detect_instance_drift(want), sentinel_drift.detect_sentinel_drift(want)):
         assert found["certificate"] == found["client_certificate"] == Message("TLS_CERT_MISSING")
         assert found["trusts"] is False
-    assert "certificate" not in drift.drift({**want, "certificate": None})
+    assert "certificate" not in drift.detect_instance_drift({**want, "certificate": None})
 
 
 def test_services_use_the_client_certificate_of_the_local_instance_or_sentinel():
@@ -198,4 +204,4 @@ def test_services_use_the_client_certificate_of_the_local_instance_or_sentinel()
     # A Sentinel has a certificate for the first TLS deployment that it monitors.
     expected = {"redis0": "", "redis1": "first", "redis2": "second", "witness": "first", "db1": ""}
     for host, name in expected.items():
-        assert shown(host, found) == (f"/etc/ssl/cistern-redis/{name}/client" if name else "")
+        assert find_client_certificate(host, found) == (f"/etc/ssl/cistern-redis/{name}/client" if name else "")

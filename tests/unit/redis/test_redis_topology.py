@@ -34,7 +34,7 @@ class Sentinel:
 
 def test_parses_the_sentinel_view_of_a_deployment(monkeypatch):
     sentinel = Sentinel({"MASTER": flat(monitor("o_down,master")), "REPLICAS": [flat(monitor("slave"))]})
-    monkeypatch.setattr(redis_server, "reach", lambda *_words, **_more: sentinel)
+    monkeypatch.setattr(redis_server, "connect_remote", lambda *_words, **_more: sentinel)
     state = topology.observe_sentinel(NODE, "cache", [])
     assert sorted(state.pop("flags")) == ["master", "o_down"]
     assert state == {"answers": True, "primary": "10.0.0.2 6379", "replicas": ["10.0.0.2 6379"]}
@@ -42,7 +42,7 @@ def test_parses_the_sentinel_view_of_a_deployment(monkeypatch):
 
 def test_sentinel_without_the_monitor_counts_as_reachable(monkeypatch):
     sentinel = Sentinel({"MASTER": redis_server.RedisError("No such master")})
-    monkeypatch.setattr(redis_server, "reach", lambda *_words, **_more: sentinel)
+    monkeypatch.setattr(redis_server, "connect_remote", lambda *_words, **_more: sentinel)
     state = topology.observe_sentinel(NODE, "cache", [])
     assert state == {"answers": True, "primary": None, "flags": [], "replicas": []}
 
@@ -51,7 +51,7 @@ def test_unreachable_sentinel_reports_the_connection_error(monkeypatch):
     def reach(*_words, **_more):
         raise OSError("No route to host")
 
-    monkeypatch.setattr(redis_server, "reach", reach)
+    monkeypatch.setattr(redis_server, "connect_remote", reach)
     state = topology.observe_sentinel(NODE, "cache", [])
     assert not state["answers"] and state["why"] == "No route to host" and state["primary"] is None
 
@@ -66,21 +66,21 @@ def test_queries_peers_but_not_the_local_instance(monkeypatch):
         "10.0.0.2 6379": {"answers": True, "why": "10.0.0.2"},
         "10.0.0.3 6379": {"answers": True, "why": "10.0.0.3"},
     }
-    assert topology.view(deployment, [], "")["nodes"] == {"10.0.0.1 6379": unreachable, **others}
+    assert topology.observe_deployment(deployment, [], "")["nodes"] == {"10.0.0.1 6379": unreachable, **others}
 
 
 def test_observed_node_state_comes_from_info(monkeypatch):
     info = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
     client = types.SimpleNamespace(info=lambda: info)
-    monkeypatch.setattr(redis_server, "reach", lambda *_words: client)
-    assert topology.observe_node(NODE, []) == topology.node_state(info)
+    monkeypatch.setattr(redis_server, "connect_remote", lambda *_words: client)
+    assert topology.observe_node(NODE, []) == topology.parse_node_state(info)
 
 
 def test_unreachable_instance_reports_the_connection_error(monkeypatch):
     def reach(*_words):
         raise OSError("No route to host")
 
-    monkeypatch.setattr(redis_server, "reach", reach)
+    monkeypatch.setattr(redis_server, "connect_remote", reach)
     assert topology.observe_node(NODE, []) == {"answers": False, "why": "No route to host"}
 
 
@@ -88,7 +88,7 @@ def test_topology_uses_the_given_state_of_the_local_instance(monkeypatch):
     nodes = [{"host": "a", "address": "10.0.0.1", "port": 6379}]
     deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
     own = {"answers": True, "role": "primary"}
-    assert topology.view(deployment, [], "", own)["nodes"] == {"10.0.0.1 6379": own}
+    assert topology.observe_deployment(deployment, [], "", own)["nodes"] == {"10.0.0.1 6379": own}
 
 
 def test_non_member_queries_all_nodes_and_tries_server_passwords_on_sentinels(monkeypatch):
@@ -96,7 +96,7 @@ def test_non_member_queries_all_nodes_and_tries_server_passwords_on_sentinels(mo
     deployment = {"name": "cache", "me": None, "nodes": [node], "sentinels": [{**node, "port": 26379}]}
     monkeypatch.setattr(topology, "observe_node", lambda _node, passwords: {"asked with": passwords})
     monkeypatch.setattr(topology, "observe_sentinel", lambda _each, name, passwords: {name: passwords})
-    assert topology.view(deployment, ["one", "other"], "new") == {
+    assert topology.observe_deployment(deployment, ["one", "other"], "new") == {
         "nodes": {"10.0.0.1 6379": {"asked with": ["one", "other"]}},
         "sentinels": {"10.0.0.1 26379": {"cache": ["new", "one", "other"]}},
     }
@@ -107,7 +107,7 @@ def test_non_member_queries_all_nodes_and_tries_server_passwords_on_sentinels(mo
 
 def test_node_state_has_defaults_for_missing_info_fields():
     info = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
-    assert topology.node_state(info) == {
+    assert topology.parse_node_state(info) == {
         "age": 0,
         "expired": 0,
         "uptime": 0,
@@ -152,7 +152,7 @@ def test_node_state_of_a_replica_has_its_primary_and_offset():
         "db12": {"keys": 4},
         "dbsize": 99,
     }
-    assert topology.node_state(info) == {
+    assert topology.parse_node_state(info) == {
         "age": 0,
         "expired": 0,
         "uptime": 0,
@@ -199,7 +199,7 @@ UNREACHABLE = {"answers": False, "why": "no route"}
 def decided(nodes, *reported, flags=()):
     """Return the decision. `reported` has each Sentinel's primary, or None if it does not monitor the deployment."""
     sentinels = {f"10.0.0.{n} 26379": {"primary": each, "flags": ["master", *flags]} for n, each in enumerate(reported)}
-    return tuple(topology.decide(DEPLOYMENT, {"nodes": nodes, "sentinels": sentinels}))
+    return tuple(topology.determine_primary(DEPLOYMENT, {"nodes": nodes, "sentinels": sentinels}))
 
 
 @pytest.mark.parametrize(
@@ -262,8 +262,8 @@ def test_primary_is_undetermined_during_a_failover():
         ),
         # No replication yet.
         ({A: primary(), B: primary(keys=1), C: primary()}, B, True, topology.ONLY_ONE_WITH_KEYS),
-        ({A: primary(), B: primary(keys=1), C: primary(keys=1)}, A, True, topology.FIRST_DAY),
-        ({A: UNREACHABLE, B: primary(), C: primary()}, A, True, topology.FIRST_DAY),
+        ({A: primary(), B: primary(keys=1), C: primary(keys=1)}, A, True, topology.NEW_DEPLOYMENT),
+        ({A: UNREACHABLE, B: primary(), C: primary()}, A, True, topology.NEW_DEPLOYMENT),
     ],
 )
 def test_replication_state_determines_the_primary_without_sentinels(nodes, endpoint, settled, reason):
@@ -291,7 +291,7 @@ IN_SYNC = {"link": True, "loading": False, "syncs": False, "offset": 5000000}
 )
 def test_reports_why_a_replica_is_out_of_sync(replica_state, problems):
     nodes = {A: primary(**IN_SYNC), B: {**replica(A, **IN_SYNC), **replica_state}}
-    assert topology.out_of_sync(DEPLOYMENT, {"nodes": nodes}, A) == problems
+    assert topology.find_sync_problems(DEPLOYMENT, {"nodes": nodes}, A) == problems
 
 
 @pytest.mark.parametrize(
@@ -299,7 +299,7 @@ def test_reports_why_a_replica_is_out_of_sync(replica_state, problems):
     [({A: UNREACHABLE}, A, "a"), ({A: replica(B)}, A, "a"), ({}, "10.0.0.9 6379", "10.0.0.9 6379"), ({}, None, None)],
 )
 def test_sync_check_reports_an_unavailable_primary(nodes, primary_endpoint, host):
-    found = topology.out_of_sync(DEPLOYMENT, {"nodes": nodes}, primary_endpoint)
+    found = topology.find_sync_problems(DEPLOYMENT, {"nodes": nodes}, primary_endpoint)
     assert found == [Message("REDIS_PRIMARY_UNAVAILABLE", host)]
 
 
@@ -321,12 +321,12 @@ SETTLED = {"nodes": {A: primary(**IN_SYNC), B: replica(A, **IN_SYNC)}, "sentinel
 
 def test_polls_until_the_primary_is_determined(clock):
     observations = [UNSETTLED, UNSETTLED, SETTLED]
-    seen, decision = topology.settle(lambda: observations.pop(0), DEPLOYMENT)
+    seen, decision = topology.wait_for_primary(lambda: observations.pop(0), DEPLOYMENT)
     assert (seen, decision.primary, observations) == (SETTLED, A, [])
 
 
 def test_stops_waiting_for_a_primary_after_30_seconds(clock):
-    seen, decision = topology.settle(lambda: UNSETTLED, DEPLOYMENT)
+    seen, decision = topology.wait_for_primary(lambda: UNSETTLED, DEPLOYMENT)
     assert seen is UNSETTLED and not decision.settled and 30 <= clock[0] < 31
 
 

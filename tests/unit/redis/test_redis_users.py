@@ -3,14 +3,14 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.users import missed
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.users import find_removed_application_users
 from messages import Message
 
 USERS = [{"name": "cistern-a", "rules": "+ping +info", "path": "/nowhere"}]
 
 
 def test_users_with_the_cistern_prefix_are_managed():
-    assert redis_users.ours(["default", "app", "cistern-b"], USERS) == ["cistern-a", "cistern-b"]
+    assert redis_users.list_managed(["default", "app", "cistern-b"], USERS) == ["cistern-a", "cistern-b"]
 
 
 def test_user_line_contains_the_password_digest(tmp_path):
@@ -18,8 +18,8 @@ def test_user_line_contains_the_password_digest(tmp_path):
     path.write_text("sesame\n")
     digest = "d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272"
     [user] = [{**user, "path": str(path)} for user in USERS]
-    assert redis_users.line(user) == f"user cistern-a on #{digest} +ping +info"
-    assert redis_users.in_file("port 1\n" + redis_users.line(user)) == {
+    assert redis_users.format_line(user) == f"user cistern-a on #{digest} +ping +info"
+    assert redis_users.parse_users("port 1\n" + redis_users.format_line(user)) == {
         "cistern-a": ["on", "#" + digest, "+ping", "+info"]
     }
 
@@ -45,8 +45,8 @@ class Server:
     ],
 )
 def test_user_comparison_ignores_the_order_of_rules(wanted, steps):
-    running = {redis_users.KEY + name: text for name, text in redis_users.of_server(Server()).items()}
-    assert redis_users.differ({redis_users.KEY + "cistern-a": wanted, "maxmemory": "1"}, running) == steps
+    running = {redis_users.KEY + name: text for name, text in redis_users.read_users(Server()).items()}
+    assert redis_users.plan_changes({redis_users.KEY + "cistern-a": wanted, "maxmemory": "1"}, running) == steps
 
 
 @pytest.mark.parametrize(
@@ -66,7 +66,7 @@ def test_refuses_to_remove_a_user_that_an_application_uses(policy, app_variables
     declared = [{"name": "cart", "state": "absent"}, {"name": "chat"}]
     values = {"redis_users": declared, "redis_users_policy": policy}
     members = [Instance("redis1", ("redis1", 22), values, {}, {}, {})]
-    found = [*missed({"cache": members}, lambda: {"app1": app_variables})]
+    found = [*find_removed_application_users({"cache": members}, lambda: {"app1": app_variables})]
     assert found == (
         [Message("ACL_USER_NEEDED_BY_APP", app_variables["app_env_redis_user"], "app1")] if is_refused else []
     )

@@ -8,7 +8,7 @@ from messages import Message
 @pytest.fixture
 def read(tmp_path, monkeypatch):
     monkeypatch.setattr(case_files, "ROOT", tmp_path)
-    monkeypatch.setattr(case_files, "FOLDER", tmp_path)
+    monkeypatch.setattr(case_files, "DIRECTORY", tmp_path)
 
     def load(text):
         (tmp_path / "a").mkdir()

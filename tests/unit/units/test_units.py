@@ -5,7 +5,7 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply
 from ansible_collections.cistern.core.plugins.module_utils.units.observe import observe
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan, reported
+from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan, summarize_steps
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, expected
@@ -55,7 +55,7 @@ def test_unit_plan_matches_case_file(path):
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     want = {**want, "files": list(want["files"].values()), "units": list(want["units"].values())}
-    assert reported(plan(want, have)) == expected(case["steps"])
+    assert summarize_steps(plan(want, have)) == expected(case["steps"])
 
 
 def test_unit_case_files_exist():
@@ -66,7 +66,7 @@ def written(names):
     want = {"files": [file(f"/usr/local/lib/x/{name}.py") for name in names], "users": [], "units": [], "sweep": []}
     have = {"files": dict.fromkeys([each["path"] for each in want["files"]]), "users": [], "units": {}}
     have.update(swept=[], aside={})
-    return reported(plan(want, have))
+    return summarize_steps(plan(want, have))
 
 
 def test_five_or_more_writes_in_a_directory_are_reported_as_one_line():
@@ -77,7 +77,7 @@ def test_five_or_more_writes_in_a_directory_are_reported_as_one_line():
 
 def test_removed_file_does_not_count_toward_grouped_writes():
     steps = [{"do": "write", "path": f"/etc/x/{name}", "file": {"absent": name == "a"}} for name in "abcde"]
-    assert reported(steps) == [
+    assert summarize_steps(steps) == [
         Message("FILE_REMOVE", "/etc/x/a"),
         *[Message("FILE_WRITE", f"/etc/x/{name}") for name in "bcde"],
     ]
@@ -90,7 +90,7 @@ def test_renaming_an_unmanaged_file_keeps_earlier_copies(tmp_path):
     for text in ("first", "second", "third"):
         path.write_text(text)
         steps = plan(want, observe(want))
-        lines += reported(steps)
+        lines += summarize_steps(steps)
         for step in steps:
             apply(step)
     assert lines == [Message("FILE_RENAME", [path, f"{path}.before-cistern{end}"]) for end in ("", "-2", "-3")]
@@ -102,10 +102,10 @@ def test_unmodified_package_conffile_is_overwritten_without_a_copy():
     """Every Debian machine has /etc/debconf.conf, unmodified."""
     path = "/etc/debconf.conf"
     want = {"files": [{**file(path), "content": "ours"}], "users": [], "units": [], "sweep": [], "mark": "/nonexistent"}
-    assert reported(plan(want, observe(want))) == [Message("FILE_WRITE", path)]
+    assert summarize_steps(plan(want, observe(want))) == [Message("FILE_WRITE", path)]
 
 
 def test_grouped_writes_are_reported_at_the_position_of_the_first():
     steps = [{"do": "write", "path": f"/usr/local/lib/x/{name}.py", "file": {}} for name in "abcdef"]
     steps.insert(1, {"do": "remove", "path": "/etc/old"})
-    assert reported(steps) == [Message("FILE_WRITE", 6, "/usr/local/lib/x"), Message("FILE_REMOVE", "/etc/old")]
+    assert summarize_steps(steps) == [Message("FILE_WRITE", 6, "/usr/local/lib/x"), Message("FILE_REMOVE", "/etc/old")]

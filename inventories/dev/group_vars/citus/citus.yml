@@ -1,4 +1,4 @@
 ---
 # Replace this password: runs refuse it. Staging and production keep their passwords in a vault.
 citus_password: development-password-only
-citus_clients: [192.0.2.0/24]
+citus_client_networks: [192.0.2.0/24]

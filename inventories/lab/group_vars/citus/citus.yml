@@ -11,7 +11,7 @@ citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-lab"
 # A throwaway password with spaces, quotes and non-ASCII letters to test quoting.
 citus_password: 'lab "only" #2 \ it''s für dich'
 # The controller connects from the first address of the lab network.
-citus_clients: [10.213.1.0/24]
+citus_client_networks: [10.213.1.0/24]
 
 # The tables are created by chat.sql in this inventory, which takes the place of the application's migrations.
 citus_tables:

@@ -4,7 +4,7 @@
 postgresql_version: "17"
 citus_version: "13.2"
 citus_password: "{{ vault_citus_password }}"
-citus_clients: [198.51.100.0/24]
+citus_client_networks: [198.51.100.0/24]
 citus_tables:
   countries: {type: reference}
   users: {column: user_id, shard_count: 32}

@@ -1,7 +1,7 @@
 ---
 # As in production, smaller.
 citus_password: "{{ vault_citus_password }}"
-citus_clients: [192.0.2.0/24]
+citus_client_networks: [192.0.2.0/24]
 citus_tables:
   countries: {type: reference}
   users: {column: user_id}

@@ -4,7 +4,7 @@ import time
 
 from ..errors import BackupFailed, NotReachable
 from . import metrics, nodes
-from .take import take
+from .take import take_backup
 
 
 def main(job):
@@ -17,10 +17,10 @@ def main(job):
         raise
     metrics.report(job, check={"ok": True, "at": at, "reachable": True})
     if not has_backup:
-        with job.locked(seconds=nodes.ALONE_SECONDS):
+        with job.locked(seconds=nodes.BACKUP_LOCK_TIMEOUT_SECONDS):
             # Another job may have taken the backup while this one waited for the lock.
             if not _has_backup(job):
-                return take(job)
+                return take_backup(job)
     return {"text": f"[BACKUP_WAL_ARCHIVING_OK] WAL archiving of {job.stanza} to {job.shown} works"}
 
 

@@ -1,6 +1,6 @@
 """The `fetch` operation: restore this node to a restore point in a separate directory, and verify the result.
 
-The request (see Job.request()) is {folder, tablespaces, point, timeline, label, stanza, group, addresses}, plus
+The request (see Job.request()) is {directory, tablespaces, point, timeline, label, stanza, group, addresses}, plus
 `source` for another cluster's repository.
 """
 
@@ -10,8 +10,8 @@ import shutil
 
 from ...citus import client
 from ..errors import BackupFailed
-from .listing import repository
-from .trial import Trial
+from .listing import open_repository
+from .temporary_postgres import TemporaryServer
 
 
 def main(job):
@@ -22,32 +22,32 @@ def main(job):
             raise BackupFailed(
                 "[RESTORE_REQUEST_MISSING] the restore request is missing because another job consumed it; rerun"
             )
-        with repository(job, request) as pgbackrest:
-            found = restored(job, pgbackrest, request)
+        with open_repository(job, request) as pgbackrest:
+            found = restore_and_verify(job, pgbackrest, request)
     rows = sum(found["tables"].values())
     return {"text": f"[RESTORE_FETCH] restored {request['point']}: {len(found['tables'])} tables, {rows} rows", **found}
 
 
-def restored(job, pgbackrest, request):
-    """Restore into request["folder"] and return TemporaryServer.count(). Without a point, recovery stops at the end of
+def restore_and_verify(job, pgbackrest, request):
+    """Restore into request["directory"] and return TemporaryServer.count(). Without a point, recovery stops at the end of
     the backup.
     """
-    folder, point = request["folder"], request["point"]
-    options = [f"--pg1-path={folder}", f"--set={request['label']}", f"--tablespace-map-all={request['tablespaces']}"]
+    directory, point = request["directory"], request["point"]
+    options = [f"--pg1-path={directory}", f"--set={request['label']}", f"--tablespace-map-all={request['tablespaces']}"]
     options += ["--target-action=promote"]
     options += [f"--type={'name' if point else 'immediate'}"]
     options += [f"--target={point}", f"--target-timeline={request['timeline']}"] if point else []
-    options += ["--delta"] if _prepare_directory(folder) else []
+    options += ["--delta"] if _prepare_directory(directory) else []
     pgbackrest.call("restore", *options)
     try:
-        with Trial(folder, job.binaries, job.path("trial"), job.deployment) as trial:
+        with TemporaryServer(directory, job.binaries, job.path("trial"), job.deployment) as trial:
             found = trial.count()
             _check_restored_node(found, request.get("group"))
             if "addresses" in request:
                 trial.settle(request["addresses"])
     except (client.Error, client.Absent) as error:
         raise BackupFailed(
-            f"[RESTORE_QUERY_FAILED] cannot query the restored server: {client.sentence(error)}"
+            f"[RESTORE_QUERY_FAILED] cannot query the restored server: {client.format_error(error)}"
         ) from error
     return found
 
@@ -66,15 +66,15 @@ def _check_restored_node(found, group):
         )
 
 
-def _prepare_directory(folder):
+def _prepare_directory(directory):
     """Return whether the directory holds an interrupted restore that --delta can resume; otherwise empty it."""
-    entries = set(os.listdir(folder))
+    entries = set(os.listdir(directory))
     if entries & {"backup.manifest", "PG_VERSION"}:
         # The temporary server was killed together with the job.
         with contextlib.suppress(FileNotFoundError):
-            os.unlink(os.path.join(folder, "postmaster.pid"))
+            os.unlink(os.path.join(directory, "postmaster.pid"))
         return True
     for name in entries:
-        path = os.path.join(folder, name)
+        path = os.path.join(directory, name)
         (shutil.rmtree if os.path.isdir(path) and not os.path.islink(path) else os.unlink)(path)
     return False

@@ -27,5 +27,5 @@ class Job(job.Job):
                 yield connection
         except (client.Error, client.Absent) as error:
             raise BackupFailed(
-                f"[BACKUP_QUERY_FAILED] cannot query the local node: {client.sentence(error)}"
+                f"[BACKUP_QUERY_FAILED] cannot query the local node: {client.format_error(error)}"
             ) from error

@@ -14,17 +14,17 @@ SOURCE = "/tmp/source"
 
 
 def main(job):
-    with repository(job, job.request()) as pgbackrest:
+    with open_repository(job, job.request()) as pgbackrest:
         found = pgbackrest.info()
     return {
-        "text": f"[BACKUP_LIST] {len(points(found))} restore points",
-        "points": points(found),
-        "backups": backups(found),
+        "text": f"[BACKUP_LIST] {len(list_points(found))} restore points",
+        "points": list_points(found),
+        "backups": list_backups(found),
     }
 
 
 @contextlib.contextmanager
-def repository(job, request):
+def open_repository(job, request):
     """Yield a PgBackRest for the requested stanza, in this node's repository or in another cluster's.
 
     request["source"] is {file name: content} of the other repository's configuration. The files are written to the
@@ -39,7 +39,7 @@ def repository(job, request):
     yield PgBackRest(config, request.get("stanza") or job.stanza)
 
 
-def points(found):
+def list_points(found):
     """Return [{name, at, of, nodes}] from PgBackRest.info(), newest first.
 
     `of` is the coordinator's stanza. See point.create_restore_point() for `nodes`.
@@ -55,7 +55,7 @@ def points(found):
     return sorted(listed, key=lambda each: each["at"], reverse=True)
 
 
-def backups(found):
+def list_backups(found):
     """Return {stanza: [{label, type, at, timeline, lsn, bytes, error}]} from PgBackRest.info(), oldest first.
 
     `lsn` is the WAL position at which the backup becomes consistent.

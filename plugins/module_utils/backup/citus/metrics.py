@@ -24,11 +24,12 @@ METRICS = {
     "verify_success": "Whether the last verification on this node could restore a backup.",
     "verified_timestamp_seconds": "Unix time of the last successful test restore of this node; 0 if never.",
     "verify_period_seconds": "Scheduled interval between verifications.",
-    "point_timestamp_seconds": "Unix time of the cluster's newest restore point; 0 if there is none.",
-    "point_run_timestamp_seconds": "Unix time of the last attempt to create a restore point.",
-    "point_success": "Whether the last attempt to create a restore point succeeded.",
-    "point_shrunk_ratio": "Fraction of the data left in the newest restore point after a sharp shrink; otherwise 1.",
-    "point_period_seconds": "Scheduled interval between restore points.",
+    "restore_point_timestamp_seconds": "Unix time of the cluster's newest restore point; 0 if there is none.",
+    "restore_point_run_timestamp_seconds": "Unix time of the last attempt to create a restore point.",
+    "restore_point_success": "Whether the last attempt to create a restore point succeeded.",
+    "restore_point_shrunk_ratio": "Fraction of the data left in the newest restore point after a sharp shrink; "
+    "otherwise 1.",
+    "restore_point_period_seconds": "Scheduled interval between restore points.",
 }
 
 
@@ -37,7 +38,7 @@ def report(job, **runs):
 
     Return the newest backup, or None if there is none or the repository is unreachable.
     """
-    known = job.remembered()
+    known = job.load_state()
     facts: dict = {name: {**known.get(name, {}), **each} for name, each in runs.items()}
     facts["reachable"] = next(
         (each["reachable"] for each in runs.values() if "reachable" in each), known.get("reachable", True)
@@ -57,7 +58,7 @@ def report(job, **runs):
         periods = {
             "period_seconds": min(filter(None, (period(job.full), period(job.differential))), default=None),
             "verify_period_seconds": period(job.verify) if job.verify else None,
-            "point_period_seconds": period(job.restore_point) if job.coordinates else None,
+            "restore_point_period_seconds": period(job.restore_point) if job.coordinates else None,
         }
         with log_write_errors(job.metrics):
             text = exposition(PREFIX, METRICS, CLUSTER, values(facts, periods, job.coordinates))
@@ -83,9 +84,9 @@ def values(facts, periods, coordinates):
         "verify_run_timestamp_seconds": verify.get("at"),
         "verify_success": int(verify.get("ok", True)),
         "verified_timestamp_seconds": verify.get("verified", 0),
-        "point_timestamp_seconds": point.get("made", 0) if coordinates else None,
-        "point_run_timestamp_seconds": point.get("at") if coordinates else None,
-        "point_success": int(point.get("ok", True)) if coordinates else None,
-        "point_shrunk_ratio": shrink.ratio(point.get("drop")) if coordinates else None,
+        "restore_point_timestamp_seconds": point.get("made", 0) if coordinates else None,
+        "restore_point_run_timestamp_seconds": point.get("at") if coordinates else None,
+        "restore_point_success": int(point.get("ok", True)) if coordinates else None,
+        "restore_point_shrunk_ratio": shrink.ratio(point.get("drop")) if coordinates else None,
         **periods,
     }

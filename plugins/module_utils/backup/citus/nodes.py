@@ -8,10 +8,10 @@ from ...citus import client
 from ..errors import BackupFailed
 
 # The advisory lock on the coordinator that allows one backup at a time.
-ALONE = "pg_catalog.hashtext('cistern backup')"
-ALONE_SECONDS = 12 * 3600
+BACKUP_LOCK = "pg_catalog.hashtext('cistern backup')"
+BACKUP_LOCK_TIMEOUT_SECONDS = 12 * 3600
 # From this major version, a restore point locks the metadata of all nodes (Citus pull request 8352).
-LOCKS_ALL_NODES = 14
+LOCKS_ALL_NODES_SINCE = 14
 LOCK_SECONDS = 300
 
 
@@ -20,7 +20,7 @@ def connect(local, address, port, database):
     import psycopg2
 
     settings = psycopg2.extensions.parse_dsn(
-        client.value(local, "SELECT pg_catalog.current_setting('citus.node_conninfo')")
+        client.fetch_value(local, "SELECT pg_catalog.current_setting('citus.node_conninfo')")
     )
     return psycopg2.connect(
         host=address,
@@ -29,7 +29,7 @@ def connect(local, address, port, database):
         user="postgres",
         connect_timeout=10,
         application_name="cistern",
-        options=client.options(),
+        options=client.build_session_options(),
         cursor_factory=psycopg2.extras.RealDictCursor,
         **settings,
     )
@@ -43,7 +43,7 @@ def connect_coordinator(job, local):
 
 
 @contextlib.contextmanager
-def alone(job):
+def cluster_backup_lock(job):
     """Hold the cluster's backup lock. Yield '', or a warning if the coordinator is unreachable."""
     with contextlib.ExitStack() as stack:
         local = stack.enter_context(job.database())
@@ -54,22 +54,22 @@ def alone(job):
             _acquire_backup_lock(coordinator)
         except client.Error as error:
             # Back up the node even if the rest of the cluster is down.
-            yield f"[BACKUP_COORDINATOR_UNREACHABLE] cannot reach the coordinator: {client.sentence(error)}"
+            yield f"[BACKUP_COORDINATOR_UNREACHABLE] cannot reach the coordinator: {client.format_error(error)}"
             return
         yield ""
 
 
 def _acquire_backup_lock(coordinator):
-    until = time.monotonic() + ALONE_SECONDS
-    while not client.value(coordinator, f"SELECT pg_catalog.pg_try_advisory_lock({ALONE})"):
+    until = time.monotonic() + BACKUP_LOCK_TIMEOUT_SECONDS
+    while not client.fetch_value(coordinator, f"SELECT pg_catalog.pg_try_advisory_lock({BACKUP_LOCK})"):
         if time.monotonic() > until:
             raise BackupFailed("[BACKUP_CLUSTER_LOCK_TIMEOUT] timed out waiting for the backup of another node")
         time.sleep(2)
 
 
-def on_all(connection, command):
+def query_all_nodes(connection, command):
     """Run a query that returns one JSON value on every node. Return {(address, port): (group, value)}."""
-    rows = client.rows(
+    rows = client.fetch_rows(
         connection,
         "SELECT nodename, nodeport, groupid, success, result FROM pg_catalog.run_command_on_all_nodes(%s)"
         " JOIN pg_catalog.pg_dist_node USING (nodeid)",
@@ -85,20 +85,20 @@ def on_all(connection, command):
 
 
 @contextlib.contextmanager
-def writes_paused(connection, database):
+def pause_worker_commits(connection, database):
     """Block the commits of distributed transactions that started on a worker.
 
     Before Citus 14.0, a restore point locks only the coordinator, so such a transaction could be committed before the
     point on one node and after it on another.
     """
-    version = client.value(connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
-    workers = client.rows(
+    version = client.fetch_value(connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
+    workers = client.fetch_rows(
         connection,
         "SELECT nodename, nodeport FROM pg_catalog.pg_dist_node WHERE noderole = 'primary' AND groupid <> 0"
         " ORDER BY 1, 2",
     )
     with contextlib.ExitStack() as stack:
-        for worker in workers if int(version.split(".")[0]) < LOCKS_ALL_NODES else ():
+        for worker in workers if int(version.split(".")[0]) < LOCKS_ALL_NODES_SINCE else ():
             other = connect(connection, worker["nodename"], worker["nodeport"], database)
             stack.callback(other.close)
             client.run(other, "SET LOCAL lock_timeout = '2s'")
@@ -107,7 +107,7 @@ def writes_paused(connection, database):
         yield
 
 
-def patiently(acquire):
+def retry_on_lock_timeout(acquire):
     """Call `acquire` again after each lock timeout. One long wait would block all sessions queued behind it."""
     until = time.monotonic() + LOCK_SECONDS
     while True:

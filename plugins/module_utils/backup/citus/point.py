@@ -20,12 +20,12 @@ NAME = r"(?!(latest|former)$)[A-Za-z0-9][A-Za-z0-9._-]{0,62}"
 # How long to wait for WAL archiving.
 ARCHIVE_SECONDS = 900
 # The timeline, its history, and an LSN that precedes the restore point.
-BEFORE = """SELECT pg_catalog.json_build_object('timeline', timeline, 'lsn', pg_catalog.pg_current_wal_insert_lsn(),
+POSITION_QUERY = """SELECT pg_catalog.json_build_object('timeline', timeline, 'lsn', pg_catalog.pg_current_wal_insert_lsn(),
     'history', pg_catalog.pg_read_file('pg_wal/' || timeline || '.history', 0, 1000000, true)) FROM
     (SELECT pg_catalog.substr(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()), 1, 8) AS timeline) AS now"""
 # [bytes in the node's tables, its shard count]. A table emptied by DELETE keeps its size until VACUUM, so skip it.
 # pg_stat_file() takes no lock, unlike pg_relation_size(), but covers only the first segment of 1 GiB.
-SIZES = """SELECT pg_catalog.json_build_array(
+SIZES_QUERY = """SELECT pg_catalog.json_build_array(
     coalesce(pg_catalog.sum(CASE WHEN file.size < 1073741824 THEN file.size
         ELSE greatest(file.size, c.relpages * 8192::bigint) END), 0),
     (SELECT pg_catalog.count(*) FROM pg_catalog.pg_dist_placement JOIN pg_catalog.pg_dist_local_group USING (groupid)))
@@ -33,9 +33,9 @@ SIZES = """SELECT pg_catalog.json_build_array(
     JOIN pg_catalog.pg_class c ON c.oid IN (t.oid, t.reltoastrelid),
     pg_catalog.pg_stat_file(pg_catalog.pg_relation_filepath(c.oid), true) AS file
     WHERE t.relpersistence = 'p' AND NOT (s.n_live_tup = 0 AND s.n_tup_del >= greatest(t.reltuples, 1))"""
-SWITCH = "SELECT pg_catalog.to_json(pg_catalog.pg_walfile_name(pg_catalog.pg_switch_wal()))"
+SWITCH_WAL_QUERY = "SELECT pg_catalog.to_json(pg_catalog.pg_walfile_name(pg_catalog.pg_switch_wal()))"
 # The oldest WAL segment that is not yet archived.
-WAITS = """SELECT pg_catalog.to_json(coalesce(pg_catalog.min(pg_catalog.left(name, 24)), ''))
+UNARCHIVED_QUERY = """SELECT pg_catalog.to_json(coalesce(pg_catalog.min(pg_catalog.left(name, 24)), ''))
     FROM pg_catalog.pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'"""
 
 
@@ -49,12 +49,12 @@ def main(job):
         try:
             if requested_name:
                 # Reserve the name: even if this job fails, it may be in the WAL of some nodes.
-                job.remember(names=[*job.remembered().get("names", []), name])
+                job.remember(names=[*job.load_state().get("names", []), name])
             with job.database() as connection:
-                record = make(job, connection, name, at)
+                record = create_restore_point(job, connection, name, at)
             if job.deployment in request.get("confirm", ()):
                 record["accepted"] = True
-            job.remember(points={**job.remembered().get("points", {}), name: record})
+            job.remember(points={**job.load_state().get("points", {}), name: record})
             is_listed = annotate(job)
             drop = retention.publish(job)
         except (BackupFailed, OSError):
@@ -83,20 +83,20 @@ def _validate_name(job, name):
             "dots, - and _"
         )
     annotations = [each.get("annotation") or {} for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", [])]
-    known = job.remembered()
+    known = job.load_state()
     if name in [*known.get("points", {}), *known.get("names", [])] or any(
         f"{PREFIX}{name}" in each for each in annotations
     ):
         raise BackupFailed(f"[BACKUP_POINT_EXISTS] restore point {name} already exists; choose another name")
 
 
-def make(job, connection, name, at):
+def create_restore_point(job, connection, name, at):
     """Create the restore point and wait until its WAL is archived.
 
     Return {at, sizes: {stanza: [bytes, shards]}, nodes: {group: [stanza, timeline, LSN, timeline history]}}.
     """
     client.run(connection, "SET lock_timeout = '2s'")
-    before = nodes.on_all(connection, BEFORE)
+    before = nodes.query_all_nodes(connection, POSITION_QUERY)
     stanzas = {(node["address"], node["port"]): node["stanza"] for node in job.nodes}
     unknown = [" ".join(map(str, each)) for each in before if each not in stanzas]
     if unknown:
@@ -104,26 +104,31 @@ def make(job, connection, name, at):
             f"[BACKUP_UNKNOWN_NODE] cannot create a restore point: node {', '.join(unknown)} is not in the inventory "
             "and has no backup"
         )
-    nodes.patiently(lambda: _create(job, connection, name))
+    nodes.retry_on_lock_timeout(lambda: _create(job, connection, name))
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
-    sizes = nodes.on_all(connection, SIZES)
-    _wait_archived(connection, nodes.on_all(connection, SWITCH))
+    sizes = nodes.query_all_nodes(connection, SIZES_QUERY)
+    _wait_archived(connection, nodes.query_all_nodes(connection, SWITCH_WAL_QUERY))
     return {
         "at": round(at),
         "sizes": {stanzas[each]: size for each, (_group, size) in sizes.items() if each in before},
         "nodes": {
-            str(group): [stanzas[each], int(found["timeline"], 16), found["lsn"], ancestry(found["history"] or "")]
+            str(group): [
+                stanzas[each],
+                int(found["timeline"], 16),
+                found["lsn"],
+                parse_timeline_history(found["history"] or ""),
+            ]
             for each, (group, found) in before.items()
         },
     }
 
 
 def _create(job, connection, name):
-    with nodes.writes_paused(connection, job.deployment) if job.pause_workers else contextlib.nullcontext():
+    with nodes.pause_worker_commits(connection, job.deployment) if job.pause_workers else contextlib.nullcontext():
         client.run(connection, "SELECT pg_catalog.citus_create_restore_point(%s)", [name])
 
 
-def ancestry(history):
+def parse_timeline_history(history):
     """Parse a timeline history file into [[timeline, LSN of the switch to the next timeline], ...]."""
     lines = [line.split("\t") for line in history.splitlines() if line.strip() and not line.startswith("#")]
     return [[int(timeline), lsn] for timeline, lsn, *_why in lines]
@@ -132,7 +137,7 @@ def ancestry(history):
 def _wait_archived(connection, segments):
     until = time.monotonic() + ARCHIVE_SECONDS
     while True:
-        waiting = nodes.on_all(connection, WAITS)
+        waiting = nodes.query_all_nodes(connection, UNARCHIVED_QUERY)
         late = [each for each, (_group, oldest) in waiting.items() if oldest and oldest <= segments[each][1]]
         if not late:
             return
@@ -147,7 +152,7 @@ def _wait_archived(connection, segments):
 
 def annotate(job):
     """Record pending restore points as annotations of the newest full backup. Return False if that must wait."""
-    points = job.remembered().get("points", {})
+    points = job.load_state().get("points", {})
     full = [each for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", []) if each["type"] == "full"]
     if not points or not full:
         return not points

@@ -12,15 +12,15 @@ from ...citus import client
 from ...host import atomic
 from .. import shrink
 from . import listing, nodes
-from .reach import backup_for, find_shrunk_points
+from .base_backup import find_base_backup, find_shrunk_points
 
 REQUIRED_POINTS = "cistern_required_points.json"
 
 
 def publish(job):
     """Write the required restore points on the coordinator. Return the drop of the newest point, or None."""
-    listed = [each for each in listing.points(job.pgbackrest.info()) if each["of"] == job.stanza]
-    unlisted = [{"name": name, **record} for name, record in job.remembered().get("points", {}).items()]
+    listed = [each for each in listing.list_points(job.pgbackrest.info()) if each["of"] == job.stanza]
+    unlisted = [{"name": name, **record} for name, record in job.load_state().get("points", {}).items()]
     points = sorted([*listed, *unlisted], key=lambda each: each["at"], reverse=True)
     if not points:
         return None
@@ -43,7 +43,7 @@ def expire(job):
     required = _read_required(job)
     if not required:
         return "[BACKUP_EXPIRY_DEFERRED] no backup expires until the coordinator reports a restore point"
-    backups = listing.backups(job.pgbackrest.info()).get(job.stanza, [])
+    backups = listing.list_backups(job.pgbackrest.info()).get(job.stanza, [])
     job.pgbackrest.call("expire", *retention_options(job.keep, backups, required, job.stanza))
     return ""
 
@@ -55,7 +55,7 @@ def retention_options(keep, backups, required, stanza):
         for node in point["nodes"].values():
             # A reinstalled node repeats timelines and LSNs, so prefer backups that clearly precede the point.
             earlier = [each for each in backups if each["at"] <= point["at"]]
-            base = backup_for(node, earlier, point["at"]) or backup_for(node, backups, point["at"])
+            base = find_base_backup(node, earlier, point["at"]) or find_base_backup(node, backups, point["at"])
             if base and node[0] == stanza:
                 later = backups[backups.index(base) + 1 :]
                 full = max(full, 1 + sum(each["type"] == "full" for each in later))
@@ -68,6 +68,8 @@ def _read_required(job):
     with job.database() as local:
         try:
             with contextlib.closing(nodes.connect_coordinator(job, local)) as coordinator:
-                return json.loads(client.value(coordinator, "SELECT pg_catalog.pg_read_file(%s)", [REQUIRED_POINTS]))
+                return json.loads(
+                    client.fetch_value(coordinator, "SELECT pg_catalog.pg_read_file(%s)", [REQUIRED_POINTS])
+                )
         except client.Error:
             return []

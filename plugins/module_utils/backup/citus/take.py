@@ -9,18 +9,18 @@ KINDS = {"full": "full", "differential": "diff", "check": "full"}
 
 
 def main(job):
-    with job.locked(seconds=nodes.ALONE_SECONDS):
-        return take(job)
+    with job.locked(seconds=nodes.BACKUP_LOCK_TIMEOUT_SECONDS):
+        return take_backup(job)
 
 
-def take(job):
+def take_backup(job):
     """Take a backup, apply retention and update the metrics. The caller holds the node's lock."""
     job_start = time.time()
     try:
-        with nodes.alone(job) as note:
+        with nodes.cluster_backup_lock(job) as note:
             backup_start = time.time()
             # pgBackRest turns a differential backup into a full one if there is no full backup yet.
-            job.pgbackrest.call("backup", f"--type={KINDS[job.verb]}", "--no-expire-auto")
+            job.pgbackrest.call("backup", f"--type={KINDS[job.operation]}", "--no-expire-auto")
         if job.coordinates:
             with job.locked("point.lock"):
                 point.annotate(job)

@@ -6,60 +6,60 @@ import time
 
 from ..errors import BackupFailed, NotReachable
 from . import listing, metrics, nodes
-from .fetch import restored
-from .reach import backup_for
+from .base_backup import find_base_backup
+from .fetch import restore_and_verify
 
 # Bytes that must remain free after the test restore.
-SPARE = 1 << 30
+SPARE_BYTES = 1 << 30
 
 
 def main(job):
-    at, folder = time.time(), f"{job.data_dir.rstrip('/')}.verify"
-    if not os.access(os.path.dirname(folder), os.W_OK):
-        folder = job.path("verify")
+    at, directory = time.time(), f"{job.data_dir.rstrip('/')}.verify"
+    if not os.access(os.path.dirname(directory), os.W_OK):
+        directory = job.path("verify")
     with job.locked("restore.lock"):
         try:
-            with nodes.alone(job):
-                text = _verify_newest(job, folder)
+            with nodes.cluster_backup_lock(job):
+                text = _verify_newest(job, directory)
         except (BackupFailed, OSError) as error:
             reached = not isinstance(error, NotReachable)
             metrics.report(job, verify={"at": at, **({"ok": False} if reached else {}), "reachable": reached})
             raise
         finally:
-            for path in (folder, f"{folder}.tablespaces"):
+            for path in (directory, f"{directory}.tablespaces"):
                 shutil.rmtree(path, ignore_errors=True)
         metrics.report(job, verify={"ok": True, "at": at, "verified": at, "reachable": True})
     return {"text": f"{text}, in {time.time() - at:.1f} s"}
 
 
-def _verify_newest(job, folder):
+def _verify_newest(job, directory):
     found = job.pgbackrest.info()
-    backups = listing.backups(found).get(job.stanza, [])
+    backups = listing.list_backups(found).get(job.stanza, [])
     if not backups:
         raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] this node has no backup yet")
-    for point in listing.points(found):
+    for point in listing.list_points(found):
         for node in point["nodes"].values():
-            backup = backup_for(node, backups, point["at"]) if node[0] == job.stanza else None
+            backup = find_base_backup(node, backups, point["at"]) if node[0] == job.stanza else None
             if backup:
-                return _run_test_restore(job, folder, backup, {"point": point["name"], "timeline": node[1]})
+                return _run_test_restore(job, directory, backup, {"point": point["name"], "timeline": node[1]})
     # With a local repository on each host, workers do not have the list of restore points.
-    return _run_test_restore(job, folder, backups[-1], {"point": ""})
+    return _run_test_restore(job, directory, backups[-1], {"point": ""})
 
 
-def _run_test_restore(job, folder, backup, target):
-    parent = os.path.dirname(folder)
+def _run_test_restore(job, directory, backup, target):
+    parent = os.path.dirname(directory)
     free = shutil.disk_usage(parent).free
-    if free < backup["bytes"] + SPARE:
+    if free < backup["bytes"] + SPARE_BYTES:
         raise BackupFailed(
             f"[BACKUP_NO_SPACE] {parent} has {free >> 20} MiB free, but the test restore needs "
             f"{backup['bytes'] >> 20} MiB. Free disk space, or set verify: '' in citus_backup and test restores on "
             "another host"
         )
-    shutil.rmtree(folder, ignore_errors=True)
-    for path in (folder, f"{folder}.tablespaces"):
+    shutil.rmtree(directory, ignore_errors=True)
+    for path in (directory, f"{directory}.tablespaces"):
         os.makedirs(path, mode=0o700, exist_ok=True)
-    request = {"folder": folder, "tablespaces": f"{folder}.tablespaces", "label": backup["label"], **target}
-    tables = restored(job, job.pgbackrest, request)["tables"]
+    request = {"directory": directory, "tablespaces": f"{directory}.tablespaces", "label": backup["label"], **target}
+    tables = restore_and_verify(job, job.pgbackrest, request)["tables"]
     target_text = f" to {target['point']}" if target["point"] else ""
     return (
         f"[BACKUP_VERIFY] test restore of {backup['label']}{target_text} succeeded: {len(tables)} tables, "

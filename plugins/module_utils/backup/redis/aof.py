@@ -14,29 +14,31 @@ from ..errors import BackupFailed, Damaged
 from . import rdb
 
 CHECK = "/usr/bin/redis-check-aof"
-FOLDER = "aof"
+DIRECTORY = "aof"
 TRIES = 5
 _TIME = re.compile(rb"^#TS:(\d+)\r$", re.MULTILINE)
 _BLOCK = 1 << 20
 
 
-def copy(job, folder):
+def copy(job, directory):
     """Copy the instance's AOF into a directory. Return {aof_since, aof_until, aof_bytes}, or {} if it is not backed up.
 
     Times are Unix times from the server's clock. The copy is repeated if the server rewrites the AOF meanwhile.
     """
     if not job.aof:
         return {}
-    source, to = job.aof["folder"], os.path.join(folder, FOLDER)
+    source, to = job.aof["directory"], os.path.join(directory, DIRECTORY)
     for _try in range(TRIES):
         shutil.rmtree(to, ignore_errors=True)
         os.makedirs(to, mode=0o700)
         try:
-            manifest = _manifest(source, job.aof["file"])
-            rdb.room(os.path.join(to, "x"), sum(os.path.getsize(os.path.join(source, name)) for name in manifest))
+            manifest = _read_manifest(source, job.aof["file"])
+            rdb.require_free_space(
+                os.path.join(to, "x"), sum(os.path.getsize(os.path.join(source, name)) for name in manifest)
+            )
             for name in manifest:
                 shutil.copyfile(os.path.join(source, name), os.path.join(to, name))
-            if _manifest(source, job.aof["file"]) == manifest:
+            if _read_manifest(source, job.aof["file"]) == manifest:
                 break
         except FileNotFoundError:  # A rewrite deleted the file.
             continue
@@ -53,14 +55,14 @@ def copy(job, folder):
     return {**_read_time_range(os.path.join(to, manifest[-1])), "aof_bytes": sum(map(_size, _list_files(to)))}
 
 
-def _manifest(folder, name):
+def _read_manifest(directory, name):
     """Return the file names in the AOF manifest, oldest first."""
-    with open(os.path.join(folder, f"{name}.manifest"), encoding="utf-8") as file:
+    with open(os.path.join(directory, f"{name}.manifest"), encoding="utf-8") as file:
         return [re.match(r'file "?([^" ]+)"? seq', line)[1] for line in file if line.startswith("file ")]  # type: ignore[index]
 
 
-def _list_files(folder):
-    return [os.path.join(folder, name) for name in os.listdir(folder)]
+def _list_files(directory):
+    return [os.path.join(directory, name) for name in os.listdir(directory)]
 
 
 def _size(path):
@@ -78,24 +80,24 @@ def _read_time_range(path):
     return {"aof_since": times[0], "aof_until": times[-1]} if times else {}
 
 
-def check(folder):
+def check(directory):
     """Raise Damaged if the backup directory contains a corrupt AOF."""
-    path = _manifest_path(folder)
+    path = _manifest_path(directory)
     if path:
         _run_check_aof(path)
 
 
-def cut(folder, moment):
+def truncate(directory, moment):
     """Truncate the backup's AOF after a Unix time, and return its appendfilename."""
-    path = _manifest_path(folder)
+    path = _manifest_path(directory)
     if not path:
         raise BackupFailed("[BACKUP_AOF_MISSING] this backup has no append-only file")
     _run_check_aof("--truncate-to-timestamp", str(int(moment)), path)
     return os.path.basename(path).removesuffix(".manifest")
 
 
-def _manifest_path(folder):
-    to = os.path.join(folder, FOLDER)
+def _manifest_path(directory):
+    to = os.path.join(directory, DIRECTORY)
     names = [name for name in (os.listdir(to) if os.path.isdir(to) else ()) if name.endswith(".manifest")]
     return os.path.join(to, names[0]) if names else None
 

@@ -5,41 +5,41 @@ import shutil
 
 from ...host.codes import with_context
 from ..errors import BackupFailed, Damaged
-from ..moments import clock
+from ..timestamps import format_timestamp
 from . import aof, rdb
-from .listing import chosen, listed
-from .shadow import Shadow
+from .listing import list_backups, select_backup
 from .take import DUMP
-from .verify import differences, restored
+from .temporary_server import TemporaryServer
+from .verify import download_snapshot, find_differences
 
-FOLDER = "restore"
+DIRECTORY = "restore"
 
 
 def main(job):
     with job.locked():
         request = job.request()
         restic, series = job.source(request)
-        found, moment = chosen(listed(restic.snapshots(series)), request["from"]), request.get("moment")
+        found, moment = select_backup(list_backups(restic.snapshots(series)), request["from"]), request.get("moment")
         if "part" in request:
             found = _find_shard_snapshot(found, request["part"])
-        folder = job.path(FOLDER)
-        shutil.rmtree(folder, ignore_errors=True)
+        directory = job.path(DIRECTORY)
+        shutil.rmtree(directory, ignore_errors=True)
         try:
-            manifest = restored(restic, found, folder)
-            with Shadow(folder, manifest["memory"]) as shadow:
-                problems = list(differences(shadow, manifest))
+            manifest = download_snapshot(restic, found, directory)
+            with TemporaryServer(directory, manifest["memory"]) as shadow:
+                problems = list(find_differences(shadow, manifest))
             if problems:
                 raise Damaged(with_context(f"backup {found['id']}", "; ".join(problems)))
             if moment:
-                manifest = _recover_to_time(folder, manifest, moment)
+                manifest = _recover_to_time(directory, manifest, moment)
         except BaseException:
-            shutil.rmtree(folder, ignore_errors=True)
+            shutil.rmtree(directory, ignore_errors=True)
             raise
-    timestamp = clock(moment or found["at"])
+    timestamp = format_timestamp(moment or found["at"])
     text = f"[RESTORE_FETCH] downloaded and verified backup {found['id']} from {timestamp}: {manifest['keys']} keys"
     more = {"databases": [int(number) for number in manifest["keyspace"]["after"]], "keys": manifest["keys"]}
     more.update(redis=manifest["redis"], memory=manifest["memory"])
-    return {"text": text, "folder": folder, "snapshot": found, **more}
+    return {"text": text, "directory": directory, "snapshot": found, **more}
 
 
 def _find_shard_snapshot(found, original_id):
@@ -52,12 +52,12 @@ def _find_shard_snapshot(found, original_id):
     return part
 
 
-def _recover_to_time(folder, manifest, moment):
+def _recover_to_time(directory, manifest, moment):
     """Replace the RDB file with the data as of a Unix time, by truncating, loading and saving the AOF."""
-    name = aof.cut(folder, moment)
-    os.unlink(os.path.join(folder, DUMP))
-    with Shadow(folder, manifest["memory"], (aof.FOLDER, name)) as shadow:
+    name = aof.truncate(directory, moment)
+    os.unlink(os.path.join(directory, DUMP))
+    with TemporaryServer(directory, manifest["memory"], (aof.DIRECTORY, name)) as shadow:
         shadow.client(0).save()
         memory = shadow.client(0).info("memory")["used_memory"]
-    shutil.rmtree(os.path.join(folder, aof.FOLDER), ignore_errors=True)
-    return {**manifest, "memory": memory, **rdb.check(os.path.join(folder, DUMP))}
+    shutil.rmtree(os.path.join(directory, aof.DIRECTORY), ignore_errors=True)
+    return {**manifest, "memory": memory, **rdb.check(os.path.join(directory, DUMP))}

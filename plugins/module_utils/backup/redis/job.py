@@ -7,12 +7,12 @@ import shutil
 
 from ...host import atomic
 from .. import job
-from ..restic import LOOK_SECONDS, Restic
+from ..restic import QUERY_TIMEOUT_SECONDS, Restic
 
 # Working directories that a job deletes when it ends.
-LEFT = ("copy", "verify", "source")
+WORK_DIRS = ("copy", "verify", "source")
 # Seconds to wait for a repository lock. The shards of a cluster share one repository.
-PATIENCE = 1800
+REPOSITORY_LOCK_SECONDS = 1800
 
 
 class Job(job.Job):
@@ -28,7 +28,7 @@ class Job(job.Job):
         self.has_slots = bool(declared.get("slots"))
         self.cluster_password = where.get("cluster_password", "")
         if self.has_slots:
-            self.restic.patience = PATIENCE
+            self.restic.timeout = REPOSITORY_LOCK_SECONDS
 
     def at(self, node):
         """Return a copy of this job that connects to another cluster node with the shared password."""
@@ -40,13 +40,13 @@ class Job(job.Job):
         source = request.get("source")
         if not source:
             return self.restic, self.series
-        folder = self.path("source")
-        os.makedirs(folder, mode=0o700, exist_ok=True)
+        directory = self.path("source")
+        os.makedirs(directory, mode=0o700, exist_ok=True)
         for name in ("repository.password", "ssh.key"):
-            atomic.write(os.path.join(folder, name), source[name], 0o600)
-        atomic.write(os.path.join(folder, "known_hosts"), source["known_hosts"] + "\n", 0o600)
-        found = Restic(source, folder, folder)
-        found.patience = self.restic.patience
+            atomic.write(os.path.join(directory, name), source[name], 0o600)
+        atomic.write(os.path.join(directory, "known_hosts"), source["known_hosts"] + "\n", 0o600)
+        found = Restic(source, directory, directory)
+        found.timeout = self.restic.timeout
         return found, source["series"]
 
     @contextlib.contextmanager
@@ -63,9 +63,9 @@ class Job(job.Job):
 
         `restic unlock` removes only old locks and locks of dead local processes.
         """
-        for name in LEFT:
+        for name in WORK_DIRS:
             shutil.rmtree(self.path(name), ignore_errors=True)
-        self.restic.call("unlock", seconds=LOOK_SECONDS)
+        self.restic.call("unlock", seconds=QUERY_TIMEOUT_SECONDS)
 
 
 class _RemoteNodeJob(Job):

@@ -5,7 +5,7 @@ from datetime import datetime
 
 from .. import shrink
 from ..errors import BackupFailed
-from ..moments import clock, moment
+from ..timestamps import format_timestamp, parse_timestamp
 from . import sets
 
 KEPT, VERIFIED, ACCEPTED = "kept", "verified", "accepted"
@@ -18,28 +18,28 @@ def main(job):
     with job.locked():
         request = job.request()
         restic, series = job.source(request)
-        found = listed(restic.snapshots(series))
-        wanted = chosen(found, request["from"]) if request.get("from") else None
+        found = list_backups(restic.snapshots(series))
+        wanted = select_backup(found, request["from"]) if request.get("from") else None
     return {"text": f"[BACKUP_LIST] {len(found)} backups", "snapshots": found, "snapshot": wanted}
 
 
-def chosen(found, wanted):
+def select_backup(found, wanted):
     """Select a backup by `latest`, an ID prefix or a timestamp (see moments.parse_timestamp()). Raises BackupFailed.
 
     For a timestamp that a backup's AOF covers, the result has it in `moment`. Otherwise, the result is the newest
     backup up to that time.
     """
-    until = None if wanted == "latest" else moment(wanted)
+    until = None if wanted == "latest" else parse_timestamp(wanted)
     named = [each for each in found if wanted and (each["id"].startswith(wanted) or each["was"].startswith(wanted))]
     if len(named) == 1 and until is None:
         return named[0]
-    regular = usable(found)
+    regular = filter_usable(found)
     if not regular:
         raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] the repository contains no backup of this deployment")
     if wanted == "latest":
         return regular[0]
     if until is None:
-        newest = f"{regular[0]['id']} from {clock(regular[0]['at'])}"
+        newest = f"{regular[0]['id']} from {format_timestamp(regular[0]['at'])}"
         raise BackupFailed(f"[BACKUP_NOT_FOUND] backup {wanted} does not exist; the newest is {newest}")
     # Of the backups whose AOF covers the time, use the oldest.
     covering = [each for each in regular if each.get("aof_since", until + 1) <= until <= each.get("aof_until", 0)]
@@ -48,7 +48,8 @@ def chosen(found, wanted):
         return {**covering[-1], "moment": int(until), "shrunk": None, "baseline": _find_baseline(before)}
     if not before:
         raise BackupFailed(
-            f"[RESTORE_TIME_TOO_EARLY] no backup is as old as {wanted}; the oldest is from {clock(regular[-1]['at'])}"
+            f"[RESTORE_TIME_TOO_EARLY] no backup is as old as {wanted}; the oldest is from "
+            f"{format_timestamp(regular[-1]['at'])}"
         )
     return before[0]
 
@@ -59,13 +60,13 @@ def _find_baseline(earlier):
     return {"id": good[0]["id"], "keys": good[0]["keys"]} if good else None
 
 
-def listed(snapshots):
+def list_backups(snapshots):
     """Convert restic snapshots to [{id, was, at, verified, kept, host, redis, *NUMBERS}], newest first.
 
     `was` is the original ID. `kept` marks a safety backup taken before a restore, which can be selected only by ID. A
     cluster's shard snapshots are combined by sets.merge_shard_snapshots(). For `shrunk`, see shrink.find_shrunk().
     """
-    return _sort_and_mark(sets.merged(list(map(_parse_snapshot, snapshots))))
+    return _sort_and_mark(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
 
 
 def merge(listings, preferred=None):
@@ -86,7 +87,7 @@ def _sort_and_mark(backups):
 
 def find_shrunk(found):
     """Apply shrink.find_shrunk() to the complete backups of a listing."""
-    return shrink.find_shrunk(usable(found), _compare)
+    return shrink.find_shrunk(filter_usable(found), _compare)
 
 
 def _compare(older, newer):
@@ -106,7 +107,7 @@ def _measure_backup(backup, emptied):
     }
 
 
-def usable(found):
+def filter_usable(found):
     """Return the complete backups, excluding safety backups taken before a restore."""
     return [each for each in found if not each["kept"] and not each.get("lacks")]
 
@@ -117,7 +118,7 @@ def _parse_snapshot(snapshot):
         "id": snapshot["short_id"],
         # Adding a tag changes a snapshot's ID.
         "was": snapshot.get("original", snapshot["short_id"])[:8],
-        "at": seconds(snapshot["time"]),
+        "at": parse_restic_time(snapshot["time"]),
         "verified": float(tags.get(VERIFIED, 0)),
         "kept": KEPT in (snapshot.get("tags") or []),
         ACCEPTED: ACCEPTED in (snapshot.get("tags") or []),
@@ -132,7 +133,7 @@ def _parse_databases(tag):
     return {number: int(keys) for number, keys in re.findall(r"(\d+):(\d+)", tag)}
 
 
-def seconds(text):
+def parse_restic_time(text):
     """Parse a restic timestamp, such as 2026-11-28T20:00:00.123456789+01:00, into Unix time."""
     [(whole, zone)] = re.findall(r"^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[+-]\d\d:\d\d)$", text)
     return datetime.fromisoformat(whole + zone.replace("Z", "+00:00")).timestamp()

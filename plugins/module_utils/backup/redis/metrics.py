@@ -7,7 +7,7 @@ from ...host import atomic
 from .. import shrink
 from ..errors import BackupFailed
 from ..metrics import exposition, log_write_errors, period
-from .listing import listed, usable
+from .listing import filter_usable, list_backups
 
 PREFIX = "cistern_redis_backup_"
 METRICS = {
@@ -32,11 +32,11 @@ METRICS = {
 
 def report(job, run=None, verify=None):
     """Save job results and write the metrics. Return the newest known backup, or None."""
-    known = job.remembered()
+    known = job.load_state()
     facts = {"run": {**known.get("run", {}), **(run or {})}, "verify": verify or known.get("verify", {})}
     if facts["run"].get("reachable", True):
         try:
-            facts["snapshots"] = usable(listed(job.restic.snapshots(job.series)))
+            facts["snapshots"] = filter_usable(list_backups(job.restic.snapshots(job.series)))
         except BackupFailed:
             facts["run"]["reachable"] = False
     facts = {**known, **facts}

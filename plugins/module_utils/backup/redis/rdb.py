@@ -14,7 +14,7 @@ CLI, CHECK = "/usr/bin/redis-cli", "/usr/bin/redis-check-rdb"
 STALLED_SECONDS = 300
 PING_SECONDS = 0.05
 # Bytes that must remain free after the download.
-SPARE = 256 << 20
+SPARE_BYTES = 256 << 20
 
 
 def fetch(job, client, path):
@@ -24,11 +24,11 @@ def fetch(job, client, path):
     server writes nothing to its disk. Use check() to validate the file.
     """
     host = client.connection_pool.connection_kwargs["host"]
-    authorities = trust.authorities(host, job.port)
+    authorities = trust.find_ca_file(host, job.port)
     command = [CLI, "-h", host, "-p", str(job.port)]
     if authorities:
         command += ["--tls", "--cacert", authorities]
-        for option, shown in zip(("--cert", "--key"), trust.own(authorities) or ()):
+        for option, shown in zip(("--cert", "--key"), trust.find_client_certificate(authorities) or ()):
             command += [option, shown]
     command += ["--user", job.user, "--no-auth-warning", "--rdb", path]
     environment = {**os.environ, "REDISCLI_AUTH": job.secret("redis.password").rstrip("\n")}
@@ -68,13 +68,13 @@ def _monitor_transfer(copier, client, path):
     }
 
 
-def room(path, expected):
+def require_free_space(path, expected):
     """Raise BackupFailed if there is no space for a file of `expected` bytes at `path`."""
     free = shutil.disk_usage(os.path.dirname(path)).free
-    if free < expected + SPARE:
+    if free < expected + SPARE_BYTES:
         raise BackupFailed(
             f"[BACKUP_NO_SPACE] {os.path.dirname(path)} has {free >> 20} MiB free, but the backup may need "
-            f"{(expected + SPARE) >> 20} MiB; free disk space"
+            f"{(expected + SPARE_BYTES) >> 20} MiB; free disk space"
         )
 
 

@@ -6,19 +6,19 @@ import time
 from ..errors import BackupFailed
 
 # The delay for each preceding host, so that two hosts do not create one repository concurrently.
-EACH_SECONDS = 20
+DELAY_PER_HOST_SECONDS = 20
 # How long the other hosts wait for the first host to create a remote repository.
-FIRST_SECONDS = 180
-LOOK_AGAIN_SECONDS = 20
+CREATION_TIMEOUT_SECONDS = 180
+PROBE_TIMEOUT_SECONDS = 20
 
 
 def main(job):
     with job.locked():
         text = f"[BACKUP_REPOSITORY_EXISTS] repository {job.shown} exists"
-        known = job.remembered().get("repository") == job.shown
-        if not known and not _made_by_another(job) and job.restic.make():
+        known = job.load_state().get("repository") == job.shown
+        if not known and not _wait_for_creation(job) and job.restic.make():
             text = f"[BACKUP_CREATE_REPOSITORY] created repository {job.shown}"
-        elif not job.restic.is_there():
+        elif not job.restic.repository_exists():
             raise BackupFailed(
                 f"[BACKUP_REPOSITORY_LOST] repository {job.shown} and its backups have disappeared. Recover it or, to "
                 f"start with an empty one, delete {job.path('facts.json')} on each host of the deployment and run "
@@ -28,7 +28,7 @@ def main(job):
     return {"text": text}
 
 
-def _made_by_another(job):
+def _wait_for_creation(job):
     """Wait for a preceding host to create the repository. Return False if this host must create it."""
     # Count machines: the jobs of one machine start sequentially, so waiting for another instance would block it.
     machines = {node["host"]: node["address"] for node in job.nodes}
@@ -37,10 +37,10 @@ def _made_by_another(job):
     is_directory = job.shown.startswith("/")
     if is_directory and _find_device(job.shown) == _find_device("/"):
         return False
-    until = time.monotonic() + (EACH_SECONDS * position if is_directory else FIRST_SECONDS)
+    until = time.monotonic() + (DELAY_PER_HOST_SECONDS * position if is_directory else CREATION_TIMEOUT_SECONDS)
     while position and time.monotonic() < until:
         time.sleep(2)
-        if job.restic.is_there(LOOK_AGAIN_SECONDS):
+        if job.restic.repository_exists(PROBE_TIMEOUT_SECONDS):
             return True
     if position and not is_directory:
         first = job.nodes[0]["host"]

@@ -1,7 +1,7 @@
 """Select the backups that `keep` must not expire, and describe a shrunk backup. Pure."""
 
 from .. import shrink
-from .listing import find_shrunk, usable
+from .listing import filter_usable, find_shrunk
 
 
 def keep_options(found):
@@ -10,7 +10,7 @@ def keep_options(found):
     The newest accepted backup stays too. Without it, later backups would count as shrunk again.
     """
     protected = find_shrunk(found)[1]
-    accepted = [each for each in usable(found) if each.get("accepted")][:1]
+    accepted = [each for each in filter_usable(found) if each.get("accepted")][:1]
     required = [each for each in found if each["id"] in protected] + accepted
     return [word for each in required for word in ("--keep-tag", _select_by_tags(each))]
 

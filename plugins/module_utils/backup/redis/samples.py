@@ -7,10 +7,10 @@ from ...redis import value
 
 COUNT = 200
 # In bytes. Reading a larger value would block the server noticeably.
-LARGEST = 1 << 20
+MAX_VALUE_BYTES = 1 << 20
 
 
-def draw(connect, keyspace):
+def sample_keys(connect, keyspace):
     """Return {(database, key): (digest, expires)} for about COUNT keys, in proportion to the database sizes.
 
     `connect(number)` returns a client for a database, and `keyspace` is {number: key count}. `expires` is a Unix time
@@ -22,23 +22,23 @@ def draw(connect, keyspace):
         client = connect(number)
         for _each in range(max(1, COUNT * keys // total)):
             key = client.randomkey()
-            if key is not None and (client.memory_usage(key, samples=5) or 0) <= LARGEST:
+            if key is not None and (client.memory_usage(key, samples=5) or 0) <= MAX_VALUE_BYTES:
                 found[(number, key)] = digest(client, key)
     return found
 
 
 def digest(client, key):
     """Return (digest, expires) of a key, or ('', 0) if it is missing or its type cannot be compared."""
-    found, ttl_ms = value.digest(client.execute_command, key), client.pttl(key)
+    found, ttl_ms = value.hash_value(client.execute_command, key), client.pttl(key)
     return (found, round(time.time() + ttl_ms / 1000, 1) if ttl_ms >= 0 else 0) if found else ("", 0)
 
 
-def unchanged(connect, drawn):
+def filter_unchanged(connect, drawn):
     """Return the samples that have not changed. A backup taken since the sampling must contain them."""
-    return {(number, key): was for (number, key), was in drawn.items() if same(digest(connect(number), key), was)}
+    return {(number, key): was for (number, key), was in drawn.items() if is_same(digest(connect(number), key), was)}
 
 
-def same(one, other):
+def is_same(one, other):
     """Whether two samples have the same value and expiry time, with a tolerance of 2 seconds."""
     return one[0] == other[0] and bool(one[0]) and abs(one[1] - other[1]) < 2
 
@@ -52,7 +52,7 @@ def from_json(listed):
     return {(number, key.encode("latin-1")): (digest, expires) for number, key, digest, expires in listed}
 
 
-def some_of(drawn, count=3):
+def format_examples(drawn, count=3):
     """Return a few random key names for an error message."""
     names = sorted(f"{key.decode('utf-8', 'replace')} (db {number})" for number, key in drawn)
     return ", ".join(random.sample(names, min(count, len(names))))

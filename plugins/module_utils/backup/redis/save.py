@@ -15,14 +15,14 @@ def main(job):
     with job.locked():
         moment, keys = int(time.time()), 0
         try:
-            for node in shards.primaries(job):
-                manifest, _snapshot = take.copied(job.at(node), KEPT, set=moment)
+            for node in shards.find_primaries(job):
+                manifest, _snapshot = take.create_snapshot(job.at(node), KEPT, set=moment)
                 keys += manifest["keys"]
-                take.forget_copy(job)
+                take.delete_local_copy(job)
         except (OSError, redis.RedisError) as error:
             raise BackupFailed(str(error)) from error
         finally:
-            take.forget_copy(job)
+            take.delete_local_copy(job)
         metrics.report(job)
-    name = sets.name_of(moment)
+    name = sets.format_set_id(moment)
     return {"text": f"[RESTORE_SAVE_CURRENT_DATA] saved the current {keys} keys as backup {name}", "id": name}

@@ -9,22 +9,22 @@ SLOTS = "slots"
 _COMMA = "+"
 
 
-def tag(ranges):
+def format_slots_tag(ranges):
     """Return slots, such as ["0-5460", "7000"], as the value of a tag."""
     return _COMMA.join(ranges)
 
 
-def ranges_of(tagged):
+def parse_slots_tag(tagged):
     """Return the slot ranges in a snapshot's tags or manifest."""
     return [text for text in tagged[SLOTS].split(_COMMA) if text]
 
 
-def name_of(moment):
+def format_set_id(moment):
     """Format a set's Unix time as its backup ID, which looks like a snapshot ID."""
     return f"{moment:08x}"
 
 
-def merged(found):
+def merge_shard_snapshots(found):
     """Return the parsed snapshots with each set combined into one backup.
 
     A set has `parts`, each with the `slots` to restore from it; `lacks`, the slots that no snapshot covers; and
@@ -40,11 +40,11 @@ def _merge_set(copies):
     parts, uncovered = [], set(range(redis_slots.COUNT))
     # A slot that migrated between two snapshots is complete in the later one.
     for each in sorted(copies, key=lambda copy: (copy["at"], copy["was"]), reverse=True):
-        own = uncovered & set(redis_slots.expanded(ranges_of(each)))
+        own = uncovered & set(redis_slots.expand_ranges(parse_slots_tag(each)))
         if own:
             uncovered -= own
-            parts.append({**each, SLOTS: redis_slots.ranges(own)})
-    name = name_of(int(copies[0]["set"]))
+            parts.append({**each, SLOTS: redis_slots.to_ranges(own)})
+    name = format_set_id(int(copies[0]["set"]))
     return {
         "id": name,
         "was": name,
@@ -58,7 +58,7 @@ def _merge_set(copies):
         **_aggregate_numbers(parts),
         "parts": parts,
         "copies": [each["id"] for each in copies],
-        "lacks": redis_slots.ranges(uncovered),
+        "lacks": redis_slots.to_ranges(uncovered),
     }
 
 
@@ -79,12 +79,12 @@ def _aggregate_numbers(parts):
     }
 
 
-def serves_first(ranges):
+def has_first_slot(ranges):
     """Whether the ranges include slot 0. That shard does the work that is needed once per set."""
-    return bool(ranges) and 0 in redis_slots.expanded(ranges)
+    return bool(ranges) and 0 in redis_slots.expand_ranges(ranges)
 
 
-def parts_of(backup, ranges):
+def find_assigned_parts(backup, ranges):
     """Return the snapshots of a set that the shard with these slots must verify. Each belongs to exactly one shard."""
-    own = set(redis_slots.expanded(ranges))
-    return [part for part in backup.get("parts", []) if redis_slots.expanded(part[SLOTS])[0] in own]
+    own = set(redis_slots.expand_ranges(ranges))
+    return [part for part in backup.get("parts", []) if redis_slots.expand_ranges(part[SLOTS])[0] in own]

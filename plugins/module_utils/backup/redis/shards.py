@@ -10,15 +10,23 @@ import typing
 from ...redis import connection
 from ...redis.cluster import nodes as cluster_nodes
 from ...redis.connection import redis
-from ...redis.election import Election, elect, endpoint_key, loaded, observe_shard, sync_probe, with_its_keys
+from ...redis.election import (
+    Election,
+    elect,
+    endpoint_key,
+    is_synchronized,
+    make_sync_probe,
+    observe_shard,
+    select_shard_nodes,
+)
 from ..errors import BackupFailed
 from . import sets
 
-LOOK_SECONDS = 5
+QUERY_TIMEOUT_SECONDS = 5
 # A replica replaces a failed primary after cluster-node-timeout (15 s) and an election.
 FAILOVER_SECONDS = 60
 # How long to wait for migrations to finish, and how many times to attempt a copy.
-MOVES_SECONDS, TRIES = 900, 3
+MIGRATION_TIMEOUT_SECONDS, TRIES = 900, 3
 
 
 class Cluster(typing.NamedTuple):
@@ -29,18 +37,18 @@ class Cluster(typing.NamedTuple):
     text: str
 
 
-def elected(job, client):
+def elect_backup_source(job, client):
     """Return the Election that decides whether this instance backs up its shard."""
     until = time.monotonic() + FAILOVER_SECONDS
     while True:
         shard, replication = observe_shard(client), client.info("replication")
-        if replication["role"] == "master" or loaded(replication) or time.monotonic() > until:
+        if replication["role"] == "master" or is_synchronized(replication) or time.monotonic() > until:
             break
         time.sleep(1)
     if not shard or not shard.slots:
         return Election(False, "primary", f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} serves no slots")
-    in_sync = sync_probe(job.cluster_password, job.user)
-    return elect(replication, job.host, with_its_keys(job.nodes, shard), in_sync)
+    in_sync = make_sync_probe(job.cluster_password, job.user)
+    return elect(replication, job.host, select_shard_nodes(job.nodes, shard), in_sync)
 
 
 def observe(job):
@@ -49,7 +57,7 @@ def observe(job):
     for node in job.nodes:
         try:
             client = connection.connect(
-                [node["address"]], node["port"], job.cluster_password, job.user, seconds=LOOK_SECONDS
+                [node["address"]], node["port"], job.cluster_password, job.user, seconds=QUERY_TIMEOUT_SECONDS
             )
             texts[node["host"]] = client.execute_command("CLUSTER", "NODES").decode()
         except (redis.AuthenticationError, redis.ResponseError) as error:
@@ -59,7 +67,7 @@ def observe(job):
             ) from error
         except (redis.RedisError, OSError):
             continue
-        if cluster_nodes.parsed(texts[node["host"]].splitlines())[2]:
+        if cluster_nodes.parse_cluster_nodes(texts[node["host"]].splitlines())[2]:
             moving.append(node["host"])
     if job.host not in texts:
         raise BackupFailed(f"[BACKUP_NODE_UNREACHABLE] {job.host} is unreachable at its cluster address")
@@ -67,13 +75,13 @@ def observe(job):
 
 
 def _parse_shard_slots(text):
-    known_nodes = cluster_nodes.parsed(text.splitlines())[0]
+    known_nodes = cluster_nodes.parse_cluster_nodes(text.splitlines())[0]
     return sorted(each["slots"] for each in known_nodes.values() if each["slots"])
 
 
-def at_rest(job):
+def wait_for_migrations(job):
     """Wait until no slot is migrating, and return the cluster state."""
-    until = time.monotonic() + MOVES_SECONDS
+    until = time.monotonic() + MIGRATION_TIMEOUT_SECONDS
     while True:
         found = observe(job)
         if not found.moving:
@@ -86,10 +94,10 @@ def at_rest(job):
         time.sleep(5)
 
 
-def copied_at_rest(job, client, copy):
+def copy_without_migration(job, client, copy):
     """Repeat `copy()` until no slot migrates during it. Return (its result, additional manifest fields)."""
     for _try in range(TRIES):
-        before = at_rest(job)
+        before = wait_for_migrations(job)
         found = copy()
         after = observe(job)
         if not after.moving and after.shards == before.shards:
@@ -98,15 +106,15 @@ def copied_at_rest(job, client, copy):
                 raise BackupFailed(
                     f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} no longer owns any slots; other shards back up its keys"
                 )
-            return found, {sets.SLOTS: sets.tag(slots), "cluster": after.text.splitlines()}
+            return found, {sets.SLOTS: sets.format_slots_tag(slots), "cluster": after.text.splitlines()}
     raise BackupFailed(
         f"[BACKUP_SLOTS_MOVED] slots migrated during each of {TRIES} backup attempts; the next job will retry"
     )
 
 
-def primaries(job):
+def find_primaries(job):
     """Return the nodes of the deployment that serve slots."""
-    known_nodes = cluster_nodes.parsed(at_rest(job).text.splitlines())[0]
+    known_nodes = cluster_nodes.parse_cluster_nodes(wait_for_migrations(job).text.splitlines())[0]
     serving = {each["endpoint"] for each in known_nodes.values() if each["slots"]}
     found = [node for node in job.nodes if endpoint_key(node["address"], node["port"]) in serving]
     if len(found) < len(serving):

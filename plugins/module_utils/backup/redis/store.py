@@ -9,7 +9,7 @@ import time
 from ...redis.connection import redis
 from ..errors import BackupFailed
 from . import metrics, samples, take
-from .keyspace import keyspace
+from .keyspace import count_keys
 from .listing import KEPT
 
 
@@ -19,17 +19,17 @@ def main(job):
         if not os.path.exists(path):
             raise BackupFailed(f"[BACKUP_DUMP_MISSING] {path} does not exist")
         try:
-            open_database = take.connect(job)
+            open_database = take.make_connector(job)
             client = open_database(0)
-            keys = keyspace(client)
-            drawn = samples.unchanged(open_database, samples.draw(open_database, keys))
+            keys = count_keys(client)
+            drawn = samples.filter_unchanged(open_database, samples.sample_keys(open_database, keys))
             at = time.time()
-            manifest = take.noted(job, client, path, at, (keys, keyspace(client)), drawn)
-            snapshot = take.store(job, manifest, at, KEPT)
+            manifest = take.write_manifest(job, client, path, at, (keys, count_keys(client)), drawn)
+            snapshot = take.upload_snapshot(job, manifest, at, KEPT)
         except (OSError, redis.RedisError) as error:
             raise BackupFailed(str(error)) from error
         finally:
-            take.forget_copy(job)
+            take.delete_local_copy(job)
         metrics.report(job)
     return {
         "text": f"[RESTORE_SAVE_CURRENT_DATA] saved the current {manifest['keys']} keys as backup {snapshot[:8]}",

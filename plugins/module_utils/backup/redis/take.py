@@ -10,12 +10,12 @@ from ...host.codes import text_of
 from ...redis import connection
 from ...redis.cluster import slots as redis_slots
 from ...redis.connection import redis
-from ...redis.election import answers, elect
+from ...redis.election import elect, is_reachable
 from ..errors import BackupFailed, NotReachable
-from ..metrics import last_moment
+from ..metrics import find_last_scheduled_time
 from . import aof, metrics, rdb, retention, samples, sets, shards
-from .keyspace import keyspace
-from .listing import ACCEPTED, VERIFIED, listed, usable
+from .keyspace import count_keys
+from .listing import ACCEPTED, VERIFIED, filter_usable, list_backups
 
 DUMP, MANIFEST = "dump.rdb", "manifest.json"
 SCHEDULED, MANUAL = "scheduled", "manual"
@@ -25,7 +25,7 @@ TAGS = ("keys", "bytes", "redis", "rdb", "host", "aof_since", "aof_until", "aof_
 # Tags the snapshot that has slot 0. Retention rules count it in place of its whole set.
 FIRST = "first"
 # How long that shard waits for the other shards before it applies retention.
-WHOLE_SECONDS = 1800
+SET_COMPLETION_TIMEOUT_SECONDS = 1800
 # Repeated runs in one schedule interval use the following seconds as their set numbers.
 REPEAT_SECONDS = 60
 
@@ -35,9 +35,9 @@ def main(job):
     with job.locked():
         start, election = time.time(), None
         try:
-            request = job.request() if job.verb == "now" else {}
+            request = job.request() if job.operation == "now" else {}
             set_fields = {"set": _choose_set_time(job, request)} if job.has_slots else {}
-            election = _whose(job)
+            election = _elect_source(job)
             job.clean()
             text, latency = (
                 _take_backup(job, start, set_fields, job.deployment in request.get("confirm", ()))
@@ -48,7 +48,7 @@ def main(job):
             metrics.report(job, run={"ok": False, "at": start, "reachable": not isinstance(error, NotReachable)})
             raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
         finally:
-            forget_copy(job)
+            delete_local_copy(job)
         run = {"ok": True, "at": start, "seconds": time.time() - start, "took": election.mine, "reachable": True}
         newest = metrics.report(job, run={**run, **latency})
     warning = retention.describe_shrink(job.deployment, newest) if election.mine else ""
@@ -57,24 +57,26 @@ def main(job):
 
 def _choose_set_time(job, request):
     """Return the Unix time that identifies the set: the last scheduled time, or the time in a manual request."""
-    wanted = request.get("set") if job.verb == "now" else last_moment(job.schedule, time.time())
+    wanted = request.get("set") if job.operation == "now" else find_last_scheduled_time(job.schedule, time.time())
     return int(wanted or time.time())
 
 
 def _find_unused_set(job, moment):
     """Return a set number for `moment` that no complete backup has: new copies would replace those of that backup."""
-    complete = [int(each["id"], 16) for each in usable(listed(job.restic.snapshots(job.series))) if "parts" in each]
+    complete = [
+        int(each["id"], 16) for each in filter_usable(list_backups(job.restic.snapshots(job.series))) if "parts" in each
+    ]
     return max((each + 1 for each in complete if moment <= each < moment + REPEAT_SECONDS), default=moment)
 
 
-def _whose(job):
+def _elect_source(job):
     if job.has_slots:
-        return shards.elected(job, connect(job)(0))
-    replication = connect(job)(0).info("replication")
+        return shards.elect_backup_source(job, make_connector(job)(0))
+    replication = make_connector(job)(0).info("replication")
     election = elect(replication, job.host, job.nodes)
     if election.mine and election.role == "primary" and job.sentinels:
         # If the first candidate is down, the next one takes the backup.
-        reachable = [node for node in job.nodes if node["host"] == job.host or answers(node)]
+        reachable = [node for node in job.nodes if node["host"] == job.host or is_reachable(node)]
         election = elect(replication, job.host, reachable) if len(reachable) > 1 else election
     if election.mine and election.role == "primary" and job.sentinels:
         # Sentinel would see the SYNC client as a replica and never forget it.
@@ -85,7 +87,7 @@ def _whose(job):
     return election
 
 
-def connect(job):
+def make_connector(job):
     """Return a function that connects to a database of the instance by number."""
     password = job.secret("redis.password").rstrip("\n")
 
@@ -99,48 +101,48 @@ def connect(job):
 
 
 def _take_backup(job, begun, set_fields, is_accepted):
-    if connect(job)(0).info("persistence").get("loading"):
+    if make_connector(job)(0).info("persistence").get("loading"):
         raise BackupFailed("[BACKUP_SERVER_LOADING] the server is still loading its data")
-    tags = [MANUAL if job.verb == "now" else SCHEDULED, *([ACCEPTED] if is_accepted else [])]
-    unused = {"set": _find_unused_set(job, set_fields["set"])} if set_fields and job.verb != "now" else set_fields
-    manifest, snapshot = copied(job, *tags, **unused)
+    tags = [MANUAL if job.operation == "now" else SCHEDULED, *([ACCEPTED] if is_accepted else [])]
+    unused = {"set": _find_unused_set(job, set_fields["set"])} if set_fields and job.operation != "now" else set_fields
+    manifest, snapshot = create_snapshot(job, *tags, **unused)
     text = (
         f"[BACKUP_CREATE] backed up {manifest['keys']} keys of {job.host} ({manifest['role']}), {manifest['bytes']} "
         f"bytes, in {time.time() - begun:.1f} s as {snapshot[:8]}"
     )
     if not job.has_slots:
-        _forget(job)
+        _apply_retention(job)
     # The other shards may not join a repeated run, so it must not wait for them.
-    elif job.verb != "now" and unused == set_fields and sets.serves_first(sets.ranges_of(manifest)):
+    elif job.operation != "now" and unused == set_fields and sets.has_first_slot(sets.parse_slots_tag(manifest)):
         text += _apply_cluster_retention(job, manifest["set"])
     return text, {"worst": manifest["latency"]["worst"]}
 
 
-def copied(job, *tags, **more):
+def create_snapshot(job, *tags, **more):
     """Back up the instance to the repository. Return (manifest, snapshot ID)."""
-    open_database = connect(job)
+    open_database = make_connector(job)
     client = open_database(0)
     os.makedirs(job.path("copy"), mode=0o700, exist_ok=True)
     path = job.path("copy", DUMP)
-    rdb.room(path, client.info("memory")["used_memory"])
+    rdb.require_free_space(path, client.info("memory")["used_memory"])
 
     def copy():
-        before = keyspace(client)
-        drawn = samples.draw(open_database, before)
+        before = count_keys(client)
+        drawn = samples.sample_keys(open_database, before)
         at = time.time()
         latency = rdb.fetch(job, client, path)
-        keys = (before, keyspace(client))
-        drawn = samples.unchanged(open_database, drawn)
+        keys = (before, count_keys(client))
+        drawn = samples.filter_unchanged(open_database, drawn)
         return at, keys, drawn, {"latency": latency, **aof.copy(job, job.path("copy"))}
 
     if job.has_slots:
-        (at, keys, drawn, found), shard_fields = shards.copied_at_rest(job, client, copy)
+        (at, keys, drawn, found), shard_fields = shards.copy_without_migration(job, client, copy)
         more.update(shard_fields)
-        tags += (FIRST,) if sets.serves_first(sets.ranges_of(shard_fields)) else ()
+        tags += (FIRST,) if sets.has_first_slot(sets.parse_slots_tag(shard_fields)) else ()
     else:
         at, keys, drawn, found = copy()
-    manifest = noted(job, client, path, at, keys, drawn, **found, **more)
-    return manifest, store(job, manifest, at, *tags)
+    manifest = write_manifest(job, client, path, at, keys, drawn, **found, **more)
+    return manifest, upload_snapshot(job, manifest, at, *tags)
 
 
 def _describe_server(client):
@@ -153,7 +155,7 @@ def _describe_server(client):
     }
 
 
-def noted(job, client, path, at, keys, drawn, **more):
+def write_manifest(job, client, path, at, keys, drawn, **more):
     """Write and return the backup's manifest, against which it is later verified.
 
     `keys` are the key counts before and after the download. `drawn` are the samples that did not change during it.
@@ -173,11 +175,11 @@ def noted(job, client, path, at, keys, drawn, **more):
     return manifest
 
 
-def forget_copy(job):
+def delete_local_copy(job):
     shutil.rmtree(job.path("copy"), ignore_errors=True)
 
 
-def store(job, manifest, at, *tags):
+def upload_snapshot(job, manifest, at, *tags):
     """Upload the working directory and return the snapshot ID. The tags hold the data needed for listings."""
     manifest_tags = [f"{name}={manifest[name]}" for name in TAGS if name in manifest]
     databases = "+".join(f"{number}:{keys}" for number, keys in manifest["keyspace"]["after"].items())
@@ -189,13 +191,13 @@ def store(job, manifest, at, *tags):
     return next(each["snapshot_id"] for each in printed if each.get("message_type") == "summary")
 
 
-def _forget(job, *tags):
+def _apply_retention(job, *tags):
     """Apply the deployment's retention rules to the scheduled backups of all its hosts.
 
     Manual backups are kept for a week. The last verified backup, safety backups and the backups that
     retention.keep_options() protects are always kept.
     """
-    protected = retention.keep_options(listed(job.restic.snapshots(job.series)))
+    protected = retention.keep_options(list_backups(job.restic.snapshots(job.series)))
     rules = [word for name, count in job.keep.items() for word in (f"--keep-{name}", str(count))]
     for tag, keep, more in ((MANUAL, MANUAL_KEEP, []), (SCHEDULED, rules, ["--prune"])):
         tag_filter = ",".join(("redis", tag, *tags))
@@ -205,19 +207,20 @@ def _forget(job, *tags):
 
 def _apply_cluster_retention(job, moment):
     """Apply retention to a cluster's backups once this set is complete. Return a warning suffix, or ''."""
-    until, name = time.monotonic() + WHOLE_SECONDS, sets.name_of(moment)
+    until, name = time.monotonic() + SET_COMPLETION_TIMEOUT_SECONDS, sets.format_set_id(moment)
     while True:
-        lacks = next(each["lacks"] for each in listed(job.restic.snapshots(job.series)) if each["id"] == name)
+        lacks = next(each["lacks"] for each in list_backups(job.restic.snapshots(job.series)) if each["id"] == name)
         if not lacks:
             break
         if time.monotonic() > until:
             return (
-                f"; [BACKUP_INCOMPLETE] the backup lacks {redis_slots.shown(lacks)}, so no older backups were deleted"
+                f"; [BACKUP_INCOMPLETE] the backup lacks {redis_slots.format_ranges(lacks)}, so no older "
+                "backups were deleted"
             )
         time.sleep(5)
     # Retention would otherwise keep an incomplete set as the backup of its hour.
     _delete_incomplete_sets(job, moment)
-    _forget(job, FIRST)
+    _apply_retention(job, FIRST)
     # Delete the rest of each set whose first snapshot has just expired.
     _delete_incomplete_sets(job, moment)
     return ""
@@ -227,7 +230,7 @@ def _delete_incomplete_sets(job, moment):
     """Delete the incomplete sets that are older than this one."""
     gone = [
         name
-        for each in listed(job.restic.snapshots(job.series))
+        for each in list_backups(job.restic.snapshots(job.series))
         if each.get("lacks") and not each["kept"] and int(each["id"], 16) < moment
         for name in each["copies"]
     ]

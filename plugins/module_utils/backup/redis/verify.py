@@ -10,9 +10,9 @@ from ...redis.connection import redis
 from ...redis.election import elect
 from ..errors import BackupFailed, Damaged, NotReachable
 from . import aof, metrics, rdb, samples, sets, shards, take
-from .keyspace import keyspace
-from .listing import chosen, listed
-from .shadow import Shadow
+from .keyspace import count_keys
+from .listing import list_backups, select_backup
+from .temporary_server import TemporaryServer
 
 # Each verification reads one of this many parts of the repository.
 PARTS = 8
@@ -26,11 +26,11 @@ def main(job):
         try:
             job.clean()
             if job.has_slots:
-                election, run_verification = shards.elected(job, take.connect(job)(0)), _verify_shard
+                election, run_verification = shards.elect_backup_source(job, take.make_connector(job)(0)), _verify_shard
             else:
                 election, run_verification = (
-                    elect(take.connect(job)(0).info("replication"), job.host, job.nodes),
-                    _verify,
+                    elect(take.make_connector(job)(0).info("replication"), job.host, job.nodes),
+                    _verify_newest,
                 )
             text = (
                 run_verification(job)
@@ -49,12 +49,12 @@ def main(job):
     return {"text": text, "took": election.mine, "snapshot": newest}
 
 
-def _verify(job):
+def _verify_newest(job):
     found = job.restic.snapshots(job.series)
-    newest = chosen(listed(found), "latest")
+    newest = select_backup(list_backups(found), "latest")
     manifest = _verify_snapshot(job, newest)
     _check_repository(job)
-    _mark(job, found, newest["id"])
+    _mark_verified(job, found, newest["id"])
     return (
         f"[BACKUP_VERIFY] backup {newest['id']} is intact: {manifest['keys']} keys, {len(manifest['sample'])} values "
         "compared"
@@ -63,11 +63,11 @@ def _verify(job):
 
 def _verify_shard(job):
     """Verify the snapshots of the newest cluster backup that are assigned to this shard."""
-    newest = chosen(listed(job.restic.snapshots(job.series)), "latest")
-    slots = shards.observe_shard(take.connect(job)(0)).slots
-    own = sets.parts_of(newest, slots)
+    newest = select_backup(list_backups(job.restic.snapshots(job.series)), "latest")
+    slots = shards.observe_shard(take.make_connector(job)(0)).slots
+    own = sets.find_assigned_parts(newest, slots)
     manifests = [_verify_snapshot(job, part) for part in own]
-    if sets.serves_first(slots):
+    if sets.has_first_slot(slots):
         _check_repository(job)
     _mark_shards_verified(job, newest["id"], own)
     keys, values = sum(each["keys"] for each in manifests), sum(len(each["sample"]) for each in manifests)
@@ -78,9 +78,9 @@ def _verify_shard(job):
 def _verify_snapshot(job, snapshot):
     """Load a snapshot into a temporary server and return its manifest. Raise Damaged if they differ."""
     shutil.rmtree(job.path("verify"), ignore_errors=True)
-    manifest = restored(job.restic, snapshot, job.path("verify"))
-    with Shadow(job.path("verify"), manifest["memory"]) as shadow:
-        problems = list(differences(shadow, manifest))
+    manifest = download_snapshot(job.restic, snapshot, job.path("verify"))
+    with TemporaryServer(job.path("verify"), manifest["memory"]) as shadow:
+        problems = list(find_differences(shadow, manifest))
     if problems:
         raise Damaged(with_context(f"backup {snapshot['id']}", "; ".join(problems)))
     return manifest
@@ -91,16 +91,16 @@ def _check_repository(job):
     job.restic.call("check", f"--read-data-subset={part}/{PARTS}")
 
 
-def restored(restic, snapshot, folder):
+def download_snapshot(restic, snapshot, directory):
     """Restore an entry of list_backups() into a directory and return its manifest. Raise Damaged if it is corrupt."""
-    os.makedirs(folder, mode=0o700, exist_ok=True)
-    rdb.room(os.path.join(folder, take.DUMP), snapshot.get("bytes", 0) + snapshot.get("aof_bytes", 0))
-    restic.call("restore", snapshot["id"], "--target", folder)
-    with open(os.path.join(folder, take.MANIFEST), encoding="utf-8") as file:
+    os.makedirs(directory, mode=0o700, exist_ok=True)
+    rdb.require_free_space(os.path.join(directory, take.DUMP), snapshot.get("bytes", 0) + snapshot.get("aof_bytes", 0))
+    restic.call("restore", snapshot["id"], "--target", directory)
+    with open(os.path.join(directory, take.MANIFEST), encoding="utf-8") as file:
         manifest = json.load(file)
     # Check the RDB file first: redis-check-aof reports a newer format as corruption.
-    found = rdb.check(os.path.join(folder, take.DUMP))
-    aof.check(folder)
+    found = rdb.check(os.path.join(directory, take.DUMP))
+    aof.check(directory)
     # restic has already verified each block's checksum.
     for name in ("keys", "bytes", "rdb"):
         if found[name] != manifest[name]:
@@ -111,7 +111,7 @@ def restored(restic, snapshot, folder):
     return manifest
 
 
-def differences(shadow, manifest):
+def find_differences(shadow, manifest):
     """Yield a message for each difference between a loaded backup and its manifest."""
     loaded, expired = shadow.loaded()
     if loaded is not None and loaded + expired != manifest["keys"]:
@@ -119,7 +119,7 @@ def differences(shadow, manifest):
             f"[BACKUP_KEY_COUNT_MISMATCH] {loaded} keys were loaded and {expired} had expired, but the backup should "
             f"have {manifest['keys']}"
         )
-    actual = keyspace(shadow.client(0))
+    actual = count_keys(shadow.client(0))
     before, after = manifest["keyspace"]["before"], manifest["keyspace"]["after"]
     for number in sorted({*map(int, before), *map(int, after), *actual}):
         counts = [each.get(str(number), 0) for each in (before, after)]
@@ -136,16 +136,16 @@ def differences(shadow, manifest):
         (number, key): original
         for (number, key), original in sampled.items()
         if not (original[1] and original[1] < now + 2)
-        and not samples.same(samples.digest(shadow.client(number), key), original)
+        and not samples.is_same(samples.digest(shadow.client(number), key), original)
     }
     if wrong and shadow.version == manifest["redis"]:
         yield (
             f"[BACKUP_VALUE_MISMATCH] {len(wrong)} of {len(sampled)} sampled values differ from the originals: "
-            f"{samples.some_of(wrong)}"
+            f"{samples.format_examples(wrong)}"
         )
 
 
-def _mark(job, snapshots, verified):
+def _mark_verified(job, snapshots, verified):
     """Move the `verified` tag to a snapshot. This fails without an error on an append-only repository."""
     try:
         _remove_verified_tag(job, [each for each in snapshots if each["short_id"] != verified])
@@ -165,7 +165,7 @@ def _mark_shards_verified(job, name, parts):
             _add_verified_tag(job, part["id"])
         # Tagging changed the snapshot IDs.
         found = job.restic.snapshots(job.series)
-        now = next(each for each in listed(found) if each["id"] == name)
+        now = next(each for each in list_backups(found) if each["id"] == name)
         if now["verified"]:
             own = [part["id"] for part in now["parts"]]
             _remove_verified_tag(job, [each for each in found if each["short_id"] not in own])

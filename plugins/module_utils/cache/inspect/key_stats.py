@@ -2,7 +2,7 @@
 
 import heapq
 
-from ..key_names import shape, shown
+from ..key_names import derive_pattern, format_key
 
 BIGGEST, SAMPLES, SHAPES, SHAPES_KEPT = 5, 3, 20, 1000
 TENTHS = 10
@@ -61,8 +61,8 @@ class _KeyStats:
             "keys": self.keys,
             "bytes": self.bytes,
             "without_ttl": self.without,
-            "biggest": [{"key": shown(key), "bytes": size} for size, key in sorted(self.biggest, reverse=True)],
-            "samples": {violation: [shown(key) for key in keys] for violation, keys in self.samples.items()},
+            "biggest": [{"key": format_key(key), "bytes": size} for size, key in sorted(self.biggest, reverse=True)],
+            "samples": {violation: [format_key(key) for key in keys] for violation, keys in self.samples.items()},
         }
 
 
@@ -107,7 +107,7 @@ class _UnknownKeyStats(_KeyStats):
 
     def add(self, key, ttl, size):
         self.count(key, ttl, size)
-        name = shape(key)
+        name = derive_pattern(key)
         # Limit the memory that keys without a common pattern can use.
         if name not in self.shapes and len(self.shapes) >= SHAPES_KEPT:
             return
@@ -118,7 +118,7 @@ class _UnknownKeyStats(_KeyStats):
     def summary(self):
         most_common = sorted(self.shapes.items(), key=lambda item: (-item[1][0], item[0]))[:SHAPES]
         patterns = [
-            {"pattern": name, "keys": keys, "bytes": size, "example": shown(key)}
+            {"pattern": name, "keys": keys, "bytes": size, "example": format_key(key)}
             for name, (keys, size, key) in most_common
         ]
         return {**super().summary(), "patterns": patterns}

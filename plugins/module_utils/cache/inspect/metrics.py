@@ -25,9 +25,9 @@ def text(found, policy, now, shard=""):
     unknown = sum(database["unknown"]["keys"] for database in found["databases"])
     for metric, about, value in (
         ("cistern_cache_unknown_keys", "Keys that belong to no family.", unknown),
-        ("cistern_cache_walk_keys", "Keys that the last walk saw.", scan["keys"]),
-        ("cistern_cache_walk_seconds", "How long the last walk took.", scan["seconds"]),
-        ("cistern_cache_walk_timestamp_seconds", "When the last walk ended.", int(now)),
+        ("cistern_cache_scan_keys", "Keys that the last walk saw.", scan["keys"]),
+        ("cistern_cache_scan_duration_seconds", "How long the last walk took.", scan["seconds"]),
+        ("cistern_cache_scan_timestamp_seconds", "When the last walk ended.", int(now)),
     ):
         samples.append((metric, about, labels, value))
     return textfile.format_gauges(samples)

@@ -12,16 +12,16 @@ from ...host import atomic
 from ...host.codes import with_context
 from ...redis import connection
 from ...redis.connection import redis
-from ...redis.election import elect, observe_shard, with_its_keys
+from ...redis.election import elect, observe_shard, select_shard_nodes
 from . import metrics
-from .survey import survey
+from .survey import scan_databases
 
 # Divisor for the scan rate on a primary, which also serves the application.
-PRIMARY = 4
+PRIMARY_RATE_DIVISOR = 4
 
 
-def main(_verb, _arguments):
-    job = read()
+def main(_operation, _arguments):
+    job = read_job()
     try:
         message = run(job)
     except redis.ConnectionError as error:
@@ -31,7 +31,7 @@ def main(_verb, _arguments):
     print(with_context(job["policy"]["deployment"], message), flush=True)
 
 
-def read():
+def read_job():
     text = _read_credential("job.json")
     job = json.loads("\n".join(line for line in text.splitlines() if not line.startswith("#")))
     return {**job, "password": _read_credential("redis.password").rstrip("\n")}
@@ -50,13 +50,15 @@ def run(job):
 
     client = connect(0)
     shard = observe_shard(client)
-    nodes = with_its_keys(job["nodes"], shard)
+    nodes = select_shard_nodes(job["nodes"], shard)
     election = elect(client.info("replication"), job["host"], nodes)
     if not election.mine:
         remove(job["file"])
         return f"[CACHE_SCAN_SKIPPED] {election.why}"
     # Use plain commands, so that the user needs no permission to run scripts.
-    found = survey(connect, job["policy"], job["rate"] / (PRIMARY if election.role == "primary" else 1), "commands")
+    found = scan_databases(
+        connect, job["policy"], job["rate"] / (PRIMARY_RATE_DIVISOR if election.role == "primary" else 1), "commands"
+    )
     # The shard label must not depend on which instance is scanned or is the primary.
     name = min([job["host"], *(node["host"] for node in nodes)]) if shard else ""
     atomic.write(job["file"], metrics.text(found, job["policy"], time.time(), name))

@@ -7,8 +7,8 @@ import statistics
 import time
 
 from ...redis.connection import redis
-from ..key_names import shown
-from .walk import SHA
+from ..key_names import format_key
+from .key_scan import SHA
 
 SLOW_ENTRIES, COMMANDS, PINGS, LINE = 10, 12, 20, 80
 # Counters that are also reported as a difference over the sampling interval.
@@ -51,19 +51,19 @@ zcard zcount zincrby zrange zrangebyscore zrank zrem zrevrange zscan zscore
 KEYED = set(_KEYED.split())
 
 
-def read(client):
+def sample_info(client):
     """Return {at, info}: the Unix time and the output of INFO."""
     return {"at": time.time(), "info": client.info("all")}
 
 
-def facts(before, after):
+def summarize_samples(before, after):
     """Return the statistics of the second INFO sample, with the changes since the first under "interval"."""
     info = after["info"]
     gauges = {name: info.get(field) for name, field in {**GAUGES, **COUNTERS}.items()}
     seconds = max(after["at"] - before["at"], 1e-3)
-    gauges["hits"] = hits(info)
+    gauges["hits"] = count_hits(info)
     deltas = {name: info.get(field, 0) - before["info"].get(field, 0) for name, field in COUNTERS.items()}
-    deltas["hits"] = hits(info) - hits(before["info"])
+    deltas["hits"] = count_hits(info) - count_hits(before["info"])
     if any(value < 0 for value in deltas.values()):  # The server was restarted.
         deltas = dict.fromkeys(COUNTERS, 0)
     cpu = sum(info.get(name, 0) - before["info"].get(name, 0) for name in ("used_cpu_user", "used_cpu_sys"))
@@ -73,14 +73,14 @@ def facts(before, after):
         "role": "primary" if info["role"] == "master" else "replica",
         "keys": sum(db["keys"] for db in _select_databases(info)),
         "with_ttl": sum(db["expires"] for db in _select_databases(info)),
-        "hit_rate": rate(gauges["hits"], gauges["misses"]),
+        "hit_rate": compute_hit_rate(gauges["hits"], gauges["misses"]),
         "interval": {
             "seconds": round(seconds, 1),
             **deltas,
-            "hit_rate": rate(deltas["hits"], deltas["misses"]),
+            "hit_rate": compute_hit_rate(deltas["hits"], deltas["misses"]),
             "cpu_share": round(max(0.0, cpu) / seconds, 4),
         },
-        "by_command": by_command(info),
+        "by_command": select_command_stats(info),
     }
 
 
@@ -88,18 +88,18 @@ def _select_databases(info):
     return [value for name, value in info.items() if name.startswith("db") and name[2:].isdigit()]
 
 
-def hits(info):
+def count_hits(info):
     """Return keyspace_hits without PTTL and TYPE calls, which key scans issue and the server counts as hits."""
     by_scans = sum(info.get(f"cmdstat_{name}", {}).get("calls", 0) for name in ("pttl", "type"))
     return max(0, info.get("keyspace_hits", 0) - by_scans)
 
 
-def rate(found, missed):
+def compute_hit_rate(found, missed):
     """Return the hit rate from 0 to 1, or None without lookups."""
     return round(found / (found + missed), 4) if found + missed else None
 
 
-def by_command(info):
+def select_command_stats(info):
     """Return {command: {calls, usec}} for the most time-consuming commands and those that the advice rules need."""
     found = {
         name[8:]: {"calls": each["calls"], "usec": each["usec"]}
@@ -111,7 +111,7 @@ def by_command(info):
     return {name: found[name] for name in dict.fromkeys([*slowest, *required]) if name in found}
 
 
-def slow_log(client):
+def read_slow_log(client):
     """Return {entries, newest}: the slow log's length and latest entries. Empty if SLOWLOG is denied."""
     try:
         # Use the raw reply, because some redis-py versions join the arguments.
@@ -121,25 +121,25 @@ def slow_log(client):
         return {"entries": 0, "newest": []}
     # The scan's own script can appear here on an overloaded machine.
     others = [each for each in entries if SHA.encode() not in each[3]]
-    return {"entries": number, "newest": [_slow(each) for each in others]}
+    return {"entries": number, "newest": [_parse_slow_entry(each) for each in others]}
 
 
-def _slow(entry):
+def _parse_slow_entry(entry):
     words = [word if isinstance(word, bytes) else str(word).encode() for word in entry[3]]
-    name = shown(words[0]).lower()
+    name = format_key(words[0]).lower()
     rest = len(words) - 1
     text = name
     if name in KEYED and rest:
-        key = shown(words[1])
+        key = format_key(words[1])
         text, rest = f"{name} {key[:LINE]}", rest - 1
     if rest:
         text += f" (and {rest} more argument{'s' if rest > 1 else ''})"
     return {"at": int(entry[1]), "usec": int(entry[2]), "command": text}
 
 
-def latency(client):
+def measure_latency(client):
     """Return {threshold, events, doctor, ping_usec}. The server records no events while the threshold is 0."""
-    threshold = setting(client, "latency-monitor-threshold")
+    threshold = read_setting(client, "latency-monitor-threshold")
     try:
         events = client.execute_command("LATENCY", "LATEST")
         doctor = client.execute_command("LATENCY", "DOCTOR").decode(errors="replace") if events else ""
@@ -160,7 +160,7 @@ def latency(client):
     }
 
 
-def setting(client, name):
+def read_setting(client, name):
     """Return the value of a setting, or None if CONFIG GET is denied."""
     try:
         reply = client.execute_command("CONFIG", "GET", name)

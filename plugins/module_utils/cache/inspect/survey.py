@@ -1,11 +1,11 @@
 """Scan all non-empty databases of a server and summarize their keys."""
 
 from ..key_patterns import Families
+from .key_scan import Scan
 from .key_stats import Tally
-from .walk import Scan
 
 
-def survey(connect, policy, rate, by="script"):
+def scan_databases(connect, policy, rate, by="script"):
     """Return {walk: scan statistics, databases: [key statistics]}.
 
     `connect(number)` returns a client for a database. `rate` is in keys per second. `by` is "script" or "commands".
@@ -14,9 +14,9 @@ def survey(connect, policy, rate, by="script"):
     scan = Scan(client, rate, by)
     families = Families(policy)
     found = []
-    for number in databases(client):
+    for number in list_databases(client):
         tally = Tally(policy, families)
-        for page in scan.pages_of(connect(number)):
+        for page in scan.iter_pages(connect(number)):
             tally.add(page)
         found.append({"db": number, **tally.summary()})
     return {
@@ -33,7 +33,7 @@ def survey(connect, policy, rate, by="script"):
     }
 
 
-def databases(client):
+def list_databases(client):
     """Return the numbers of the non-empty databases, always including 0."""
     found = {int(name[2:]) for name in client.info("keyspace") if name.startswith("db") and name[2:].isdigit()}
     return sorted({0, *found})

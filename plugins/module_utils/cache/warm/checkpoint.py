@@ -16,8 +16,8 @@ def write_text(path, text, mode=0o644):
     """Atomically replace a file. A private file written by root gets the directory's owner, so units can read it."""
     owner = None
     if not mode & 0o004 and os.geteuid() == 0:
-        folder = os.stat(os.path.dirname(path))
-        owner = (folder.st_uid, folder.st_gid)
+        directory = os.stat(os.path.dirname(path))
+        owner = (directory.st_uid, directory.st_gid)
     atomic.write(path, text, mode, owner=owner)
 
 

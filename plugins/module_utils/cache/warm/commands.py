@@ -5,7 +5,7 @@ import random
 import re
 import time
 
-from ...redis.connection import packed
+from ...redis.connection import pack_command
 from ..key_patterns import Pattern
 
 # Writes a collection and its TTL atomically, keeping or replacing an existing key. A Lua call accepts only a few
@@ -28,15 +28,15 @@ TYPES = ("string", *WRITERS)
 KEY_COSTS, ELEMENT_COSTS = 160, 64
 
 
-class Unfit(Exception):
+class InvalidRow(Exception):
     """A row cannot be converted into a key."""
 
 
-class Empty(Exception):
+class EmptyRow(Exception):
     """A row has no value and is skipped without an error."""
 
 
-def shortest_life(family):
+def compute_min_ttl(family):
     """Return the minimum TTL of a family's keys after jitter, in seconds."""
     return family["ttl"] * (100 - family.get("jitter", 0)) / 100
 
@@ -58,9 +58,9 @@ class Packer:
         try:
             return self._build_key(row)
         except KeyError as error:
-            raise Unfit(f"[CACHE_ROW_COLUMN_MISSING] has no column {error.args[0]}") from error
+            raise InvalidRow(f"[CACHE_ROW_COLUMN_MISSING] has no column {error.args[0]}") from error
 
-    def lives(self):
+    def draw_ttl_ms(self):
         """Return a TTL in milliseconds, with random jitter."""
         return self._max_ttl_ms - int(self._chance() * self._jitter_ms) if self._jitter_ms else self._max_ttl_ms
 
@@ -70,21 +70,21 @@ class Packer:
         try:
             value = row["value"]
         except KeyError as error:
-            raise Unfit("[CACHE_ROW_COLUMN_MISSING] has no column value") from error
+            raise InvalidRow("[CACHE_ROW_COLUMN_MISSING] has no column value") from error
         if value is None:
-            raise Empty
+            raise EmptyRow
         if self.type == "string":
             text = (value if isinstance(value, str) else _to_json(value)).encode()
-            lives = b"%d" % self.lives()
+            lives = b"%d" % self.draw_ttl_ms()
             command = b"%b$%d\r\n%b\r\n$%d\r\n%b\r\n$2\r\nPX\r\n$%d\r\n%b\r\n%b" % (
                 self._head, len(key), key, len(text), text, len(lives), lives, self._tail
             )  # fmt: skip
             return command, KEY_COSTS + len(key) + len(text) + (len(text) >> 2)
         words = _encode_elements(self.type, value)
         if not words:
-            raise Empty
+            raise EmptyRow
         mode = "keep" if self._keeps_existing else "replace"
-        command = packed("EVALSHA", self._script, 1, key, mode, WRITERS[self.type], self.lives(), *words)
+        command = pack_command("EVALSHA", self._script, 1, key, mode, WRITERS[self.type], self.draw_ttl_ms(), *words)
         return command, KEY_COSTS + 2 * len(command) + ELEMENT_COSTS * len(words)
 
 
@@ -111,10 +111,12 @@ def _make_key_builder(pattern):
 
 def _format_key_part(name, value):
     if isinstance(value, bool) or not isinstance(value, (str, int)):
-        raise Unfit(f"[CACHE_ROW_KEY_WRONG_TYPE] has {_to_json(value)} as {name}, which must be a string or an integer")
+        raise InvalidRow(
+            f"[CACHE_ROW_KEY_WRONG_TYPE] has {_to_json(value)} as {name}, which must be a string or an integer"
+        )
     text = str(value)
     if not text or ":" in text:
-        raise Unfit(f"[CACHE_ROW_KEY_INVALID] has {text!r} as {name}, which must not be empty or contain a colon")
+        raise InvalidRow(f"[CACHE_ROW_KEY_INVALID] has {text!r} as {name}, which must not be empty or contain a colon")
     return text
 
 
@@ -128,18 +130,18 @@ def _encode_elements(kind, value):
         try:
             value = json.loads(value)
         except ValueError as error:
-            raise Unfit(f"[CACHE_ROW_VALUE_INVALID_JSON] has a value that is not valid JSON: {error}") from error
+            raise InvalidRow(f"[CACHE_ROW_VALUE_INVALID_JSON] has a value that is not valid JSON: {error}") from error
     if isinstance(value, list) and kind in ("list", "set"):
         return [_to_text(each) for each in value]
     if not isinstance(value, dict) or kind in ("list", "set"):
         if kind in ("list", "set"):
-            raise Unfit("[CACHE_ROW_VALUE_NOT_ARRAY] has a value that is not a JSON array")
+            raise InvalidRow("[CACHE_ROW_VALUE_NOT_ARRAY] has a value that is not a JSON array")
         wanted = {"hash": "of fields", "zset": "of members and their scores"}
-        raise Unfit(f"[CACHE_ROW_VALUE_NOT_OBJECT] has a value that is not a JSON object {wanted[kind]}")
+        raise InvalidRow(f"[CACHE_ROW_VALUE_NOT_OBJECT] has a value that is not a JSON object {wanted[kind]}")
     if kind == "hash":
         return [_to_text(each) for pair in value.items() for each in pair]
     if not all(isinstance(score, (int, float)) and not isinstance(score, bool) for score in value.values()):
-        raise Unfit("[CACHE_ROW_SCORE_INVALID] has a score that is not a number")
+        raise InvalidRow("[CACHE_ROW_SCORE_INVALID] has a score that is not a number")
     return [_to_text(each) for member, score in value.items() for each in (score, member)]
 
 
@@ -147,13 +149,13 @@ def _to_text(value):
     return value if isinstance(value, str) else _to_json(value)
 
 
-def missing(connection, keys):
+def count_missing_keys(connection, keys):
     """Return the number of keys that do not exist. Sends one EXISTS per key, as Redis Cluster requires."""
-    connection.send(b"".join(packed("EXISTS", key) for key in keys))
+    connection.send(b"".join(pack_command("EXISTS", key) for key in keys))
     return connection.read_replies(len(keys)).count(0)
 
 
-class Pace:
+class RateLimiter:
     """Limits the rate to `rate` keys per second. 0 is unlimited."""
 
     def __init__(self, rate, now=time.monotonic, sleep=time.sleep):
@@ -177,7 +179,7 @@ class Pace:
             self._began, self._count = self._now(), 0
 
 
-class Memory:
+class MemoryBudget:
     """The memory that warming may still use. INFO is queried again before half of the headroom is used."""
 
     def __init__(self, connection, share, now=time.monotonic):
@@ -193,7 +195,7 @@ class Memory:
         limit, used = int(info["maxmemory"]), int(info["used_memory"]) - int(info.get("mem_not_counted_for_evict", 0))
         self._refreshed_at = self._now()
         self._budget = (int(limit * self._share) - used) // 2 if limit else 1 << 62
-        self.text = f"{used >> 10} KB of {limit >> 10} KB are in use, and cache_warm_memory is {self._share}"
+        self.text = f"{used >> 10} KB of {limit >> 10} KB are in use, and cache_warm_maxmemory_ratio is {self._share}"
 
     def take(self, cost):
         """Deduct `cost` bytes from the budget and return whether they fit."""
@@ -202,7 +204,7 @@ class Memory:
 
 
 # Server errors that stop warming a family: {error prefix: (final state, message)}.
-ENDS = {
+FATAL_ERRORS = {
     "OOM": ("full", "[CACHE_WARM_OUT_OF_MEMORY] the server is out of memory and rejects writes (OOM)"),
     "READONLY": (
         "interrupted",
@@ -224,10 +226,10 @@ ENDS = {
     "MOVED": ("failed", "[CACHE_WARM_KEY_MOVED] a key belongs to another cluster node"),
 }
 # Redis 6 wraps errors in scripts: "ERR Error running script (...): ...: -OOM ...".
-CODE = re.compile(rf"(?:^|^ERR Error running script .*? -)({'|'.join(ENDS)})\b", re.DOTALL)
+CODE = re.compile(rf"(?:^|^ERR Error running script .*? -)({'|'.join(FATAL_ERRORS)})\b", re.DOTALL)
 
 
-def end_of(text):
+def classify_fatal_error(text):
     """Return (final state, message) for a server error that stops warming, otherwise None."""
     found = CODE.search(text)
-    return found and ENDS.get(found[1])
+    return found and FATAL_ERRORS.get(found[1])

@@ -3,7 +3,7 @@
 from ...host.codes import code_of, text_of
 
 # Labels for the counters of rows that were not written.
-LEFT = {
+UNWRITTEN_LABELS = {
     "others": "belong to other nodes",
     "moved": "skipped in migrating slots (warm again after the migration)",
     "empty": "without a value",
@@ -11,7 +11,7 @@ LEFT = {
 }
 
 
-def line(reports):
+def describe_progress(reports):
     """Return a one-line progress message."""
     current = next((report for report in reports if report["state"] == "filling"), None)
     ended = sum(report["state"] not in ("filling", "waiting") for report in reports)
@@ -28,7 +28,7 @@ def line(reports):
     return f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} families done; {current['family']}: {counts}"
 
 
-def planned(job, counts, files):
+def describe_plan(job, counts, files):
     """Return a check mode message for each family that would be warmed."""
     return [
         _describe_planned_family(job, job["families"][each["family"]], each, files)
@@ -37,7 +37,7 @@ def planned(job, counts, files):
     ]
 
 
-def replaced(job, counts):
+def would_replace_keys(job, counts):
     """Return whether warming would overwrite existing keys of a family."""
     warm = job["families"][counts["family"]]["warm"]
     return warm.get("existing") == "replace" and counts["missing"] < counts["probed"]
@@ -57,15 +57,15 @@ def _describe_planned_family(job, family, counts, files):
     ttl_range = f"{family['ttl']} s" if shortest == family["ttl"] else f"{shortest} to {family['ttl']} s"
     pace = f"at most {job['rate']} keys/s" if job["rate"] else "no rate limit"
     missing = f"{counts['missing']} of the first {counts['probed']} keys are missing"
-    missing += ", existing keys are replaced" if replaced(job, counts) else ""
-    code = "[CACHE_WARM_REPLACE_FAMILY]" if replaced(job, counts) else "[CACHE_WARM_FAMILY]"
+    missing += ", existing keys are replaced" if would_replace_keys(job, counts) else ""
+    code = "[CACHE_WARM_REPLACE_FAMILY]" if would_replace_keys(job, counts) else "[CACHE_WARM_FAMILY]"
     return f"{code} warm {counts['family']} with {rows} ({missing}), TTL {ttl_range}, {pace}, from {source}"
 
 
-def sentence(report):
+def describe_result(report):
     """Return a one-line summary of the result for a family."""
     counts = f"{report['read']} rows read, {report['written']} keys written, {report['kept']} already present"
-    for key, text in LEFT.items():
+    for key, text in UNWRITTEN_LABELS.items():
         counts += f", {report[key]} {text}" if report[key] else ""
     # A family that ended early is reported under the code of the cause.
     cause = code_of(report["why"])

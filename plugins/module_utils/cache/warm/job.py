@@ -13,12 +13,12 @@ from time import monotonic as clock
 
 from ...redis import connection as resp
 from . import checkpoint, sources
-from . import fill as warm
-from .commands import Packer, Unfit, missing
+from . import warmer as warm
+from .commands import InvalidRow, Packer, count_missing_keys
 from .slots import Slots
 
 # Seconds that warming after a restart or failover waits for the lock.
-LOADS = 600
+LOCK_WAIT_SECONDS = 600
 
 
 class Busy(Exception):
@@ -26,9 +26,9 @@ class Busy(Exception):
 
 
 @contextlib.contextmanager
-def locked(folder, seconds=0):
+def hold_lock(directory, seconds=0):
     """Hold the instance's lock and yield its descriptor. Raises Busy after waiting for `seconds`."""
-    descriptor = os.open(os.path.join(folder, "lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
+    descriptor = os.open(os.path.join(directory, "lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     if os.fstat(descriptor).st_uid == os.geteuid():
         # The service user must be able to open the lock, regardless of the creator's umask.
         os.fchmod(descriptor, 0o644)
@@ -56,7 +56,7 @@ def connect(job, seconds=30):
     try:
         connection = resp.Connection(job["host"], job["port"], job.get("user"), job["password"], seconds)
         connection.call("PING")
-    except (OSError, resp.Refused) as error:
+    except (OSError, resp.ErrorReply) as error:
         if connection:
             connection.close()
         raise type(error)(
@@ -65,7 +65,7 @@ def connect(job, seconds=30):
     return connection
 
 
-def limited(job, stops=None):
+def make_stop_check(job, stops=None):
     """Return a function that returns the reason to stop (cancellation or timeout), or '' to continue."""
     seconds = job.get("seconds")
     deadline = float("inf") if seconds is None else clock() + seconds
@@ -74,20 +74,20 @@ def limited(job, stops=None):
         if stops and stops():
             return "[CACHE_WARM_CANCELLED] the run was cancelled"
         if clock() >= deadline:
-            return f"[CACHE_WARM_TIMEOUT] timed out after the {seconds} s left of cache_warm_seconds; rerun to resume"
+            return f"[CACHE_WARM_TIMEOUT] timed out after the {seconds} s left of cache_warm_timeout; rerun to resume"
         return ""
 
     return get_stop_reason
 
 
-def run(job, folder, on_report=None, stops=None, probe=False):
+def run(job, directory, on_report=None, stops=None, probe=False):
     """Warm all families of a job. Return {reports, evicted, primary}, with `slots` on a primary. Skips a replica.
 
     `on_report` receives the result whenever it changes. With `probe`, families that are already warm are skipped.
     """
-    reports = [warm.report_of(name) for name in job["families"]]
+    reports = [warm.create_report(name) for name in job["families"]]
     result = {"reports": reports, "evicted": 0, "primary": True}
-    get_stop_reason = limited(job, stops)
+    get_stop_reason = make_stop_check(job, stops)
     report_all = (lambda _report: on_report(result)) if on_report else None
     connection = connect(job)
     try:
@@ -97,29 +97,29 @@ def run(job, folder, on_report=None, stops=None, probe=False):
         result["slots"] = Slots(connection).texts()
         before = int(connection.info("stats")["evicted_keys"])
         checkpoints = checkpoint.Checkpoint(
-            os.path.join(folder, "checkpoint.json"), connection.info("server")["run_id"]
+            os.path.join(directory, "checkpoint.json"), connection.info("server")["run_id"]
         )
         for report, family in zip(reports, job["families"].values()):
             try:
-                source = sources.source_of(family, job["database"])
+                source = sources.open_source(family, job["database"])
             except sources.Failed as error:
                 report.update(state="failed", why=str(error))
                 continue
-            warmer = warm.Filling(connection, report, family, job, checkpoints, report_all, get_stop_reason, probe)
+            warmer = warm.FamilyWarmer(connection, report, family, job, checkpoints, report_all, get_stop_reason, probe)
             warmer.run(source)
             if report["state"] in ("interrupted", "full"):
                 for rest in reports[reports.index(report) + 1 :]:
                     rest.update(state=report["state"], why=report["why"])
                 break
         # The eviction count is optional, and a restart resets the server's counter.
-        with contextlib.suppress(OSError, resp.Refused, KeyError, ValueError):
+        with contextlib.suppress(OSError, resp.ErrorReply, KeyError, ValueError):
             result["evicted"] = max(0, int(connection.info("stats")["evicted_keys"]) - before)
     finally:
         connection.close()
     return result
 
 
-def look(job, samples):
+def preview(job, samples):
     """Return [{family, rows, certain, probed, missing, why}] for check mode, or None on a replica.
 
     `samples` is {family: {rows, keys}} for source files that are not on this host.
@@ -137,13 +137,13 @@ def look(job, samples):
                     counts["rows"], counts["certain"] = samples[name]["rows"], True
                     keys = [key.encode() for key in samples[name]["keys"]]
                 else:
-                    source = sources.source_of(family, job["database"])
+                    source = sources.open_source(family, job["database"])
                     counts["rows"], counts["certain"] = source.count()
-                    keys = list(first_keys(source, family))
+                    keys = list(read_first_keys(source, family))
                 if connection.idle():
-                    connection.revived()
+                    connection.reconnect_if_closed()
                 keys = [key for key in keys if slots.have(key)]
-                counts.update(probed=len(keys), missing=missing(connection, keys))
+                counts.update(probed=len(keys), missing=count_missing_keys(connection, keys))
             except sources.Failed as error:
                 counts["why"] = str(error)
     finally:
@@ -151,7 +151,7 @@ def look(job, samples):
     return found
 
 
-def first_keys(source, family, count=200):
+def read_first_keys(source, family, count=200):
     """Yield the keys of the first rows."""
     packer = Packer(family)
     with contextlib.closing(source.rows()) as rows:
@@ -159,5 +159,5 @@ def first_keys(source, family, count=200):
             if number >= count:
                 return
             if row.__class__ is dict and row.get("value") is not None:
-                with contextlib.suppress(Unfit, UnicodeEncodeError):
+                with contextlib.suppress(InvalidRow, UnicodeEncodeError):
                     yield packer.key(row)

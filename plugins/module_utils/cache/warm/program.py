@@ -12,7 +12,7 @@ from ...host.codes import with_context, with_default
 from ...redis import connection as resp
 from . import job as warm_job
 from . import watch
-from .describe import sentence
+from .describe import describe_result
 
 # Syslog level prefixes for the journal.
 INFO, WARNING, ERROR = "<6>", "<4>", "<3>"
@@ -23,7 +23,7 @@ def log(level, text):
     print(f"{level if 'JOURNAL_STREAM' in os.environ else ''}{text}", flush=True)
 
 
-def job_of(names=()):
+def read_job(names=()):
     """Return (job, state directory). If `names` is given, the job contains only those families."""
     text = _read_credential("job.json")
     job = json.loads("\n".join(line for line in text.splitlines() if not line.startswith("#")))
@@ -56,15 +56,15 @@ class Signals:
         self.stops = True
 
 
-def fill(job, folder, signals, why="", wait=0):
+def warm_and_log(job, directory, signals, why="", wait=0):
     """Warm the cache and log the result. Return False if warming failed or was interrupted."""
     if why:
         log(INFO, f"[CACHE_WARM_START] {job['deployment']} {why}: warming {', '.join(job['families'])}")
     try:
-        os.makedirs(folder, exist_ok=True)
-        with warm_job.locked(folder, min(wait, job.get("seconds", wait))):
-            result = warm_job.run(job, folder, stops=lambda: signals.stops, probe=bool(why))
-    except (warm_job.Busy, resp.Refused, OSError) as error:
+        os.makedirs(directory, exist_ok=True)
+        with warm_job.hold_lock(directory, min(wait, job.get("seconds", wait))):
+            result = warm_job.run(job, directory, stops=lambda: signals.stops, probe=bool(why))
+    except (warm_job.Busy, resp.ErrorReply, OSError) as error:
         # Busy is not a failure, because the other run warms the cache.
         log(WARNING, with_context(f"{job['deployment']} was not warmed", with_default("[CACHE_WARM_FAILED]", error)))
         return isinstance(error, warm_job.Busy)
@@ -79,22 +79,22 @@ def fill(job, folder, signals, why="", wait=0):
         log(INFO, f"[CACHE_WARM_REPLICA_SKIPPED] skipped warming {job['deployment']}: this server is a replica")
         return True
     for report in result["reports"]:
-        log(LEVELS.get(report["state"], INFO), sentence(report))
+        log(LEVELS.get(report["state"], INFO), describe_result(report))
     if result["evicted"]:
         log(WARNING, f"[CACHE_WARM_KEYS_EVICTED] the server evicted {result['evicted']} keys during warming")
     return not any(report["state"] in ("failed", "interrupted") for report in result["reports"])
 
 
 def warm_once(*names):
-    job, folder = job_of(names)
+    job, directory = read_job(names)
     signals = Signals()
-    return fill(job, folder, signals) or signals.stops
+    return warm_and_log(job, directory, signals) or signals.stops
 
 
 def warm_watch():
     """After each restart or failover, warm the families that list it in `warm.after`."""
-    job, folder = job_of()
-    os.makedirs(folder, exist_ok=True)
+    job, directory = read_job()
+    os.makedirs(directory, exist_ok=True)
     signals = Signals()
     descriptions = {"restart": "has restarted", "failover": "has failed over to this instance"}
 
@@ -104,13 +104,13 @@ def warm_watch():
         if not names:
             return True
         # A failure is logged but not retried on every poll. The timer retries it.
-        fill(wanted, folder, signals, descriptions[trigger], wait=warm_job.LOADS)
+        warm_and_log(wanted, directory, signals, descriptions[trigger], wait=warm_job.LOCK_WAIT_SECONDS)
         return not signals.stops
 
-    watch.watch(job, folder, warm_after, lambda: signals.stops)
+    watch.watch(job, directory, warm_after, lambda: signals.stops)
     return True
 
 
-def main(verb, arguments):
-    verbs = {"warm": warm_once, "warm-watch": warm_watch}
-    sys.exit(0 if verbs[verb](*arguments) else 1)
+def main(operation, arguments):
+    operations = {"warm": warm_once, "warm-watch": warm_watch}
+    sys.exit(0 if operations[operation](*arguments) else 1)

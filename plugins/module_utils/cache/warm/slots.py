@@ -1,7 +1,7 @@
 """Select the keys to warm on a server: all keys, or in Redis Cluster the keys of its slots."""
 
 from ...redis.cluster import nodes
-from ...redis.cluster.slots import COUNT, of_key, ranges
+from ...redis.cluster.slots import COUNT, compute_key_slot, to_ranges
 
 
 class Slots:
@@ -9,18 +9,22 @@ class Slots:
 
     def __init__(self, connection):
         self.divided = connection.info("cluster").get("cluster_enabled") == "1"
-        self._own = nodes.held(connection.call("CLUSTER", "NODES").decode()).own if self.divided else frozenset()
+        self._own = (
+            nodes.parse_slot_ownership(connection.call("CLUSTER", "NODES").decode()).own
+            if self.divided
+            else frozenset()
+        )
 
     def texts(self):
         """Return the slot ranges in CLUSTER NODES syntax. A server outside a cluster has all slots."""
-        return ranges(self._own) if self.divided else ranges(range(COUNT))
+        return to_ranges(self._own) if self.divided else to_ranges(range(COUNT))
 
     def have(self, key):
-        return not self.divided or of_key(key) in self._own
+        return not self.divided or compute_key_slot(key) in self._own
 
     def digest(self, source):
         """Return a checkpoint's identity. It includes the slots, because a change makes skipped rows relevant."""
-        return " ".join([source.digest, *ranges(self._own)])
+        return " ".join([source.digest, *to_ranges(self._own)])
 
     def moved(self, text):
         """Return whether an error means that the key's slot has migrated or is migrating."""

@@ -25,11 +25,11 @@ class Failed(Exception):
     """A source cannot be read."""
 
 
-class Gone(Failed):
+class SourceLost(Failed):
     """The connection to a source was lost. The next run resumes."""
 
 
-def source_of(family, database):
+def open_source(family, database):
     """Return a family's source. `family["warm"]` has either `sql` or the `path` of a file on this host."""
     warm = family["warm"]
     if warm.get("sql"):
@@ -43,7 +43,7 @@ class File:
     def __init__(self, path):
         self.path = path
         try:
-            self.digest = digest_of_file(path)
+            self.digest = hash_file(path)
         except OSError as error:
             raise Failed(f"[CACHE_WARM_FILE_UNREADABLE] {path} cannot be read: {error.strerror}") from error
 
@@ -59,7 +59,7 @@ class File:
                 try:
                     row = json.loads(line)
                 except ValueError as error:
-                    row = Broken(f"[CACHE_ROW_INVALID_JSON] is not valid JSON: {error}")
+                    row = UnreadableRow(f"[CACHE_ROW_INVALID_JSON] is not valid JSON: {error}")
                 yield row if row.__class__ is dict else _mark_invalid(row), (count, offset)
 
     def count(self):
@@ -68,15 +68,15 @@ class File:
             return sum(not line.isspace() for line in file), True
 
 
-class Broken(str):
+class UnreadableRow(str):
     """An error message that is yielded in place of an unreadable row."""
 
 
 def _mark_invalid(row):
-    return row if isinstance(row, Broken) else Broken("[CACHE_ROW_NOT_OBJECT] is not a JSON object")
+    return row if isinstance(row, UnreadableRow) else UnreadableRow("[CACHE_ROW_NOT_OBJECT] is not a JSON object")
 
 
-def digest_of_file(path):
+def hash_file(path):
     """Return the SHA-256 of a file, in hex."""
     digest = hashlib.sha256()
     with open(path, "rb") as file:
@@ -96,7 +96,7 @@ class Query:
         # PostgreSQL casts each column to text. The subquery makes it reject anything but a single query.
         columns = ", ".join(f'q."{name}"::text' for name in self._names)
         self.text = f"SELECT {columns} FROM (\n{warm['sql'].strip().rstrip(';')}\n) q"
-        self.can_go_on = ordered(warm["sql"])
+        self.can_go_on = has_order_by(warm["sql"])
         where = [str(database.get(key)) for key in ("host", "port", "name")]
         parts = [self.text, json.dumps(self._parameters, sort_keys=True, default=str), *where]
         self.digest = hashlib.sha256("\0".join(parts).encode()).hexdigest()
@@ -140,7 +140,7 @@ class Query:
         except psycopg2.Error as error:
             raise Failed(
                 f"[CACHE_WARM_DATABASE_UNAVAILABLE] cannot connect to the database at {database['host']}: "
-                f"{sentence(error)}"
+                f"{format_database_error(error)}"
             ) from error
         try:
             connection.set_session(readonly=True, isolation_level="REPEATABLE READ")
@@ -150,22 +150,22 @@ class Query:
             yield connection
         except psycopg2.OperationalError as error:
             lost = connection.closed and not getattr(error, "pgcode", None)
-            raise (Gone if lost else Failed)(
-                f"[CACHE_WARM_QUERY_FAILED] the query failed: {sentence(error)}"
+            raise (SourceLost if lost else Failed)(
+                f"[CACHE_WARM_QUERY_FAILED] the query failed: {format_database_error(error)}"
             ) from error
         except psycopg2.Error as error:
-            raise Failed(f"[CACHE_WARM_QUERY_FAILED] the query failed: {sentence(error)}") from error
+            raise Failed(f"[CACHE_WARM_QUERY_FAILED] the query failed: {format_database_error(error)}") from error
         finally:
             connection.close()
 
 
-def sentence(error):
+def format_database_error(error):
     """Return a database error on one line, without the parts that quote the query."""
     text = str(error).strip() or error.__class__.__name__
     return " ".join(re.split(r"\nLINE \d|\nCONTEXT|\nQUERY", text)[0].split()).rstrip(".")
 
 
-def ordered(sql):
+def has_order_by(sql):
     """Return whether the query has a top-level ORDER BY, ignoring any in parentheses."""
     bare, depth = QUOTED.sub(" ", sql), 0
     if re.search(r"/\*|\*/|['\"]", bare):
@@ -178,7 +178,7 @@ def ordered(sql):
     return False
 
 
-def parameters_of(sql):
+def parse_parameters(sql):
     """Return (parameter names, whether the query contains an unescaped percent sign)."""
     found = list(PARAMETER.finditer(sql))
     return [each[1] for each in found if each[1]], any(not each[1] and each[0] != "%%" for each in found)

@@ -11,15 +11,15 @@ from ...redis import connection as resp
 from . import checkpoint
 from . import job as warm_job
 
-EVERY = 2
+POLL_SECONDS = 2
 
 
-def seen(connection):
+def observe_server(connection):
     """Return {run_id, primary} for the server."""
     return {"run_id": connection.info("server")["run_id"], "primary": connection.primary()}
 
 
-def occasion(before, now):
+def detect_trigger(before, now):
     """Return "restart", "failover" or None for two observations of a server. Always None for a replica."""
     if not now["primary"] or not before:
         return None
@@ -28,25 +28,25 @@ def occasion(before, now):
     return "restart" if before["run_id"] != now["run_id"] else None
 
 
-def watch(job, folder, fill, stops=lambda: False, sleep=time.sleep):
+def watch(job, directory, fill, stops=lambda: False, sleep=time.sleep):
     """Call `fill(trigger)` after each restart or failover. The last state is stored on disk, to detect reboots.
 
     The state is updated only after `fill` returns True, so warming that was killed is repeated.
     """
-    path, connection = os.path.join(folder, "seen.json"), None
+    path, connection = os.path.join(directory, "seen.json"), None
     before = checkpoint.read(path)
     while not stops():
         try:
             connection = connection or warm_job.connect(job)
-            now = seen(connection)
+            now = observe_server(connection)
             if now != before:
-                trigger = occasion(before, now)
+                trigger = detect_trigger(before, now)
                 if trigger is None or fill(trigger):
                     before = now
                     checkpoint.write(path, now)
-        except (OSError, resp.Refused):
+        except (OSError, resp.ErrorReply):
             # The server is down or loading. Other services report that.
             if connection:
                 connection.close()
             connection = None
-        sleep(EVERY)
+        sleep(POLL_SECONDS)

@@ -13,28 +13,28 @@ from . import checkpoint
 from . import job as warm_job
 
 # Seconds to keep the result of a finished job.
-KEPT = 3600
+RESULT_RETENTION_SECONDS = 3600
 
 
-class Lost(Exception):
+class JobLost(Exception):
     """A warming job ended without a result."""
 
 
-def path_of(folder, name):
-    return os.path.join(folder, f"job-{name}.json")
+def get_state_path(directory, name):
+    return os.path.join(directory, f"job-{name}.json")
 
 
-def start(job, folder):
+def start(job, directory):
     """Start a job and return its ID. Raises Busy if another job is running."""
     name = uuid.uuid4().hex
-    with warm_job.locked(folder):
+    with warm_job.hold_lock(directory):
         # Remove old results that were never collected.
-        for each in os.listdir(folder):
-            path = os.path.join(folder, each)
-            if each.startswith("job-") and time.time() - os.stat(path).st_mtime > KEPT:
+        for each in os.listdir(directory):
+            path = os.path.join(directory, each)
+            if each.startswith("job-") and time.time() - os.stat(path).st_mtime > RESULT_RETENTION_SECONDS:
                 os.unlink(path)
         state = {"pid": 0, "ended": False, "reports": [], "evicted": 0, "primary": True}
-        checkpoint.write(path_of(folder, name), state)
+        checkpoint.write(get_state_path(directory, name), state)
         child = os.fork()
         if child:
             os.waitpid(child, 0)
@@ -46,7 +46,7 @@ def start(job, folder):
         code = 1
         try:
             _detach()
-            _run(job, folder, path_of(folder, name))
+            _run(job, directory, get_state_path(directory, name))
             code = 0
         finally:
             os._exit(code)
@@ -59,7 +59,7 @@ def _detach():
     sys.stdin, sys.stdout, sys.stderr = open(0), open(1, "w"), open(2, "w")  # noqa: SIM115 - open until exit
 
 
-def _run(job, folder, path):
+def _run(job, directory, path):
     stops = []
     signal.signal(signal.SIGTERM, lambda *_: stops.append(True))
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
@@ -69,8 +69,8 @@ def _run(job, folder, path):
 
     try:
         write_state({"reports": [], "evicted": 0, "primary": True})
-        write_state(warm_job.run(job, folder, write_state, lambda: bool(stops)), ended=True)
-    except (OSError, resp.Refused) as error:
+        write_state(warm_job.run(job, directory, write_state, lambda: bool(stops)), ended=True)
+    except (OSError, resp.ErrorReply) as error:
         why = with_default("[CACHE_WARM_FAILED]", error)
         write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
     except Exception as error:  # noqa: BLE001 - the output of a detached process is discarded
@@ -79,48 +79,48 @@ def _run(job, folder, path):
         raise
 
 
-def follow(folder, name, until):
+def poll(directory, name, until):
     """Wait until the job ends or the monotonic time `until`, and return its state. Raises Lost.
 
     The final state is deleted when it is returned.
     """
-    path = path_of(folder, name)
+    path = get_state_path(directory, name)
     while True:
         state = checkpoint.read(path)
         if state.get("ended"):
             os.unlink(path)
             return state
         if not state:
-            raise Lost("[CACHE_WARM_JOB_UNKNOWN] the cache warming job does not exist")
+            raise JobLost("[CACHE_WARM_JOB_UNKNOWN] the cache warming job does not exist")
         if state["pid"] and not _is_running(state["pid"]) and not checkpoint.read(path).get("ended"):
             os.unlink(path)
-            raise Lost("[CACHE_WARM_KILLED] cache warming was killed; rerun to resume")
+            raise JobLost("[CACHE_WARM_KILLED] cache warming was killed; rerun to resume")
         if time.monotonic() >= until:
             return state
         time.sleep(0.1)
 
 
-def stop(folder, name):
+def stop(directory, name):
     """Signal a job to stop after its current batch."""
-    state = checkpoint.read(path_of(folder, name))
+    state = checkpoint.read(get_state_path(directory, name))
     if state.get("pid"):
         with contextlib.suppress(ProcessLookupError):
             os.kill(state["pid"], signal.SIGTERM)
 
 
-def end(folder, names):
+def stop_and_wait(directory, names):
     """Stop the jobs, and wait up to ten seconds for each."""
     for name in names:
-        stop(folder, name)
-        follow(folder, name, time.monotonic() + 10)
+        stop(directory, name)
+        poll(directory, name, time.monotonic() + 10)
 
 
-def running(folder):
+def list_running(directory):
     """Return the IDs of the running jobs."""
-    if not os.path.isdir(folder):
+    if not os.path.isdir(directory):
         return []
-    found = [name[4:-5] for name in os.listdir(folder) if name.startswith("job-")]
-    state = {name: checkpoint.read(path_of(folder, name)) for name in found}
+    found = [name[4:-5] for name in os.listdir(directory) if name.startswith("job-")]
+    state = {name: checkpoint.read(get_state_path(directory, name)) for name in found}
     return [name for name, each in state.items() if each.get("pid") and not each["ended"] and _is_running(each["pid"])]
 
 

@@ -6,10 +6,10 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import guarded_plan
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import names, notes
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_with_guard
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import collect_notes, map_host_names
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 
 FAILURES = (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, Refused, OSError, RuntimeError)
@@ -17,20 +17,20 @@ FAILURES = (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, Refused, 
 
 def observe(connection, want: Want) -> Have:
     have = citus_cluster.observe(
-        connection, [endpoint_of(node) for node in want["nodes"] if node["state"] == "present"]
+        connection, [format_endpoint(node) for node in want["nodes"] if node["state"] == "present"]
     )
     can_plan = want["rebalance"] and have["group"] == 0 and citus_cluster.is_intact(have) and not have["job"]
-    return {**have, "uneven": len(citus_cluster.planned(connection)) if can_plan else 0}
+    return {**have, "uneven": len(citus_cluster.read_rebalance_plan(connection)) if can_plan else 0}
 
 
-def drift(params):
+def detect_membership_drift(params):
     """Return {differs, notes, health, refused}. Other errors count as drift, so that citus_node reports them."""
     want = typing.cast("Want", {**params, "check": True})
     try:
         with contextlib.closing(citus_sql.connect({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:
             have = observe(connection, want)
-        health = citus_health.health(have, names(want))
-        return {"differs": bool(guarded_plan(want, have)), "notes": notes(want, have), "health": health}
+        health = citus_health.evaluate_health(have, map_host_names(want))
+        return {"differs": bool(plan_with_guard(want, have)), "notes": collect_notes(want, have), "health": health}
     except LosesData as refusal:
         return {"differs": True, "notes": [], "refused": list(refusal.args)}
     except FAILURES:

@@ -2,12 +2,12 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_damage
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import names, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import map_host_names, plan
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, guard
 
 
 def _assess(_step: Step, want: Want, have: Have):
-    return find_damage(have["metadata"], names(want))
+    return find_damage(have["metadata"], map_host_names(want))
 
 
 # The coordinator overwrites the workers' metadata, which may be the last copy.
@@ -26,7 +26,7 @@ STEP_HAZARDS = {
 }
 
 
-def guarded_plan(want: Want, have: Have) -> list[Step]:
+def plan_with_guard(want: Want, have: Have) -> list[Step]:
     steps = plan(want, have)
     guard(steps, STEP_HAZARDS, want, have)
     return steps

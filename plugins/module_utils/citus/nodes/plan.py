@@ -1,11 +1,15 @@
 """Plan the steps that make a cluster's nodes match the inventory. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import COORDINATOR, endpoint_of, unmovable
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
+    COORDINATOR,
+    find_move_blockers,
+    format_endpoint,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import NodeState
 from ansible_collections.cistern.core.plugins.module_utils.citus.membership import count_sole_copies, is_empty
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want, Worker
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
 
 # Allow for indexes, and for a shard being copied before the original is deleted.
 MARGIN = 1.2
@@ -15,12 +19,14 @@ FREE = "citus_node_free_bytes"
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps in order, or [] if the cluster matches the inventory. Raises Refused."""
     _validate_request(want, have)
-    coordinator = endpoint_of(want["coordinator"])
+    coordinator = format_endpoint(want["coordinator"])
     known = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
     drained = [
-        endpoint_of(node) for node in _list_nodes_to_drain(want, have) if have["shards"][endpoint_of(node)]["count"]
+        format_endpoint(node)
+        for node in _list_nodes_to_drain(want, have)
+        if have["shards"][format_endpoint(node)]["count"]
     ]
-    absent = [endpoint_of(node) for node in _list_absent(want)]
+    absent = [format_endpoint(node) for node in _list_absent(want)]
     dead = [endpoint for endpoint in absent if endpoint in known and _is_empty_and_unreachable(endpoint, have)]
     replaced = [endpoint for endpoint in known if _is_replaceable(endpoint, have)]
     known = {endpoint: node for endpoint, node in known.items() if endpoint not in replaced}
@@ -32,7 +38,7 @@ def plan(want: Want, have: Have) -> list[Step]:
     if registered != coordinator:
         steps.append({"do": "coordinator", "endpoint": coordinator, "was": registered})
     for node in _list_present(want):
-        endpoint = endpoint_of(node)
+        endpoint = format_endpoint(node)
         if endpoint not in known:
             steps.append({"do": "add", "endpoint": endpoint})
         elif not known[endpoint]["active"]:
@@ -62,7 +68,7 @@ def _list_absent(want: Want) -> list[Worker]:
 def _list_nodes_to_drain(want: Want, have: Have) -> list[Worker]:
     """Return the registered nodes that must not keep any shards."""
     nodes = [node for node in want["nodes"] if node["state"] == "absent" or not node["shards"]]
-    return [node for node in nodes if endpoint_of(node) in have["nodes"]]
+    return [node for node in nodes if format_endpoint(node) in have["nodes"]]
 
 
 def _is_empty_and_unreachable(endpoint, have: Have):
@@ -88,7 +94,7 @@ def _validate_request(want: Want, have: Have):
             f"[CITUS_COORDINATOR_PORT_MISMATCH] this server listens on port {have['port']}, but the coordinator is "
             f"configured with port {want['coordinator']['port']}; correct one of them"
         )
-    endpoints = [endpoint_of(want["coordinator"]), *[endpoint_of(node) for node in want["nodes"]]]
+    endpoints = [format_endpoint(want["coordinator"]), *[format_endpoint(node) for node in want["nodes"]]]
     twice = sorted({endpoint for endpoint in endpoints if endpoints.count(endpoint) > 1})
     if twice:
         raise Refused(f"[CITUS_ENDPOINT_DUPLICATE] two nodes have the same address and port: {', '.join(twice)}")
@@ -119,7 +125,7 @@ def _find_blockers(want: Want, have: Have, steps: list[Step], drained) -> list[s
     forgotten = [step["endpoint"] for step in steps if step["do"] == "forget"]
     problems = [text for text, is_fatal in _check_nodes(want, have, drained, forgotten) if is_fatal]
     if any(step["do"] == "move" for step in steps) and not problems:
-        problems += unmovable(have, want["shard_transfer_mode"], names(want))
+        problems += find_move_blockers(have, want["shard_transfer_mode"], map_host_names(want))
     if drained:
         problems += _check_disk_space(want, have, drained)
     return problems
@@ -127,7 +133,7 @@ def _find_blockers(want: Want, have: Have, steps: list[Step], drained) -> list[s
 
 def _check_nodes(want: Want, have: Have, drained, forgotten):
     """Yield (message, is_fatal) for each unusable node. In check mode, a new node may not be installed yet."""
-    hosts = names(want)
+    hosts = map_host_names(want)
     for endpoint, answer in have["answers"].items():
         if endpoint in forgotten:
             continue
@@ -159,7 +165,7 @@ def _check_nodes(want: Want, have: Have, drained, forgotten):
 
 def _check_disk_space(want: Want, have: Have, drained):
     """Return a message for each node that lacks the disk space for its share of the drained shards."""
-    hosts, staying = names(want), {endpoint_of(node) for node in _list_present(want) if node["shards"]}
+    hosts, staying = map_host_names(want), {format_endpoint(node) for node in _list_present(want) if node["shards"]}
     receivers = [
         endpoint
         for endpoint, node in have["nodes"].items()
@@ -168,9 +174,10 @@ def _check_disk_space(want: Want, have: Have, drained):
     receivers += [endpoint for endpoint in staying if endpoint not in have["nodes"]]
     if not receivers:
         leaving = ", ".join(hosts[endpoint] for endpoint in drained)
-        verb = "hold" if len(drained) > 1 else "holds"
+        operation = "hold" if len(drained) > 1 else "holds"
         return [
-            f"[CITUS_NO_DRAIN_TARGET] {leaving} {verb} shards, but no other node can receive them; add a worker first"
+            f"[CITUS_NO_DRAIN_TARGET] {leaving} {operation} shards, but no other node can receive them; add a "
+            "worker first"
         ]
     sizes = [have["shards"][each]["bytes"] if each in have["shards"] else 0 for each in [*receivers, *drained]]
     total = [each for each in sizes if each is not None]
@@ -181,20 +188,21 @@ def _check_disk_space(want: Want, have: Have, drained):
         needs, free = (share - used) * MARGIN, want["free_bytes"].get(endpoint)
         if free is not None and needs > free:
             problems.append(
-                f"[CITUS_DISK_SPACE_INSUFFICIENT] {hosts.get(endpoint, endpoint)} has {pg_size(free)} free, but needs "
-                f"about {pg_size(needs)} for the shards of {', '.join(hosts[each] for each in drained)}"
+                f"[CITUS_DISK_SPACE_INSUFFICIENT] {hosts.get(endpoint, endpoint)} has {format_pg_size(free)} "
+                "free, but needs "
+                f"about {format_pg_size(needs)} for the shards of {', '.join(hosts[each] for each in drained)}"
             )
     return problems
 
 
-def names(want: Want) -> dict[str, str]:
+def map_host_names(want: Want) -> dict[str, str]:
     """Return {endpoint: inventory name}."""
-    return {endpoint_of(node): node["host"] for node in [want["coordinator"], *want["nodes"]]}
+    return {format_endpoint(node): node["host"] for node in [want["coordinator"], *want["nodes"]]}
 
 
-def notes(want: Want, have: Have) -> list[str]:
+def collect_notes(want: Want, have: Have) -> list[str]:
     """Return warnings about conditions that the run does not change."""
-    hosts, found = names(want), []
+    hosts, found = map_host_names(want), []
     unusable = list(_check_nodes(want, have, [], []))
     for endpoint, node in have["nodes"].items():
         if endpoint not in hosts and node["group"] != 0:
@@ -204,9 +212,11 @@ def notes(want: Want, have: Have) -> list[str]:
             )
     found += [text for text, _is_fatal in unusable]
     idle = [
-        hosts[endpoint_of(node)]
+        hosts[format_endpoint(node)]
         for node in _list_present(want)
-        if node["shards"] and endpoint_of(node) in have["nodes"] and not have["shards"][endpoint_of(node)]["count"]
+        if node["shards"]
+        and format_endpoint(node) in have["nodes"]
+        and not have["shards"][format_endpoint(node)]["count"]
     ]
     if idle and any(answer["count"] for answer in have["shards"].values()) and not want["rebalance"]:
         found.append(
@@ -224,7 +234,7 @@ def describe(step: Step, hosts) -> str:
             f" (was {step['was']})" if step["was"] else ""
         )
     if step["do"] == "move":
-        off = f"move every shard off {', '.join(hosts[each] for each in step['off'])} ({pg_size(step['bytes'])})"
+        off = f"move every shard off {', '.join(hosts[each] for each in step['off'])} ({format_pg_size(step['bytes'])})"
         if not step["off"]:
             return "[CITUS_REBALANCE_START] rebalance the shards"
         if step["rebalance"]:
@@ -242,19 +252,19 @@ def describe(step: Step, hosts) -> str:
     }[step["do"]]
 
 
-def afterwards(want: Want, have: Have) -> dict[str, NodeState]:
+def predict_nodes(want: Want, have: Have) -> dict[str, NodeState]:
     """Return the expected node states after all steps have run."""
     nodes = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
     for node in _list_present(want):
-        nodes[endpoint_of(node)] = {"group": None, "active": True, "synced": True, "takes": node["shards"]}
+        nodes[format_endpoint(node)] = {"group": None, "active": True, "synced": True, "takes": node["shards"]}
     for node in _list_absent(want):
-        nodes.pop(endpoint_of(node), None)
+        nodes.pop(format_endpoint(node), None)
     takes = next((node["takes"] for node in have["nodes"].values() if node["group"] == 0), False)
-    nodes[endpoint_of(want["coordinator"])] = {"group": 0, "active": True, "synced": True, "takes": takes}
+    nodes[format_endpoint(want["coordinator"])] = {"group": 0, "active": True, "synced": True, "takes": takes}
     return nodes
 
 
-def shown(nodes, hosts):
+def format_nodes(nodes, hosts):
     """Format node states for a diff, one node per line."""
     return "".join(
         f"{hosts.get(endpoint, endpoint)} {endpoint}: {'coordinator' if node['group'] == 0 else 'worker'}"
@@ -263,7 +273,7 @@ def shown(nodes, hosts):
     )
 
 
-def fresh(want: Want) -> Have:
+def make_empty_state(want: Want) -> Have:
     """Return the state of a cluster that does not exist yet."""
     return {
         "extension": "",

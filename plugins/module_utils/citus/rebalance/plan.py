@@ -1,19 +1,19 @@
 """Plan a rebalance of a Citus cluster. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
-    endpoint_of,
     find_damage,
+    find_move_blockers,
+    format_endpoint,
     is_intact,
-    unmovable,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
 
 
 def _assess(_step: Step, want: Want, have: Have):
-    return find_damage(have["metadata"], names(want))
+    return find_damage(have["metadata"], map_host_names(want))
 
 
 STEP_HAZARDS = {
@@ -36,7 +36,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         return [{"do": "stop", "job": have["job"]["id"]}] if have["job"] else []
     if have["job"]:
         return [{"do": "wait"}]
-    hosts = names(want)
+    hosts = map_host_names(want)
     unreachable = [
         f"[CITUS_NODE_UNREACHABLE] {hosts.get(endpoint, endpoint)} is unreachable ({answer['message']})"
         for endpoint, answer in have["answers"].items()
@@ -47,16 +47,16 @@ def plan(want: Want, have: Have) -> list[Step]:
     # Citus cannot list the moves of a damaged cluster. That must reach the guard instead of passing as balanced.
     if not have["moves"] and is_intact(have):
         return []
-    problems = unmovable(have, want["shard_transfer_mode"], hosts)
+    problems = find_move_blockers(have, want["shard_transfer_mode"], hosts)
     if problems:
         raise Refused(*problems)
     moves: list[Step] = [{"do": "move", **move} for move in have["moves"]]
     return [{"do": "start"}, *moves, {"do": "wait"}]
 
 
-def names(want: Want) -> dict[str, str]:
+def map_host_names(want: Want) -> dict[str, str]:
     """Return {endpoint: inventory name} for the nodes in the request."""
-    return {endpoint_of(node): node["host"] for node in want["nodes"]}
+    return {format_endpoint(node): node["host"] for node in want["nodes"]}
 
 
 def describe(step: Step, hosts) -> str:
@@ -64,7 +64,8 @@ def describe(step: Step, hosts) -> str:
     if step["do"] == "move":
         endpoint, to = (hosts.get(step[end], step[end]) for end in ("from", "to"))
         return (
-            f"[CITUS_SHARD_MOVE] move a shard of {', '.join(sorted(step['tables']))} ({pg_size(step['bytes'])}) from "
+            f"[CITUS_SHARD_MOVE] move a shard of {', '.join(sorted(step['tables']))} "
+            f"({format_pg_size(step['bytes'])}) from "
             f"{endpoint} to {to}"
         )
     return {
@@ -74,12 +75,12 @@ def describe(step: Step, hosts) -> str:
     }[step["do"]]
 
 
-def evenness(have: Have, hosts) -> list[str]:
+def describe_distribution(have: Have, hosts) -> list[str]:
     """Return a message with the shard count and size of each node that holds or may hold shards."""
     found = []
     for endpoint, answer in have["shards"].items():
         if answer["count"] or have["nodes"][endpoint]["takes"]:
-            size_text = "" if answer["bytes"] is None else f", {pg_size(answer['bytes'])}"
+            size_text = "" if answer["bytes"] is None else f", {format_pg_size(answer['bytes'])}"
             found.append(
                 f"[CITUS_NODE_SHARD_COUNT] {hosts.get(endpoint, endpoint)} holds {answer['count']} shards{size_text}"
             )

@@ -12,13 +12,13 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import health a
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, Journal, Plan, is_open
-from ansible_collections.cistern.core.plugins.module_utils.host import files, folders, systemd, unit_start
+from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, systemd, unit_start
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 USER, SOCKETS = "postgres", "/var/run/postgresql"
 # Timeouts for a cleanly stopped server to start, and for all nodes to reach each other.
-READY_SECONDS, TOGETHER_SECONDS = 300, 120
+READY_SECONDS, VERIFY_TIMEOUT_SECONDS = 300, 120
 
 
 class Restore:
@@ -66,18 +66,18 @@ class Restore:
         if not self._is_in_progress():
             self._discard_fetched()
             # Symbolic links in the restored data keep this path permanently.
-            tablespaces = f"{data}.tablespaces-{_stamp()}"
+            tablespaces = f"{data}.tablespaces-{_format_now()}"
             self._start_journal(
                 state="fetching", point=self.plan["point"], incoming=f"{data}.restore", tablespaces=tablespaces
             )
-        folder, tablespaces = self.journal["incoming"], self.journal["tablespaces"]
+        directory, tablespaces = self.journal["incoming"], self.journal["tablespaces"]
         owner = pwd.getpwnam(USER)
-        for path in (folder, tablespaces):
-            folders.make(path)
+        for path in (directory, tablespaces):
+            directories.make(path)
             os.chown(path, owner.pw_uid, owner.pw_gid)
             os.chmod(path, 0o700)
         found = self.programs.run(
-            "fetch", {**self.plan, "source": source, "folder": folder, "tablespaces": tablespaces}
+            "fetch", {**self.plan, "source": source, "directory": directory, "tablespaces": tablespaces}
         )
         with contextlib.suppress(OSError):  # It is not empty if the node has tablespaces.
             os.rmdir(tablespaces)
@@ -107,13 +107,13 @@ class Restore:
         # Record the current role: the restored data has older roles, and a rerun could no longer query it.
         self._update_journal(state="closed", role=self.plan.get("role") or self.journal.get("role", ""))
         files.write(self.hba["closed"])
-        systemd.do("stop", self.unit)
+        systemd.run_systemctl("stop", self.unit)
 
     def replace(self):
         """Swap in the restored data directory and start the server. The previous directory is kept."""
         data = self.node["data_dir"].rstrip("/")
         if self._state == "closed":
-            incoming, former = self.journal["incoming"], f"{data}.before-{_stamp()}"
+            incoming, former = self.journal["incoming"], f"{data}.before-{_format_now()}"
             # After an interruption between the two renames, the data directory does not exist.
             if os.path.isdir(data) and os.path.isdir(incoming):
                 self._update_journal(former=former)
@@ -126,24 +126,24 @@ class Restore:
 
     def prove(self):
         """Verify the restored cluster on its coordinator. Return the problems that persist until the timeout."""
-        until = time.monotonic() + TOGETHER_SECONDS
+        until = time.monotonic() + VERIFY_TIMEOUT_SECONDS
         while True:
             try:
                 with self._connect() as connection:
                     problems = self._find_problems(connection)
             except citus_sql.Error as error:
-                problems = [with_default("[RESTORE_QUERY_FAILED]", citus_sql.sentence(error))]
+                problems = [with_default("[RESTORE_QUERY_FAILED]", citus_sql.format_error(error))]
             if not problems or time.monotonic() > until:
                 return problems
             time.sleep(1)
 
     def _find_problems(self, connection):
-        refused = citus_health.refused(connection, {})
+        refused = citus_health.find_failed_connections(connection, {})
         if refused:
             return [f"[RESTORE_NODES_DISCONNECTED] connections between nodes fail: {', '.join(refused)}"]
         # Resolve the transactions that were prepared at the restore point, using the coordinator's records.
         citus_sql.run(connection, "SELECT pg_catalog.recover_prepared_transactions()")
-        prepared = citus_sql.rows(
+        prepared = citus_sql.fetch_rows(
             connection,
             "SELECT nodename, result FROM pg_catalog.run_command_on_all_nodes('SELECT count(*) FROM pg_prepared_xacts"
             " WHERE gid LIKE ''citus_%''') JOIN pg_catalog.pg_dist_node USING (nodeid)"
@@ -155,7 +155,7 @@ class Restore:
                 f"{row['result']}"
                 for row in prepared
             ]
-        for row in citus_sql.rows(
+        for row in citus_sql.fetch_rows(
             connection, "SELECT logicalrelid::regclass::text AS name FROM pg_catalog.pg_dist_partition"
         ):
             citus_sql.run(connection, f"SELECT 1 FROM {row['name']} LIMIT 1")
@@ -168,7 +168,7 @@ class Restore:
         """
         with self._connect("postgres") as connection:
             role = self.plan.get("role") or self.journal.get("role", "")
-            citus_roles.give(connection, self.node["roles"], role, password)
+            citus_roles.set_password(connection, self.node["roles"], role, password)
         files.write(self.hba["open"])
         self._reload()
         self._update_journal(state="done", role="")
@@ -196,7 +196,7 @@ class Restore:
             self._update_journal(state="closed")
             former = self.journal.get("former", "")
             if former and os.path.isdir(former):
-                systemd.do("stop", self.unit)
+                systemd.run_systemctl("stop", self.unit)
                 if os.path.isdir(data):
                     os.rename(data, incoming)
                 os.rename(former, data)
@@ -204,7 +204,7 @@ class Restore:
             self._start()
             self._update_journal(state="fetched")
         self._discard_fetched()
-        journals.forget(self.programs.state)
+        journals.delete(self.programs.state)
 
     # -- Server control
 
@@ -216,11 +216,11 @@ class Restore:
         while True:
             try:
                 with self._connect("postgres") as connection:
-                    if not citus_sql.value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
+                    if not citus_sql.fetch_value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
                         return
                     why = "it is in recovery"
             except (citus_sql.Error, citus_sql.Absent) as error:
-                why = citus_sql.sentence(error)
+                why = citus_sql.format_error(error)
             if time.monotonic() > until:
                 raise Failed(f"[RESTORE_START_TIMEOUT] {self.unit} is not ready after {READY_SECONDS} s: {why}")
             time.sleep(0.2)
@@ -239,5 +239,5 @@ class Restore:
         return contextlib.closing(citus_sql.connect(where))
 
 
-def _stamp():
+def _format_now():
     return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())

@@ -29,7 +29,7 @@ def write(state, journal: Journal) -> Journal:
     return journal
 
 
-def forget(state):
+def delete(state):
     for name in (NAME, CLOSED):
         _remove(state, name)
 

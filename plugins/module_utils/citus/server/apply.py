@@ -10,17 +10,22 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, folder, server, unit
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
+    USER,
+    config_dir,
+    connect_local,
+    unit_name,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host import (
     certificate,
+    directories,
     files,
-    folders,
     reading,
     systemd,
     unit_start,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 
 READY_SECONDS, CREATE_SECONDS = 60, 600
 
@@ -33,7 +38,7 @@ def apply(step: Step, want: Want, have: Have) -> None:
     elif do in ("write", "remove"):
         if step["path"] == want["conf"]["path"]:
             # Validate here too, because a new cluster did not exist at planning time.
-            citus_server_candidate.meaning(want, [])
+            citus_server_candidate.validate_settings(want, [])
             rollback.save(want, have)
         files.write(_find_file(step, want))
     elif do == "certificate":
@@ -44,12 +49,12 @@ def apply(step: Step, want: Want, have: Have) -> None:
         _reload(want, have)
     elif do == "restart":
         # After an upgrade, the installed libraries differ from the loaded ones.
-        citus_server_candidate.meaning(want, [])
+        citus_server_candidate.validate_settings(want, [])
         _start_or_roll_back("restart", want, have)
 
 
 def _start(action, want: Want, have: Have):
-    unit_start.run(action, unit(want), _log_path(want))
+    unit_start.run(action, unit_name(want), _log_path(want))
     _wait_ready(want, have)
 
 
@@ -71,7 +76,7 @@ def _start_or_roll_back(action, want: Want, have: Have):
 
 def _is_in_transition(want: Want):
     """Whether the server is still replaying WAL or shutting down. Line 8 of postmaster.pid is its status."""
-    lines = reading.text_of(f"{want['data_dir']}/postmaster.pid").splitlines()
+    lines = reading.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").splitlines()
     return len(lines) > 7 and lines[7].strip() in ("starting", "stopping") and os.path.exists(f"/proc/{lines[0]}")
 
 
@@ -101,11 +106,11 @@ def _create_cluster(want: Want, have: Have):
         if have["unit"]["pid"]:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(have["unit"]["pid"], signal.SIGQUIT)
-        systemd.do("stop", unit(want))
+        systemd.run_systemctl("stop", unit_name(want))
     if have["data"]["has_files"]:
         os.rename(have["data"]["path"], f"{kept_data_prefix(have)}{int(time.time())}")
         os.mkdir(have["data"]["path"], 0o700)  # citus_data_dir may be a symbolic link to it.
-    path = folder(want)
+    path = config_dir(want)
     if os.path.isdir(path):
         # postgresql-common would start any directory that contains a postgresql.conf as a cluster at boot.
         with contextlib.suppress(FileNotFoundError):
@@ -114,27 +119,27 @@ def _create_cluster(want: Want, have: Have):
     command = ["pg_createcluster", want["version"], want["cluster"], "--datadir", want["data_dir"]]
     command += ["--port", str(want["port"]), "--locale", "C.UTF-8", "--encoding", "UTF8", "--start-conf", "auto"]
     command += ["--", "--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"]
-    folders.make(os.path.dirname(want["data_dir"]))
+    directories.make(os.path.dirname(want["data_dir"]))
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=CREATE_SECONDS)
     if done.returncode:
         raise RuntimeError(f"[CITUS_CLUSTER_CREATE_FAILED] pg_createcluster: {(done.stderr or done.stdout).strip()}")
     # A systemd generator creates the cluster's unit.
-    systemd.do("daemon-reload")
+    systemd.run_systemctl("daemon-reload")
 
 
 def _reload(want: Want, have: Have):
     """Reload the configuration. Roll it back if pg_hba.conf is invalid or new sessions fail."""
-    with server(want, have) as connection:
-        wrong = citus_sql.rows(
+    with connect_local(want, have) as connection:
+        wrong = citus_sql.fetch_rows(
             connection, "SELECT line_number AS line, error FROM pg_hba_file_rules WHERE error IS NOT NULL ORDER BY 1"
         )
         if wrong:
             rollback.restore(want, have)
             errors = "; ".join(f"line {each['line']}: {each['error']}" for each in wrong)
-            raise Unusable(f"[CITUS_HBA_REJECTED] pg_hba.conf: {errors}")
+            raise ConfigRejected(f"[CITUS_HBA_REJECTED] pg_hba.conf: {errors}")
         _reload_and_wait(connection)
         try:
-            with server(want, have):
+            with connect_local(want, have):
                 pass
         except citus_sql.Error as error:
             if not rollback.restore(want, have):
@@ -144,10 +149,10 @@ def _reload(want: Want, have: Have):
 
 
 def _reload_and_wait(connection):
-    before = citus_sql.value(connection, "SELECT pg_conf_load_time()")
+    before = citus_sql.fetch_value(connection, "SELECT pg_conf_load_time()")
     citus_sql.run(connection, "SELECT pg_reload_conf()")
     until = time.monotonic() + 10
-    while citus_sql.value(connection, "SELECT pg_conf_load_time()") == before:
+    while citus_sql.fetch_value(connection, "SELECT pg_conf_load_time()") == before:
         if time.monotonic() > until:
             raise RuntimeError("[CITUS_RELOAD_TIMEOUT] The server did not reload its configuration; check its log")
         time.sleep(0.05)
@@ -157,7 +162,7 @@ def _wait_ready(want: Want, have: Have):
     until = time.monotonic() + READY_SECONDS
     while True:
         try:
-            with server(want, have):
+            with connect_local(want, have):
                 return
         except (citus_sql.Error, citus_sql.Absent) as error:
             if time.monotonic() > until:

@@ -8,20 +8,24 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server import s
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Request, Running, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import folder, observe, wrong
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import notes, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
+    config_dir,
+    find_host_problems,
+    observe,
+)
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, plan
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused, Unusable
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
 # Expected errors while inspecting or changing a node.
-FAILURES = (Refused, Unusable, RuntimeError, OSError, citus_sql.Error, citus_sql.Absent, TimeoutExpired)
+FAILURES = (Refused, ConfigRejected, RuntimeError, OSError, citus_sql.Error, citus_sql.Absent, TimeoutExpired)
 # pg_settings.context of settings that need a restart.
 AT_START = "postmaster"
 
 
-def wanted(params, have: Have) -> Want:
+def build_desired_state(params, have: Have) -> Want:
     """Return the desired state, including the settings computed for this host."""
     machine = {"memory_mb": have["facts"]["memory_mb"], "cores": have["facts"]["cores"]}
     cluster = {
@@ -29,24 +33,24 @@ def wanted(params, have: Have) -> Want:
     }
     # Before the installation, assume the newest minor release.
     cluster["version"] = have["version"] or (int(params["version"]), 99)
-    settings = citus_settings.merged(machine, cluster, params["layers"])
-    conf = {**params["conf"], "content": params["conf"]["content"] + citus_settings.text(settings)}
+    settings = citus_settings.merge_layers(machine, cluster, params["layers"])
+    conf = {**params["conf"], "content": params["conf"]["content"] + citus_settings.render_settings(settings)}
     more = {"conf": conf, "settings": settings, "restart": params["phase"] == "restart"}
     return typing.cast("Want", {**params, **more})
 
 
-def look(params) -> tuple[Want, Have]:
+def inspect_node(params) -> tuple[Want, Have]:
     """Return (desired state, observed state)."""
-    merged, _secret = files.revealed(params["files"])
+    merged, _secret = files.merge_secret_content(params["files"])
     params = {**params, "files": merged, "database": {**params["database"], "password": params["password"]}}
     rotates = params["phase"] in ("observe", "change")
-    request: Request = typing.cast("Request", {**params, "tls": certificate.of_phase(params["tls"], rotates)})
+    request: Request = typing.cast("Request", {**params, "tls": certificate.restrict_to_phase(params["tls"], rotates)})
     have = observe(request)
-    want = wanted(params, have)
+    want = build_desired_state(params, have)
     on_disk = have["files"][want["conf"]["path"]]
     if have["running"] and have["data"]["is_initialized"] and on_disk and on_disk["text"] != want["conf"]["content"]:
         names = _find_restart_settings(want, have["running"], on_disk["text"] or "")
-        have["meant"] = citus_server_candidate.meaning(want, names)
+        have["meant"] = citus_server_candidate.validate_settings(want, names)
     return want, have
 
 
@@ -57,27 +61,27 @@ def _find_restart_settings(want: Want, running: Running, text) -> list[str]:
     return sorted(name for name, each in running["settings"].items() if each["context"] == AT_START and name in names)
 
 
-def drift(params):
+def detect_server_drift(params):
     """Return {differs, notes, facts, tls, database, free_bytes, metadata, replaces_data, refused}."""
-    want, have = look({**params, "phase": "observe", "upgrades": {}})
+    want, have = inspect_node({**params, "phase": "observe", "upgrades": {}})
     try:
         steps = plan(want, have)
         guard(steps, STEP_HAZARDS, want, have)
-        found = {"differs": steps != [], "notes": notes(want, have)}
+        found = {"differs": steps != [], "notes": collect_notes(want, have)}
     except Refused as refusal:
         found = {"differs": True, "notes": [], "refused": list(refusal.args)}
     return {
         **found,
         "metadata": have["metadata"],
         "replaces_data": not have["exists"] and bool(have["configured_data"] or have["data"]["has_databases"]),
-        "facts": {**have["facts"], "version": have["version"], "wrong": wrong(want)},
+        "facts": {**have["facts"], "version": have["version"], "wrong": find_host_problems(want)},
         "tls": have["tls"],
         "database": have["database"] or {"exists": False, "owner": None, "role": None, "extensions": {}},
         "free_bytes": have["free_bytes"],
     }
 
 
-def sentence(error, params):
+def format_node_error(error, params):
     """Return the message for an error on a node, with its configuration directory."""
-    code, text = code_of(citus_sql.coded_message(error)), text_of(error)
-    return f"[{code}] {text[:1].upper()}{text[1:]}. The configuration directory is {folder(params)}."
+    code, text = code_of(citus_sql.format_coded_error(error)), text_of(error)
+    return f"[{code}] {text[:1].upper()}{text[1:]}. The configuration directory is {config_dir(params)}."

@@ -18,18 +18,24 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract
     Request,
     Running,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, folders, libraries, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import (
+    certificate,
+    directories,
+    files,
+    libraries,
+    systemd,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import postgresql
 
 ETC, SOCKETS, USER = "/etc/postgresql", "/var/run/postgresql", "postgres"
 
 
-def unit(want: Request) -> str:
+def unit_name(want: Request) -> str:
     return f"postgresql@{want['version']}-{want['cluster']}.service"
 
 
-def folder(want: Request) -> str:
+def config_dir(want: Request) -> str:
     """Return the cluster's configuration directory."""
     return f"{ETC}/{want['version']}/{want['cluster']}"
 
@@ -39,8 +45,8 @@ def observe(want: Request) -> Have:
     facts = machine.observe(want["packages"], want["other_files"], want.get("claims"))
     paths = [want["conf"]["path"], *[file["path"] for file in want["files"]]]
     data = data_directory.observe(want["data_dir"])
-    clusters = postgresql.observe(f"{folder(want)}/postgresql.conf")
-    configured = data_directory.observe(clusters[0]["folder"] or want["data_dir"]) if clusters else None
+    clusters = postgresql.observe(f"{config_dir(want)}/postgresql.conf")
+    configured = data_directory.observe(clusters[0]["directory"] or want["data_dir"]) if clusters else None
     have: Have = {
         "facts": facts,
         "version": installed_version(want["version"]),
@@ -49,7 +55,7 @@ def observe(want: Request) -> Have:
         "configured_data": configured,
         "metadata": membership.EMPTY,
         "files": files.observe(paths),
-        "unit": systemd.observe(unit(want)),
+        "unit": systemd.observe(unit_name(want)),
         "tls": certificate.observe(want["tls"]),
         "free_bytes": _free_bytes(want["data_dir"]),
         "running": None,
@@ -60,37 +66,39 @@ def observe(want: Request) -> Have:
     }
     if not have["exists"]:
         # Leftover configuration files are moved away when the cluster is created.
-        have["files"].update({path: None for path in paths if path.startswith(f"{folder(want)}/")})
+        have["files"].update({path: None for path in paths if path.startswith(f"{config_dir(want)}/")})
     elif have["unit"]["active"] in ("active", "reloading"):
-        with server(want, have) as connection:
+        with connect_local(want, have) as connection:
             running = have["running"] = _inspect_running_server(connection)
             database = have["database"] = _inspect_database(connection, want["database"])
         if database["exists"]:
-            with server(want, have, want["database"]["name"]) as connection:
+            with connect_local(want, have, want["database"]["name"]) as connection:
                 database["extensions"], database["library"] = _inspect_extensions(connection)
                 have["metadata"] = read_metadata(connection)
-        have["unread"] = files.newer(paths, running["loaded"]) or certificate.unread(want["tls"], running["loaded"])
+        have["unread"] = files.is_any_modified_after(paths, running["loaded"]) or certificate.has_unloaded_changes(
+            want["tls"], running["loaded"]
+        )
         have["versions"] = _collect_versions(want, have, running, database)
     elif configured != data or data["has_databases"]:
         have["metadata"] = None
     return have
 
 
-def wrong(want: Request) -> list[str]:
+def find_host_problems(want: Request) -> list[str]:
     """Return errors for an inaccessible data directory and for missing Python libraries."""
-    text = folders.closed_to(want["data_dir"], USER)
+    text = directories.explain_inaccessible_parent(want["data_dir"], USER)
     found = (
         [f"[CITUS_DATA_DIR_INACCESSIBLE] citus_data_dir: {text}; grant access (chmod o+x), or set another path"]
         if text
         else []
     )
     packages = ["python3-psycopg2", "python3-cryptography"]
-    return found + libraries.lacking(["psycopg2", "cryptography"], packages)
+    return found + libraries.check_libraries(["psycopg2", "cryptography"], packages)
 
 
-def server(want: Request, have: Have, database="postgres"):
+def connect_local(want: Request, have: Have, database="postgres"):
     """Return a context manager that yields a connection to the local server and closes it."""
-    connection_args = {"port": port_on_disk(want, have), "socket_dir": SOCKETS, "user": USER, "database": database}
+    connection_args = {"port": find_current_port(want, have), "socket_dir": SOCKETS, "user": USER, "database": database}
     return contextlib.closing(citus_sql.connect({**connection_args, **citus_sql.OBSERVE_TIMEOUT}))
 
 
@@ -112,7 +120,7 @@ def installed_version(major) -> tuple[int, int] | None:
     return (int(found[1]), int(found[2])) if found else (int(major), 0)
 
 
-def port_on_disk(want: Request, have: Have) -> int:
+def find_current_port(want: Request, have: Have) -> int:
     """Return the server's current port, which differs from the requested one until a restart."""
     on_disk = have["files"].get(want["conf"]["path"])
     text = (on_disk["text"] if on_disk else None) or ""
@@ -132,12 +140,12 @@ def _read_postmaster_port(want: Request):
 
 
 def _inspect_running_server(connection) -> Running:
-    rows = citus_sql.rows(
+    rows = citus_sql.fetch_rows(
         connection,
         "SELECT name, setting, unit, context, pending_restart, source, sourcefile, "
         "current_setting(name, true) AS shown FROM pg_settings",
     )
-    [state] = citus_sql.rows(
+    [state] = citus_sql.fetch_rows(
         connection, "SELECT pg_is_in_recovery() AS standby, extract(epoch FROM pg_conf_load_time())::float8 AS loaded"
     )
     return {
@@ -153,10 +161,10 @@ def _inspect_database(connection, want: Database) -> FoundDatabase:
 
     `role` is the result of roles.determine_state(). `observers` are Cistern's monitoring roles.
     """
-    databases = citus_sql.rows(
+    databases = citus_sql.fetch_rows(
         connection, "SELECT pg_get_userbyid(datdba) AS owner FROM pg_database WHERE datname = %s", [want["name"]]
     )
-    observers = citus_sql.rows(
+    observers = citus_sql.fetch_rows(
         connection,
         "SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND rolname LIKE 'cistern-%' "
         "AND pg_has_role(oid, 'pg_monitor', 'MEMBER')",
@@ -164,20 +172,22 @@ def _inspect_database(connection, want: Database) -> FoundDatabase:
     return {
         "exists": bool(databases),
         "owner": databases[0]["owner"] if databases else None,
-        "role": citus_roles.state(want["roles"], citus_roles.observe(connection, want["roles"], want["password"])),
+        "role": citus_roles.determine_state(
+            want["roles"], citus_roles.observe(connection, want["roles"], want["password"])
+        ),
         "observers": [row["name"] for row in observers],
     }
 
 
 def _inspect_extensions(connection) -> tuple[dict, str]:
-    rows = citus_sql.rows(
+    rows = citus_sql.fetch_rows(
         connection,
         "SELECT name, installed_version AS has, default_version AS offers FROM pg_available_extensions "
         "WHERE name IN ('citus', 'citus_columnar')",
     )
     found = {row["name"]: {"has": row["has"], "offers": row["offers"]} for row in rows}
     has_citus = found.get("citus", {}).get("has")
-    return found, citus_sql.value(connection, "SELECT citus_version()") if has_citus else ""
+    return found, citus_sql.fetch_value(connection, "SELECT citus_version()") if has_citus else ""
 
 
 def _collect_versions(
@@ -188,17 +198,19 @@ def _collect_versions(
     In check mode, a pending upgrade counts as installed.
     """
     upgrades = {name: upgrade["gets"] for name, upgrade in want["upgrades"].items()}
-    server_version = release(upgrades.get(f"postgresql-{want['version']}")) or ".".join(map(str, have["version"] or ()))
+    server_version = parse_upstream_version(upgrades.get(f"postgresql-{want['version']}")) or ".".join(
+        map(str, have["version"] or ())
+    )
     found = {"postgresql": (running["version"], server_version)}
-    library = release((database.get("library") or "").removeprefix("Citus "))
+    library = parse_upstream_version((database.get("library") or "").removeprefix("Citus "))
     for name, package in have["facts"]["packages"].items():
-        installed = release(upgrades.get(name, package["version"]))
+        installed = parse_upstream_version(upgrades.get(name, package["version"]))
         if library and installed and name.startswith(f"postgresql-{want['version']}-citus"):
             found["citus"] = (library, installed)
     return found
 
 
-def release(version):
+def parse_upstream_version(version):
     """Return the upstream part of a package version: 13.2.1 for 13.2.1.citus-1, and 15.20 for 15.20-0+deb12u1."""
     found = re.match(r"(?:\d+:)?(\d+(?:\.\d+)*)", version or "")
     return found[1] if found else ""

@@ -1,12 +1,12 @@
 """Plan the steps that make a node's PostgreSQL server match the inventory. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Running, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import spelled
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import format_value
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
 # {pg_settings.source: (origin, remedy)} for values that do not come from a configuration file.
-ELSEWHERE = {
+NON_FILE_SOURCES = {
     "command line": ("the server's command line", "remove it from pg_ctl.conf"),
     "database": ("a setting of database postgres", "ALTER DATABASE postgres RESET {name}"),
     "user": ("a setting of role postgres", "ALTER ROLE postgres RESET {name}"),
@@ -37,19 +37,19 @@ def plan(want: Want, have: Have) -> list[Step]:
     steps += [
         {"do": "remove" if file.get("absent") else "write", "path": file["path"]}
         for file in [*want["files"], want["conf"]]
-        if files.differs(file, have["files"].get(file["path"]))
+        if files.list_differences(file, have["files"].get(file["path"]))
     ]
     if running is None:
         return [*steps, {"do": "start"}]
     if steps or have["unread"]:
         steps.append({"do": "reload"})
-    why = restarts(want, have, running)
+    why = find_restart_reasons(want, have, running)
     if why:
         steps.append({"do": "restart" if want["restart"] else "report", "why": why})
     return steps
 
 
-def restarts(want: Want, have: Have, running: Running) -> list[str]:
+def find_restart_reasons(want: Want, have: Have, running: Running) -> list[str]:
     """Return the reasons why the server needs a restart, as short phrases."""
     settings, new_values = running["settings"], have["meant"]
     reasons = []
@@ -60,7 +60,7 @@ def restarts(want: Want, have: Have, running: Running) -> list[str]:
             # A restart would apply the same override. collect_notes() reports it.
             continue
         if name in want["settings"]:
-            reasons.append(f"{name}: {known['shown']} -> {spelled(want['settings'][name])}")
+            reasons.append(f"{name}: {known['shown']} -> {format_value(want['settings'][name])}")
         else:
             reasons.append(f"{name} is no longer {known['shown']}")
     # Packages may also have been upgraded outside Cistern.
@@ -91,15 +91,15 @@ def describe(step: Step, want: Want) -> str:
     return messages[step["do"]]
 
 
-def notes(want: Want, have: Have) -> list[str]:
+def collect_notes(want: Want, have: Have) -> list[str]:
     """Return a warning for each managed setting that another source overrides."""
     found = []
     settings = have["running"]["settings"] if have["running"] else {}
     for name in sorted(set(want["settings"]) & set(settings)):
         known = settings[name]
         origin, remedy = known.get("sourcefile"), "remove it from that file"
-        if known.get("source") in ELSEWHERE:
-            origin, remedy = ELSEWHERE[known["source"]]
+        if known.get("source") in NON_FILE_SOURCES:
+            origin, remedy = NON_FILE_SOURCES[known["source"]]
         elif origin and origin.endswith("postgresql.auto.conf"):
             remedy = "ALTER SYSTEM RESET {name}"
         if origin not in (None, want["conf"]["path"]):

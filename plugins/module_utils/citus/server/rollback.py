@@ -7,7 +7,7 @@ import contextlib
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import folder
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import config_dir
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 
 
@@ -34,7 +34,7 @@ def restore(want: Want, have: Have) -> bool:
     restored = False
     for file in want["files"]:
         found = have["files"][file["path"]]
-        if file["path"].startswith(f"{folder(want)}/") and found and found["text"] != file["content"]:
+        if file["path"].startswith(f"{config_dir(want)}/") and found and found["text"] != file["content"]:
             files.write({**file, "content": found["text"]})
             restored = True
     if os.path.exists(_copy_path(want)):

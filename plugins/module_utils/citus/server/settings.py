@@ -11,9 +11,9 @@ import re
 # (CVE-2026-6471, August 2026). Older servers do not start with that setting.
 PLUGIN_LIST_SINCE = {14: 24, 15: 19, 16: 15, 17: 11, 18: 6}
 # The minimum connection pool between two nodes, and the target total of all pools to one node.
-LEAST_POOL, MOST_INTERNAL = 20, 1000
+MIN_POOL_SIZE, MAX_INTERNAL_CONNECTIONS = 20, 1000
 # Size settings for this many nodes, doubling as needed, so that adding a node rarely restarts the others.
-LEAST_ROOM = 8
+MIN_NODE_CAPACITY = 8
 # Connections for operators, monitoring and Cistern.
 RESERVED = 10
 # Concurrent shard moves: citus.max_background_task_executors.
@@ -21,12 +21,12 @@ MOVES = 4
 GB = 1024
 
 
-def settings(machine, cluster):
+def compute_settings(machine, cluster):
     """Return {name: value} of the baseline and the managed settings, without inventory overrides."""
-    return {**baseline(machine, cluster), **computed(cluster)}
+    return {**compute_baseline(machine, cluster), **compute_managed(cluster)}
 
 
-def computed(cluster):
+def compute_managed(cluster):
     """Return the managed settings, which a cluster node requires and the inventory cannot override."""
     tls = cluster["tls"]
     found = {
@@ -47,23 +47,23 @@ def computed(cluster):
     }
     if cluster["archive_command"]:
         found.update(archive_mode=True, archive_command=cluster["archive_command"])
-    if allows_plugins(cluster["version"]):
+    if has_plugin_allowlist(cluster["version"]):
         found["output_plugin_libraries"] = "pgoutput, test_decoding, citus"
     return found
 
 
-def allows_plugins(version):
+def has_plugin_allowlist(version):
     """Whether a server of version (major, minor) supports output_plugin_libraries."""
     major, minor = version
     return minor >= PLUGIN_LIST_SINCE[major] if major in PLUGIN_LIST_SINCE else major > max(PLUGIN_LIST_SINCE)
 
 
-def baseline(machine, cluster):
+def compute_baseline(machine, cluster):
     """Return the default settings, which the inventory may override."""
     return {
         "shared_preload_libraries": "citus",
-        **_compute_memory(machine["memory_mb"], connections(cluster)["max_connections"]),
-        **connections(cluster),
+        **_compute_memory(machine["memory_mb"], compute_connections(cluster)["max_connections"]),
+        **compute_connections(cluster),
         **_compute_workers(machine["cores"], cluster["nodes"]),
         "checkpoint_completion_target": 0.9,
         "max_wal_size": "4GB",
@@ -89,14 +89,14 @@ def _compute_memory(total, clients):
     }
 
 
-def connections(cluster):
+def compute_connections(cluster):
     """Return the connection limits for the cluster's size.
 
     Any node can accept clients and open a connection pool to every node. Each node therefore needs connections for its
     own clients, for the pools of all nodes including itself, and for operators.
     """
-    nodes, clients = room(cluster["nodes"]), cluster["clients"]
-    pool = max(LEAST_POOL, min(clients, MOST_INTERNAL // nodes))
+    nodes, clients = round_up_node_count(cluster["nodes"]), cluster["clients"]
+    pool = max(MIN_POOL_SIZE, min(clients, MAX_INTERNAL_CONNECTIONS // nodes))
     max_connections = clients + nodes * pool + RESERVED
     return {
         "max_connections": max_connections,
@@ -110,9 +110,9 @@ def connections(cluster):
     }
 
 
-def room(nodes):
+def round_up_node_count(nodes):
     """Round the node count up to the capacity for which the settings are sized."""
-    found = LEAST_ROOM
+    found = MIN_NODE_CAPACITY
     while found < nodes:
         found *= 2
     return found
@@ -120,7 +120,7 @@ def room(nodes):
 
 def _compute_workers(cores, nodes):
     """Return the background worker settings for parallel queries and shard moves."""
-    slots = 10 + MOVES * room(nodes)
+    slots = 10 + MOVES * round_up_node_count(nodes)
     return {
         "max_parallel_workers": max(2, cores),
         "max_parallel_workers_per_gather": max(1, min(4, cores // 2)),
@@ -140,21 +140,21 @@ def _format_megabytes(megabytes):
 # -- Inventory overrides and file syntax
 
 
-def merged(machine, cluster, layers):
+def merge_layers(machine, cluster, layers):
     """Apply the inventory layers to the baseline. None removes a setting; managed settings cannot be overridden."""
-    found = baseline(machine, cluster)
+    found = compute_baseline(machine, cluster)
     for layer in layers:
         found.update(layer)
-    found.update(computed(cluster))
+    found.update(compute_managed(cluster))
     return {name: value for name, value in found.items() if value is not None}
 
 
-def text(values):
+def render_settings(values):
     """Render settings in postgresql.conf syntax, sorted by name for stable diffs."""
-    return "".join(f"{name} = {quoted(value)}\n" for name, value in sorted(values.items()))
+    return "".join(f"{name} = {quote_value(value)}\n" for name, value in sorted(values.items()))
 
 
-def spelled(value):
+def format_value(value):
     """Convert an inventory value to PostgreSQL's syntax, without quotes."""
     if isinstance(value, bool):
         return "on" if value else "off"
@@ -163,9 +163,9 @@ def spelled(value):
     return str(value)
 
 
-def quoted(value):
+def quote_value(value):
     """Format a value for postgresql.conf, in quotes unless it is a number or a single word."""
-    text = spelled(value)
+    text = format_value(value)
     if re.fullmatch(r"-?\d+(\.\d+)?|[a-z_]+", text):
         return text
     escaped = text.replace("\\", "\\\\").replace("'", "''")

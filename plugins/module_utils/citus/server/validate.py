@@ -8,14 +8,14 @@ import subprocess
 import tempfile
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, folder
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, config_dir
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 
 # Files in the data directory that `postgres -C` reads.
-OF_DATA = ("PG_VERSION", "postgresql.auto.conf", "global/pg_control")
+CONTROL_FILES = ("PG_VERSION", "postgresql.auto.conf", "global/pg_control")
 
 
-def meaning(want: Want, names) -> dict[str, str]:
+def validate_settings(want: Want, names) -> dict[str, str]:
     """Return {name: new value in pg_settings format} for `names`. Raise Unusable if the server rejects the settings.
 
     This also loads the preloaded libraries, which detects an incompatible library before a restart.
@@ -30,7 +30,7 @@ def meaning(want: Want, names) -> dict[str, str]:
 def _query(command, name):
     done = subprocess.run([*command, "-C", name], capture_output=True, text=True, check=False, cwd="/", timeout=120)
     if done.returncode:
-        raise Unusable(f"[CITUS_CONFIG_REJECTED] {_summarize_errors(done.stderr)}")
+        raise ConfigRejected(f"[CITUS_CONFIG_REJECTED] {_summarize_errors(done.stderr)}")
     return done.stdout.strip()
 
 
@@ -39,15 +39,15 @@ def _stage_candidate(want: Want):
     """Yield a postgres command line that uses temporary copies of the new configuration and the control files."""
     work = tempfile.mkdtemp(prefix="cistern-postgres-")
     try:
-        shutil.copytree(folder(want), f"{work}/conf")
-        path = f"{work}/conf{want['conf']['path'].removeprefix(folder(want))}"
+        shutil.copytree(config_dir(want), f"{work}/conf")
+        path = f"{work}/conf{want['conf']['path'].removeprefix(config_dir(want))}"
         os.makedirs(os.path.dirname(path), exist_ok=True)
         with open(path, "w", encoding="utf-8") as file:
             file.write(want["conf"]["content"] or "")
         # Citus creates a directory in base/ when it is loaded.
         for name in ("base", "global"):
             os.makedirs(f"{work}/data/{name}")
-        for name in OF_DATA:
+        for name in CONTROL_FILES:
             if os.path.exists(f"{want['data_dir']}/{name}"):
                 shutil.copy(f"{want['data_dir']}/{name}", f"{work}/data/{name}")
         _chown_to_postgres(work)
@@ -62,7 +62,7 @@ def _stage_candidate(want: Want):
 
 def _chown_to_postgres(work):
     owner = pwd.getpwnam(USER)
-    for path, _folders, names in os.walk(work):
+    for path, _directories, names in os.walk(work):
         for each in [path, *[f"{path}/{name}" for name in names]]:
             os.chown(each, owner.pw_uid, owner.pw_gid)
     os.chmod(f"{work}/data", 0o700)

@@ -5,7 +5,7 @@ import contextlib
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables import observe as citus_table_state
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Have
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import notes, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import collect_notes, plan
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
 
@@ -19,11 +19,11 @@ def observe(connection) -> Have:
     return have
 
 
-def drift(params):
+def detect_table_drift(params):
     """Return {differs, notes}. Errors count as drift, so that citus_table reports them."""
     try:
         with contextlib.closing(citus_sql.connect({**params, **citus_sql.OBSERVE_TIMEOUT})) as connection:
             have = observe(connection)
-        return {"differs": bool(plan(params["tables"], have)), "notes": notes(params["tables"], have)}
+        return {"differs": bool(plan(params["tables"], have)), "notes": collect_notes(params["tables"], have)}
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Refused, OSError, RuntimeError):
         return {"differs": True, "notes": []}

@@ -1,10 +1,12 @@
 """Check unique and foreign keys before tables are distributed, and order the tables by their dependencies. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.client import short
+from ansible_collections.cistern.core.plugins.module_utils.citus.client import strip_public_schema
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Key, Table
 
 
-def problems(pending: dict[str, Table], tables: dict[str, Table], groups: dict[str, Group], have: Have) -> list[str]:
+def find_key_problems(
+    pending: dict[str, Table], tables: dict[str, Table], groups: dict[str, Group], have: Have
+) -> list[str]:
     """Return the problems with columns and keys that prevent distributing the `pending` tables."""
     found = []
     for name, table in pending.items():
@@ -21,7 +23,8 @@ def problems(pending: dict[str, Table], tables: dict[str, Table], groups: dict[s
     cycle = _find_cycle(pending, have)
     if cycle and not found:
         found.append(
-            f"[CITUS_FK_CYCLE] the foreign keys of {', '.join(short(name) for name in cycle)} form a cycle; drop one "
+            f"[CITUS_FK_CYCLE] the foreign keys of {', '.join(strip_public_schema(name) for name in cycle)} "
+            "form a cycle; drop one "
             "of them, rerun, and add it back"
         )
     return found
@@ -31,7 +34,7 @@ def _check_columns(name, table: Table, tables: dict[str, Table], groups: dict[st
     current = have["tables"][name]
     if table["column"] not in current["columns"]:
         yield (
-            f"[CITUS_COLUMN_NOT_FOUND] {short(name)} has no column {table['column']}; its columns are "
+            f"[CITUS_COLUMN_NOT_FOUND] {strip_public_schema(name)} has no column {table['column']}; its columns are "
             f"{', '.join(current['columns'])}"
         )
         return
@@ -39,7 +42,7 @@ def _check_columns(name, table: Table, tables: dict[str, Table], groups: dict[st
         if table["column"] not in key["columns"]:
             kind = "primary key" if key["primary"] else "unique index"
             yield (
-                f"[CITUS_KEY_LACKS_DISTRIBUTION_COLUMN] the {kind} {key['name']} of {short(name)} "
+                f"[CITUS_KEY_LACKS_DISTRIBUTION_COLUMN] the {kind} {key['name']} of {strip_public_schema(name)} "
                 f"({', '.join(key['columns'])}) lacks the distribution column; change it to "
                 f"({', '.join([table['column'], *key['columns']])})"
             )
@@ -53,7 +56,8 @@ def _check_columns(name, table: Table, tables: dict[str, Table], groups: dict[st
         kinds = current["columns"][table["column"]], other_table["columns"].get(column)
         if kinds[1] and kinds[0] != kinds[1]:
             yield (
-                f"[CITUS_COLOCATION_TYPE_MISMATCH] {short(name)} cannot be colocated with {short(other)}: "
+                f"[CITUS_COLOCATION_TYPE_MISMATCH] {strip_public_schema(name)} cannot be colocated with "
+                f"{strip_public_schema(other)}: "
                 f"{table['column']} is {kinds[0]} and {column} is {kinds[1]}, but they must have the same type"
             )
             return
@@ -73,14 +77,15 @@ def _check_foreign_key(
     one, other = key["table"], key["to"]
     if one == other or (one not in pending and other not in pending):
         return
-    link = f"{short(one)} references {short(other)} ({key['name']})"
+    link = f"{strip_public_schema(one)} references {strip_public_schema(other)} ({key['name']})"
     kinds = _final_type(one, tables, have), _final_type(other, tables, have)
     if kinds == ("distributed", "distributed"):
         if any(groups[name]["default"] for name in (one, other) if name in groups):
             return
         if one in groups and other in groups and groups[one]["head"] != groups[other]["head"]:
             yield (
-                f"[CITUS_FK_NOT_COLOCATED] {link}, but they are not colocated; set colocate_with: {short(other)}, or "
+                f"[CITUS_FK_NOT_COLOCATED] {link}, but they are not colocated; set colocate_with: "
+                f"{strip_public_schema(other)}, or "
                 "drop the key"
             )
         elif not _has_distribution_columns(key, tables, have):
@@ -109,14 +114,14 @@ def _check_foreign_key(
         )
 
 
-def literal(text):
+def quote_literal(text):
     """Quote a string as an SQL literal, for statements suggested in messages."""
     return "'" + text.replace("'", "''") + "'"
 
 
-def as_argument(name, have: Have):
+def quote_regclass(name, have: Have):
     """Return a table's quoted name as an SQL literal, for use as a regclass argument."""
-    return literal(have["tables"][name]["quoted"])
+    return quote_literal(have["tables"][name]["quoted"])
 
 
 def _has_distribution_columns(key: Key, tables: dict[str, Table], have: Have):
@@ -130,8 +135,9 @@ def _check_managed_local(name, have: Have):
     """Yield an error for a Citus-managed local table. A foreign key to a reference table converts a table to one."""
     if have["tables"][name]["managed"] and _find_linked_tables(name, have) != {name}:
         yield (
-            f"[CITUS_TABLE_IS_MANAGED_LOCAL] {short(name)} is a Citus-managed local table because of a foreign key; "
-            f"run SELECT undistribute_table({as_argument(name, have)}, cascade_via_foreign_keys := true), then rerun"
+            f"[CITUS_TABLE_IS_MANAGED_LOCAL] {strip_public_schema(name)} is a Citus-managed local table because "
+            "of a foreign key; "
+            f"run SELECT undistribute_table({quote_regclass(name, have)}, cascade_via_foreign_keys := true), then rerun"
         )
 
 
@@ -147,7 +153,7 @@ def _find_linked_tables(name, have: Have):
     return found
 
 
-def settings(name, pending: dict[str, Table], have: Have) -> dict[str, str]:
+def choose_session_settings(name, pending: dict[str, Table], have: Have) -> dict[str, str]:
     """Return the session settings needed to distribute a table with its foreign keys."""
     referencing = [key["table"] for key in have["keys"] if key["to"] == name and key["table"] not in pending]
     has_local_referrer = any(have["tables"][each]["type"] == "local" for each in referencing)
@@ -166,7 +172,7 @@ def _find_dependencies(name, pending: dict[str, Table], have: Have):
     return (needs & set(pending)) - {name}
 
 
-def order(pending: dict[str, Table], have: Have) -> list[str]:
+def sort_by_dependencies(pending: dict[str, Table], have: Have) -> list[str]:
     """Return the tables in dependency order, otherwise reference tables first. Tables in a cycle are omitted."""
     done: list = []
     remaining = sorted(pending, key=lambda name: pending[name]["type"] != "reference")
@@ -180,5 +186,5 @@ def order(pending: dict[str, Table], have: Have) -> list[str]:
 
 
 def _find_cycle(pending: dict[str, Table], have: Have):
-    done = order(pending, have)
+    done = sort_by_dependencies(pending, have)
     return [name for name in pending if name not in done]

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract
 _TABLES = f"""
 SELECT n.nspname || '.' || c.relname AS name, c.oid::bigint, pg_catalog.format('%I.%I', n.nspname, c.relname) AS quoted,
     c.relkind::text, pg_catalog.pg_relation_size(c.oid) AS bytes,
-    (c.relkind = 'p' OR {citus_cluster.IDENTIFIED}) AS identified,
+    (c.relkind = 'p' OR {citus_cluster.HAS_REPLICA_IDENTITY}) AS identified,
     (SELECT pn.nspname || '.' || pc.relname FROM pg_catalog.pg_inherits h JOIN pg_catalog.pg_class pc
         ON pc.oid = h.inhparent JOIN pg_catalog.pg_namespace pn ON pn.oid = pc.relnamespace
         WHERE h.inhrelid = c.oid AND c.relispartition) AS partition_of,
@@ -43,14 +43,14 @@ WHERE contype = 'f' AND conparentid = 0 AND conrelid = ANY (%s::oid[]) AND confr
 
 def observe(connection) -> Have:
     """Return {group, tables, keys}."""
-    have = citus_cluster.identity(connection)
-    found = citus_sql.rows(connection, _TABLES)
-    tables = {row["name"]: _table(row) for row in found}
+    have = citus_cluster.identify_server(connection)
+    found = citus_sql.fetch_rows(connection, _TABLES)
+    tables = {row["name"]: _parse_table(row) for row in found}
     names = {row["oid"]: row["name"] for row in found}
     numbers = list(names)
-    for row in citus_sql.rows(connection, _COLUMNS, (numbers,)):
+    for row in citus_sql.fetch_rows(connection, _COLUMNS, (numbers,)):
         tables[names[row["oid"]]]["columns"][row["name"]] = row["type"]
-    for row in citus_sql.rows(connection, _UNIQUE, (numbers,)):
+    for row in citus_sql.fetch_rows(connection, _UNIQUE, (numbers,)):
         unique: Unique = {"name": row["name"], "primary": row["primary"], "columns": row["columns"]}
         tables[names[row["oid"]]]["unique"].append(unique)
     keys: list[Key] = [
@@ -61,12 +61,12 @@ def observe(connection) -> Have:
             "columns": row["columns"],
             "to_columns": row["to_columns"],
         }
-        for row in citus_sql.rows(connection, _FOREIGN, (numbers, numbers))
+        for row in citus_sql.fetch_rows(connection, _FOREIGN, (numbers, numbers))
     ]
     return {**have, "tables": tables, "keys": keys}
 
 
-def _table(row) -> Found:
+def _parse_table(row) -> Found:
     return {
         "oid": row["oid"],
         "quoted": row["quoted"],

@@ -2,17 +2,17 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.client import short
+from ansible_collections.cistern.core.plugins.module_utils.citus.client import strip_public_schema
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables import keys as citus_table_keys
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables import validate
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Step, Table, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.keys import as_argument, literal
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import full
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.keys import quote_literal, quote_regclass
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_name
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import nearest
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import find_closest
 
 # Citus's keywords for colocate_with. Any other value names a table or a colocation group.
 DEFAULT, ALONE = "default", "none"
@@ -33,7 +33,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         for name, table in existing.items()
         if have["tables"][name]["type"] == "local" and table["type"] != "local"
     }
-    problems += citus_table_keys.problems(pending, tables, groups, have)
+    problems += citus_table_keys.find_key_problems(pending, tables, groups, have)
     if problems:
         raise Refused(*problems)
     return list(_build_steps(pending, groups, have))
@@ -41,11 +41,11 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 def _normalize_tables(want: Want) -> dict[str, Table]:
     """Return {qualified name: table} with defaults applied. Raise Refused with all validation errors."""
-    problems = [with_context("citus_tables", text) for text in validate.problems(want)]
+    problems = [with_context("citus_tables", text) for text in validate.validate_tables(want)]
     if problems:
         raise Refused(*problems)
     defaults: Table = {"type": "distributed", "column": None, "colocate_with": None, "shard_count": None}
-    return {full(name): typing.cast("Table", {**defaults, **table}) for name, table in want.items()}
+    return {qualify_name(name): typing.cast("Table", {**defaults, **table}) for name, table in want.items()}
 
 
 def _build_groups(tables: dict[str, Table], have: Have) -> dict[str, Group]:
@@ -58,7 +58,7 @@ def _build_groups(tables: dict[str, Table], have: Have) -> dict[str, Group]:
         _refuse_typo(head, members, distributed)
         counts = sorted({count for each in members if (count := distributed[each]["shard_count"])})
         if len(counts) > 1:
-            found = ", ".join(short(each) for each in members)
+            found = ", ".join(strip_public_schema(each) for each in members)
             raise Refused(
                 f"[CITUS_SHARD_COUNT_CONFLICT] citus_tables: {found} are colocated and need the same shard_count, but "
                 f"have {counts}"
@@ -75,24 +75,29 @@ def _resolve_colocation(name, distributed, tables: dict[str, Table], have: Have)
         to = distributed[seen[-1]]["colocate_with"] or DEFAULT
         if to in (DEFAULT, ALONE):
             return seen[-1]
-        where = f"citus_tables.{short(seen[-1])}.colocate_with"
-        if full(to) in tables and full(to) not in distributed:
+        where = f"citus_tables.{strip_public_schema(seen[-1])}.colocate_with"
+        if qualify_name(to) in tables and qualify_name(to) not in distributed:
             raise Refused(
-                f"[CITUS_COLOCATION_TARGET_NOT_DISTRIBUTED] {where} is {to}, a {tables[full(to)]['type']} table; only "
+                f"[CITUS_COLOCATION_TARGET_NOT_DISTRIBUTED] {where} is {to}, a "
+                f"{tables[qualify_name(to)]['type']} table; only "
                 "distributed tables can be colocated"
             )
-        if full(to) in seen:
-            raise Refused(f"[CITUS_COLOCATION_CYCLE] {where} forms a cycle: {', '.join(short(each) for each in seen)}")
-        if full(to) not in distributed:
-            return full(to) if _is_distributed(full(to), have) else to
-        seen.append(full(to))
+        if qualify_name(to) in seen:
+            raise Refused(
+                f"[CITUS_COLOCATION_CYCLE] {where} forms a cycle: "
+                f"{', '.join(strip_public_schema(each) for each in seen)}"
+            )
+        if qualify_name(to) not in distributed:
+            return qualify_name(to) if _is_distributed(qualify_name(to), have) else to
+        seen.append(qualify_name(to))
 
 
 def _refuse_typo(head, members, distributed):
-    near = nearest(head, [short(name) for name in distributed if name not in members], 0.8)
+    near = find_closest(head, [strip_public_schema(name) for name in distributed if name not in members], 0.8)
     if len(members) == 1 and near and head not in distributed:
         raise Refused(
-            f"[CITUS_COLOCATION_TARGET_UNKNOWN] citus_tables.{short(members[0])}.colocate_with is {head}, which is "
+            f"[CITUS_COLOCATION_TARGET_UNKNOWN] citus_tables.{strip_public_schema(members[0])}.colocate_with is "
+            f"{head}, which is "
             f"not a table; did you mean {near}?"
         )
 
@@ -112,21 +117,22 @@ def _find_differences(name, table: Table, groups: dict[str, Group], have: Have):
     current = have["tables"][name]
     if current["partition_of"]:
         yield (
-            f"[CITUS_TABLE_IS_PARTITION] {short(name)} is a partition; declare its parent table "
-            f"{short(current['partition_of'])} instead"
+            f"[CITUS_TABLE_IS_PARTITION] {strip_public_schema(name)} is a partition; declare its parent table "
+            f"{strip_public_schema(current['partition_of'])} instead"
         )
         return
     if current["kind"] == "other":
-        yield f"[CITUS_RELATION_NOT_TABLE] {short(name)} is not a table, so it cannot be distributed"
+        yield f"[CITUS_RELATION_NOT_TABLE] {strip_public_schema(name)} is not a table, so it cannot be distributed"
         return
     if current["type"] == "local":
         return
     if current["type"] != table["type"]:
         again = "" if table["type"] == "local" else ", then rerun"
         kind = {"distributed": f"distributed by {current['column']}"}.get(current["type"], f"a {current['type']} table")
-        undo = f"SELECT undistribute_table({as_argument(name, have)})"
+        undo = f"SELECT undistribute_table({quote_regclass(name, have)})"
         yield (
-            f"[CITUS_TABLE_TYPE_MISMATCH] {short(name)} is {kind}, but is declared as {table['type']}; run "
+            f"[CITUS_TABLE_TYPE_MISMATCH] {strip_public_schema(name)} is {kind}, but is declared as "
+            f"{table['type']}; run "
             f"{undo}{again}"
         )
         return
@@ -134,22 +140,25 @@ def _find_differences(name, table: Table, groups: dict[str, Group], have: Have):
         return
     if current["column"] != table["column"]:
         yield (
-            f"[CITUS_DISTRIBUTION_COLUMN_MISMATCH] {short(name)} is distributed by {current['column']}, but declared "
-            f"with {table['column']}; run SELECT alter_distributed_table({as_argument(name, have)}, "
-            f"distribution_column := {literal(table['column'])})"
+            f"[CITUS_DISTRIBUTION_COLUMN_MISMATCH] {strip_public_schema(name)} is distributed by "
+            f"{current['column']}, but declared "
+            f"with {table['column']}; run SELECT alter_distributed_table({quote_regclass(name, have)}, "
+            f"distribution_column := {quote_literal(table['column'])})"
         )
     group = groups[name]
     first = _find_first_distributed(group["head"], groups, have)
     if name == first and group["shards"] and current["shards"] != group["shards"]:
         yield (
-            f"[CITUS_SHARD_COUNT_MISMATCH] {short(name)} has {current['shards']} shards, but is declared with "
-            f"{group['shards']}; run SELECT alter_distributed_table({as_argument(name, have)}, shard_count := "
+            f"[CITUS_SHARD_COUNT_MISMATCH] {strip_public_schema(name)} has {current['shards']} shards, but is "
+            "declared with "
+            f"{group['shards']}; run SELECT alter_distributed_table({quote_regclass(name, have)}, shard_count := "
             f"{group['shards']}, cascade_to_colocated := true)"
         )
     if name != first and have["tables"][first]["colocation"] != current["colocation"]:
         yield (
-            f"[CITUS_TABLE_NOT_COLOCATED] {short(name)} is not colocated with {short(first)}; run SELECT "
-            f"alter_distributed_table({as_argument(name, have)}, colocate_with := {as_argument(first, have)})"
+            f"[CITUS_TABLE_NOT_COLOCATED] {strip_public_schema(name)} is not colocated with "
+            f"{strip_public_schema(first)}; run SELECT "
+            f"alter_distributed_table({quote_regclass(name, have)}, colocate_with := {quote_regclass(first, have)})"
         )
     elif name == first and not group["default"]:
         yield from _find_unwanted_colocation(name, groups, have)
@@ -162,16 +171,18 @@ def _find_unwanted_colocation(name, groups: dict[str, Group], have: Have):
         same = other and have["tables"][other]["colocation"] == have["tables"][name]["colocation"]
         if same and head != groups[name]["head"] and other > name:
             yield (
-                f"[CITUS_COLOCATION_UNWANTED] {short(other)} is colocated with {short(name)}, but is declared "
-                f"separately; run SELECT alter_distributed_table({as_argument(other, have)}, colocate_with := 'none')"
+                f"[CITUS_COLOCATION_UNWANTED] {strip_public_schema(other)} is colocated with "
+                f"{strip_public_schema(name)}, but is declared "
+                f"separately; run SELECT alter_distributed_table({quote_regclass(other, have)}, colocate_with "
+                ":= 'none')"
             )
 
 
 def _build_steps(pending: dict[str, Table], groups: dict[str, Group], have: Have) -> typing.Iterator[Step]:
     """Yield the steps. The first table of a group sets the shard count, and the others are colocated with it."""
     placed = {group["head"]: _find_first_distributed(group["head"], groups, have) for group in groups.values()}
-    for name in citus_table_keys.order(pending, have):
-        settings = citus_table_keys.settings(name, pending, have)
+    for name in citus_table_keys.sort_by_dependencies(pending, have):
+        settings = citus_table_keys.choose_session_settings(name, pending, have)
         step: Step = {"do": "reference", "table": name, "oid": have["tables"][name]["oid"], "settings": settings}
         if pending[name]["type"] == "reference":
             yield step
@@ -192,19 +203,19 @@ def _build_steps(pending: dict[str, Table], groups: dict[str, Group], have: Have
 def describe(step: Step) -> str:
     """Return the message for a step."""
     if step["do"] == "reference":
-        return f"[CITUS_TABLE_MAKE_REFERENCE] make {short(step['table'])} a reference table"
-    text = f"[CITUS_TABLE_DISTRIBUTE] distribute {short(step['table'])} by {step['column']}"
-    text += f", colocated with {short(step['beside'])}" if step["beside"] else ""
+        return f"[CITUS_TABLE_MAKE_REFERENCE] make {strip_public_schema(step['table'])} a reference table"
+    text = f"[CITUS_TABLE_DISTRIBUTE] distribute {strip_public_schema(step['table'])} by {step['column']}"
+    text += f", colocated with {strip_public_schema(step['beside'])}" if step["beside"] else ""
     return text + (f", in {step['shards']} shards" if step["shards"] else "")
 
 
-def notes(want: Want, have: Have) -> list[str]:
+def collect_notes(want: Want, have: Have) -> list[str]:
     """Return warnings about missing tables, replica identities, blocked writes and leftover local rows."""
     tables = _normalize_tables(want)
     to_copy: list = []
     leftovers: list = []
     found = []
-    missing = [short(name) for name in tables if name not in have["tables"]]
+    missing = [strip_public_schema(name) for name in tables if name not in have["tables"]]
     if missing:
         found.append(
             f"[CITUS_TABLE_MISSING] these tables do not exist yet: {', '.join(missing)}; rerun after the application "
@@ -216,11 +227,12 @@ def notes(want: Want, have: Have) -> list[str]:
             continue
         if current["bytes"]:
             (to_copy if current["type"] == "local" else leftovers).append(
-                (name, f"{short(name)} ({pg_size(current['bytes'])})")
+                (name, f"{strip_public_schema(name)} ({format_pg_size(current['bytes'])})")
             )
         if not current["identified"]:
             found.append(
-                f"[CITUS_REPLICA_IDENTITY_MISSING] {short(name)} has no primary key or replica identity, so its "
+                f"[CITUS_REPLICA_IDENTITY_MISSING] {strip_public_schema(name)} has no primary key or replica "
+                "identity, so its "
                 f"shards cannot be moved; run ALTER TABLE {current['quoted']} REPLICA IDENTITY FULL"
             )
     if to_copy:
@@ -233,7 +245,7 @@ def notes(want: Want, have: Have) -> list[str]:
             "[CITUS_LEFTOVER_LOCAL_ROWS] the coordinator still stores unused rows from before these tables were "
             f"distributed: {', '.join(text for _name, text in leftovers)}; to delete them, run "
             + "; ".join(
-                f"SELECT truncate_local_data_after_distributing_table({as_argument(name, have)})"
+                f"SELECT truncate_local_data_after_distributing_table({quote_regclass(name, have)})"
                 for name, _text in leftovers
             )
         )

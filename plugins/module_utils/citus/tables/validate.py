@@ -7,21 +7,22 @@ KEYS = ("type", "column", "colocate_with", "shard_count")
 TYPES = ("distributed", "reference", "local")
 
 
-def full(name):
+def qualify_name(name):
     """Return a schema-qualified table name. The default schema is `public`."""
     return name if "." in str(name) else f"public.{name}"
 
 
-def problems(tables):
+def validate_tables(tables):
     """Yield a message for each error in citus_tables."""
-    names = [full(name) for name in tables]
+    names = [qualify_name(name) for name in tables]
     for name, spec in tables.items():
         for text in _validate_table(spec, names):
             yield f"[{code_of(text)}] {name} {text_of(text)}"
     for name in tables:
-        if name != full(name) and full(name) in tables:
+        if name != qualify_name(name) and qualify_name(name) in tables:
             yield (
-                f"[CITUS_TABLE_DUPLICATE] {full(name)} is declared both with and without its schema; remove one entry"
+                f"[CITUS_TABLE_DUPLICATE] {qualify_name(name)} is declared both with and without its schema; "
+                "remove one entry"
             )
 
 
@@ -52,7 +53,7 @@ def _validate_table(spec, names):
     group = spec.get("colocate_with")
     if group is not None and not isinstance(group, str):
         yield f"[VAR_WRONG_TYPE] has an invalid colocate_with {group!r}; use the name of a table or colocation group"
-    if count is not None and isinstance(group, str) and full(group) in names:
+    if count is not None and isinstance(group, str) and qualify_name(group) in names:
         yield (
             f"[CITUS_SHARD_COUNT_INHERITED] inherits its shard_count from {group}; remove shard_count or colocate_with"
         )

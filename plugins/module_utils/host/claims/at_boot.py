@@ -4,30 +4,30 @@ import glob
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.reading import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.reading import read_text_or_empty
 
 SERVERS = re.compile(r"(redis|valkey|keydb)-(server|sentinel)$")
 ENABLED = "/etc/systemd/system/*.wants/*.service"
 
 
-def observe(ours, folders, pattern=ENABLED):
-    """Return [{unit, program, conf, port, addresses, folder}] for enabled Redis units that are not in `ours`.
+def observe(ours, directories, pattern=ENABLED):
+    """Return [{unit, program, conf, port, addresses, directory}] for enabled Redis units that are not in `ours`.
 
-    Units with an unreadable configuration file are omitted. "folder" is the data directory, or "" for a Sentinel. If it
-    resolves to one of the given directories, that path is returned.
+    Units with an unreadable configuration file are omitted. "directory" is the data directory, or "" for a Sentinel. If
+    it resolves to one of the given directories, that path is returned.
     """
     found = {os.path.basename(path): path for path in sorted(glob.glob(pattern))}
     units = [_parse_unit(name, path) for name, path in found.items() if name not in ours]
-    by_real_path = {os.path.realpath(folder): folder for folder in folders}
+    by_real_path = {os.path.realpath(directory): directory for directory in directories}
     for each in filter(None, units):
         # A relative path depends on the unit's working directory.
-        if os.path.isabs(each["folder"]):
-            each["folder"] = by_real_path.get(os.path.realpath(each["folder"]), each["folder"])
+        if os.path.isabs(each["directory"]):
+            each["directory"] = by_real_path.get(os.path.realpath(each["directory"]), each["directory"])
     return [each for each in units if each]
 
 
 def _parse_unit(name, path):
-    command = _last(re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S.*)", text_of(path), re.MULTILINE))
+    command = _last(re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S.*)", read_text_or_empty(path), re.MULTILINE))
     words = command.split()
     if not words or not SERVERS.search(words[0]):
         return None
@@ -35,7 +35,7 @@ def _parse_unit(name, path):
     conf = next((word for word in words[1:2] if not word.startswith("-")), "")
     # Expand template specifiers. %i and %I differ only in escapes, which Redis units do not use.
     conf = conf.replace("%i", instance).replace("%I", instance)
-    text = text_of(conf)
+    text = read_text_or_empty(conf)
     if not text:
         return None
     settings = {key: value.strip("\"'") for key, value in re.findall(r"^\s*(\w+)[ \t]+(.*?)\s*$", text, re.MULTILINE)}
@@ -50,7 +50,7 @@ def _parse_unit(name, path):
         "conf": conf,
         "port": int(port),
         "addresses": [address.lstrip("-") for address in settings.get("bind", "*").split()],
-        "folder": "" if is_sentinel else settings.get("dir", ""),
+        "directory": "" if is_sentinel else settings.get("dir", ""),
     }
 
 

@@ -4,7 +4,7 @@ The required resources ("claims") are a dict:
   host      the machine's name in messages
   ours      units that Cistern manages on this machine, which never count as conflicts
   ports     [{label, variable, port, addresses}] to listen on
-  folders   [{label, variable, path}], at most one data directory
+  directories   [{label, variable, path}], at most one data directory
   units     [{label, unit, program, conf, user, variables, of}], the expected command of each unit. Redis units also
   have `conf`, `user`, and `variables` to suggest for command-line options. `of` names the unit's origin if it is not a
   package.
@@ -27,7 +27,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.claims import (
     processes,
     unit_overrides,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.reading import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.reading import read_text_or_empty
 
 SERVERS = ("redis", "valkey", "keydb", "postgres")
 
@@ -38,12 +38,12 @@ def observe(claims):
         return {}
     found = {
         "listeners": ports.observe([int(each["port"]) for each in claims["ports"]]),
-        "servers": processes.in_folders([each["path"] for each in claims["folders"]], SERVERS),
-        "at_boot": at_boot.observe(claims["ours"], [each["path"] for each in claims["folders"]]),
-        "units": {each["unit"]: unit_file(each["unit"]) for each in claims["units"]},
+        "servers": processes.find_by_working_directory([each["path"] for each in claims["directories"]], SERVERS),
+        "at_boot": at_boot.observe(claims["ours"], [each["path"] for each in claims["directories"]]),
+        "units": {each["unit"]: find_custom_unit_file(each["unit"]) for each in claims["units"]},
         "overrides": {each["unit"]: unit_overrides.observe(each["unit"]) for each in claims["units"]},
-        "unusable": addresses.unusable([each for bind in claims["binds"] for each in bind["addresses"]]),
-        "own": addresses.own(),
+        "unusable": addresses.find_unbindable([each for bind in claims["binds"] for each in bind["addresses"]]),
+        "own": addresses.list_local_addresses(),
         "lacks": [each["path"] for each in claims.get("needs", []) if not os.path.exists(each["path"])],
         "clusters": postgresql.observe() if claims["clusters"] is not None else [],
     }
@@ -55,16 +55,16 @@ def observe(claims):
 
 def _is_elsewhere(name, found):
     """Return whether a host name resolves to no local address. A timeout counts as False."""
-    answer = found["names"].get(name, {"why": names.SLOW})
-    return answer["why"] != names.SLOW and answer["addresses"] == addresses.unusable(answer["addresses"])
+    answer = found["names"].get(name, {"why": names.TIMED_OUT})
+    return answer["why"] != names.TIMED_OUT and answer["addresses"] == addresses.find_unbindable(answer["addresses"])
 
 
-def unit_file(name, folders=unit_overrides.FOLDERS):
+def find_custom_unit_file(name, directories=unit_overrides.DIRECTORIES):
     """Return {path, program} for a custom unit file that overrides a packaged unit, or None."""
     template = re.sub(r"@[^.]*\.", "@.", name)
-    for path in [f"{folder}/{each}" for each in dict.fromkeys((name, template)) for folder in folders]:
+    for path in [f"{directory}/{each}" for each in dict.fromkeys((name, template)) for directory in directories]:
         is_packaged = os.path.realpath(path).startswith(unit_overrides.PACKAGED)
         if os.path.isfile(path) and not is_packaged and not unit_overrides.is_ours(path):
-            started = re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S+)", text_of(path), re.MULTILINE)
+            started = re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S+)", read_text_or_empty(path), re.MULTILINE)
             return {"path": path, "program": started[-1] if started else ""}
     return None

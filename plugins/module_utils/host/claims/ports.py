@@ -19,7 +19,7 @@ def observe(ports):
     user.
     """
     found = [each for table in TABLES for each in _read_listeners(table, set(ports))]
-    holders = processes.holders({each["inode"]: each["uid"] for each in found}) if found else {}
+    holders = processes.find_socket_owners({each["inode"]: each["uid"] for each in found}) if found else {}
     if any(process["pid"] == 1 for process in holders.values()):
         sockets = _list_socket_units()
         for each in found:
@@ -31,7 +31,7 @@ def observe(ports):
             "address": each["address"],
             "user": _get_user_name(each["uid"]),
             "process": holders.get(each["inode"]),
-            "suspects": [] if each["inode"] in holders else processes.units_of(each["uid"]),
+            "suspects": [] if each["inode"] in holders else processes.list_user_units(each["uid"]),
         }
         for each in found
     ]
@@ -58,10 +58,15 @@ def _read_listeners(table, ports):
                 return
             address, _sep, port = words[1].partition(":")
             if int(port, 16) in ports:
-                yield {"port": int(port, 16), "address": spelled(address), "uid": int(words[7]), "inode": int(words[9])}
+                yield {
+                    "port": int(port, 16),
+                    "address": decode_address(address),
+                    "uid": int(words[7]),
+                    "inode": int(words[9]),
+                }
 
 
-def peers(port):
+def list_clients(port):
     """Return {(address, port)} of the clients connected to a local port."""
     found = set()
     for table in filter(os.path.exists, TABLES):
@@ -69,11 +74,11 @@ def peers(port):
             for _number, own, other, state, *_more in map(str.split, lines):
                 if state == CONNECTED and int(own.rpartition(":")[2], 16) == port:
                     address, _colon, number = other.partition(":")
-                    found.add((spelled(address), int(number, 16)))
+                    found.add((decode_address(address), int(number, 16)))
     return found
 
 
-def spelled(text):
+def decode_address(text):
     """Decode an address in /proc/net/tcp or tcp6. For example, 0100007F is 127.0.0.1."""
     raw = bytes.fromhex(text)
     if sys.byteorder == "little":

@@ -1,19 +1,20 @@
 """Find processes by socket or working directory, from /proc.
 
-A process is {pid, program, name, is_sentinel, folder, unit}: `program` is the executable, `name` is argv[0] (the other
-arguments may be secret), "folder" is the working directory and `unit` is the systemd unit. Unknown values are "".
+A process is {pid, program, name, is_sentinel, directory, unit}: `program` is the executable, `name` is argv[0] (the
+other arguments may be secret), "directory" is the working directory and `unit` is the systemd unit. Unknown values are
+"".
 """
 
 import json
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.reading import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.reading import read_text_or_empty
 
 PROC = "/proc"
 
 
-def everyone():
+def list_processes():
     """Return [(pid, (uid, gid))] for all processes, sorted by PID."""
     found = []
     for name in os.listdir(PROC):
@@ -26,28 +27,28 @@ def everyone():
     return sorted(found)
 
 
-def holders(sockets):
+def find_socket_owners(sockets):
     """Return {inode: process} for `sockets`, {inode: uid}. Sockets without a visible process are omitted."""
     found: dict = {}
     groups: dict = {}
-    for pid, owner in everyone():
+    for pid, owner in list_processes():
         groups.setdefault(owner, []).append(pid)
     # Start with the processes of the user who created the socket.
     for owner in sorted(groups, key=lambda owner: owner[0] not in sockets.values()):
         if len(found) == len(sockets):
             break
-        for inode, process in _probe_processes(owner, groups[owner], lambda pid: _holds(pid, sockets)):
+        for inode, process in _probe_processes(owner, groups[owner], lambda pid: _find_open_sockets(pid, sockets)):
             found.setdefault(int(inode), process)
     return found
 
 
-def in_folders(folders, names):
+def find_by_working_directory(directories, names):
     """Return the processes that work in one of the directories and whose name has a prefix in the tuple `names`."""
     # Compare inodes: a path may be a symlink, or name a different directory inside a container.
-    wanted = {_get_file_id(folder) for folder in folders if os.path.isdir(folder)}
+    wanted = {_get_file_id(directory) for directory in directories if os.path.isdir(directory)}
     groups: dict = {}
-    for pid, owner in everyone() if wanted else ():
-        if text_of(f"{PROC}/{pid}/comm").startswith(names):
+    for pid, owner in list_processes() if wanted else ():
+        if read_text_or_empty(f"{PROC}/{pid}/comm").startswith(names):
             groups.setdefault(owner, []).append(pid)
     found = []
     for owner, pids in groups.items():
@@ -58,14 +59,14 @@ def in_folders(folders, names):
     return found
 
 
-def units_of(user):
+def list_user_units(user):
     """Return the systemd units that have a process with the given UID."""
-    return sorted({unit(pid) for pid, owner in everyone() if owner[0] == user} - {""})
+    return sorted({read_unit_name(pid) for pid, owner in list_processes() if owner[0] == user} - {""})
 
 
-def unit(pid):
+def read_unit_name(pid):
     """Return the systemd unit of a process, or ""."""
-    for line in text_of(f"{PROC}/{pid}/cgroup").splitlines():
+    for line in read_text_or_empty(f"{PROC}/{pid}/cgroup").splitlines():
         _number, _sep, rest = line.partition(":")
         controllers, _sep, path = rest.partition(":")
         if controllers in ("", "name=systemd"):
@@ -77,28 +78,28 @@ def unit(pid):
 
 def _read_process(pid):
     """Return a process's details. Raises ProcessLookupError if it has exited."""
-    words = text_of(f"{PROC}/{pid}/cmdline").replace("\0", " ").split()
+    words = read_text_or_empty(f"{PROC}/{pid}/cmdline").replace("\0", " ").split()
     process = {
         "pid": pid,
         "name": words[0] if words else "",
         "is_sentinel": any("sentinel" in word for word in words),
-        "folder": _link(f"{PROC}/{pid}/cwd"),
-        "unit": unit(pid),
+        "directory": _read_link(f"{PROC}/{pid}/cwd"),
+        "unit": read_unit_name(pid),
     }
     # Read this last, to confirm that the process was alive during the other reads.
-    program = _link(f"{PROC}/{pid}/exe")
+    program = _read_link(f"{PROC}/{pid}/exe")
     if not program:
         raise ProcessLookupError(pid)
     return {**process, "program": program.replace(" (deleted)", "")}
 
 
-def _holds(pid, inodes):
+def _find_open_sockets(pid, inodes):
     """Return [(inode, process)] for the given sockets that a process has open. Raises PermissionError."""
     found = []
-    folder = f"{PROC}/{pid}/fd"
-    for name in os.listdir(folder):
+    directory = f"{PROC}/{pid}/fd"
+    for name in os.listdir(directory):
         try:
-            opened = re.fullmatch(r"socket:\[(\d+)\]", os.readlink(f"{folder}/{name}"))
+            opened = re.fullmatch(r"socket:\[(\d+)\]", os.readlink(f"{directory}/{name}"))
         except FileNotFoundError:  # The descriptor was closed.
             continue
         if opened and int(opened[1]) in inodes:
@@ -106,8 +107,8 @@ def _holds(pid, inodes):
     return found
 
 
-def _match_working_directory(pid, folders):
-    return [(pid, _read_process(pid))] if _get_file_id(f"{PROC}/{pid}/cwd") in folders else []
+def _match_working_directory(pid, directories):
+    return [(pid, _read_process(pid))] if _get_file_id(f"{PROC}/{pid}/cwd") in directories else []
 
 
 def _get_file_id(path):
@@ -156,7 +157,7 @@ def _run_as_user(owner, probe):
     return json.loads(text) if text else []
 
 
-def _link(path):
+def _read_link(path):
     try:
         return os.readlink(path)
     except OSError:

@@ -6,25 +6,25 @@ Reads the files instead of querying systemd, because a drop-in may not be loaded
 import glob
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host.reading import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.reading import read_text_or_empty
 
 # Directories that take precedence over packaged units.
-FOLDERS = ("/etc/systemd/system", "/run/systemd/system", "/usr/local/lib/systemd/system")
+DIRECTORIES = ("/etc/systemd/system", "/run/systemd/system", "/usr/local/lib/systemd/system")
 PACKAGED = ("/usr/lib/systemd/", "/lib/systemd/")
 OURS, HEAD = "cistern", "# Written by Cistern"
 KEYS = ("ExecStart", "User")
 KNOWN = {"path": "", "value": ""}
 
 
-def observe(name, folders=FOLDERS):
+def observe(name, directories=DIRECTORIES):
     """Return {setting: [{path, value}]} with the effective User and each effective ExecStart.
 
     Settings without a custom value are omitted. Values from the package or from Cistern appear as KNOWN.
     """
     found = {key: [KNOWN] for key in KEYS}
-    for path in _find_unit_file(name, folders):
+    for path in _find_unit_file(name, directories):
         found = {key: _attribute_values(path, _read_setting(path, key)) for key in KEYS}
-    for path in _find_drop_ins(name, folders):
+    for path in _find_drop_ins(name, directories):
         for key in KEYS:
             values = _read_setting(path, key)
             resets = key == "User" and values or "" in values
@@ -33,7 +33,7 @@ def observe(name, folders=FOLDERS):
 
 
 def is_ours(path):
-    return os.path.basename(path).startswith(OURS) or text_of(path).startswith(HEAD)
+    return os.path.basename(path).startswith(OURS) or read_text_or_empty(path).startswith(HEAD)
 
 
 def _has_custom_value(values):
@@ -57,26 +57,28 @@ def _list_drop_in_names(unit):
     return [*names, kind]
 
 
-def _find_unit_file(unit, folders):
+def _find_unit_file(unit, directories):
     """Return [path] of the unit file that overrides the packaged one, or []."""
     names = [unit, *(name for name in _list_drop_in_names(unit) if "@." in name)]
-    found = [f"{folder}/{name}" for name in names for folder in folders if os.path.isfile(f"{folder}/{name}")]
+    found = [
+        f"{directory}/{name}" for name in names for directory in directories if os.path.isfile(f"{directory}/{name}")
+    ]
     return [path for path in found[:1] if not os.path.realpath(path).startswith(PACKAGED)]
 
 
-def _find_drop_ins(unit, folders):
+def _find_drop_ins(unit, directories):
     """Return the drop-ins in the order in which they apply. For equal names, the first directory wins."""
     found: dict = {}
-    for folder in folders:
+    for directory in directories:
         for name in _list_drop_in_names(unit):
-            for path in glob.glob(f"{folder}/{name}.d/*.conf"):
+            for path in glob.glob(f"{directory}/{name}.d/*.conf"):
                 found.setdefault(os.path.basename(path), path)
     return [found[name] for name in sorted(found) if os.path.isfile(found[name])]
 
 
 def _read_setting(path, key):
     """Return the values of a setting in the [Service] section of a unit file."""
-    lines = text_of(path).replace("\\\n", " ").splitlines()
+    lines = read_text_or_empty(path).replace("\\\n", " ").splitlines()
     section, found = "", []
     for line in map(str.strip, lines):
         section = line if line.startswith("[") else section

@@ -12,11 +12,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import client a
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import atomic, failover, functions, tasks
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Member, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import Mover
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import SlotMigrator
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
 
 # Timeouts in seconds for gossip and for a full synchronization. CLUSTER FORGET bans a node for one minute.
-KNOWN, COPIED = 90, 3600
+GOSSIP_TIMEOUT_SECONDS, FULL_SYNC_TIMEOUT_SECONDS = 90, 3600
 
 
 class Run:
@@ -52,9 +52,9 @@ class Run:
         last = {step["to"]: step for step in steps if step["do"] == "move" and not {step["at"], step["to"]} & replicas}
         for endpoint, step in last.items():
             self._wait_serving(step["at"], endpoint)
-            task = tasks.getting(self.nodes.client(endpoint))
+            task = tasks.find_active_import(self.nodes.client(endpoint))
             # A slot that is part of a running atomic migration cannot be marked.
-            slots = [slot for slot in redis_slots.expanded(step["slots"]) if not task or slot not in task.slots]
+            slots = [slot for slot in redis_slots.expand_ranges(step["slots"]) if not task or slot not in task.slots]
             if slots:
                 self.nodes.command(endpoint, "CLUSTER", "SETSLOT", slots[-1], "IMPORTING", self.ids[step["at"]])
 
@@ -66,19 +66,19 @@ class Run:
 
     def assign(self, step):
         try:
-            self.nodes.command(step["at"], "CLUSTER", "ADDSLOTSRANGE", *redis_slots.bounds(step["slots"]))
+            self.nodes.command(step["at"], "CLUSTER", "ADDSLOTSRANGE", *redis_slots.to_bounds(step["slots"]))
         except redis_server.RedisError as error:
             if "unknown" not in str(error).lower():
                 raise
             # ADDSLOTSRANGE requires Redis 7.0.
-            self.nodes.command(step["at"], "CLUSTER", "ADDSLOTS", *redis_slots.expanded(step["slots"]))
+            self.nodes.command(step["at"], "CLUSTER", "ADDSLOTS", *redis_slots.expand_ranges(step["slots"]))
 
     def meet(self, step):
         """Send CLUSTER MEET to one member, and wait until all nodes know each other."""
         # A running node that the cluster has forgotten is not a member.
         members = self.nodes.view(step["at"]).get("knows", {})
         everyone = {step["at"], *step["nodes"], *(each for each, name in self.ids.items() if name in members)}
-        deadline, next_meet = time.monotonic() + KNOWN, 0.0
+        deadline, next_meet = time.monotonic() + GOSSIP_TIMEOUT_SECONDS, 0.0
         while True:
             if time.monotonic() > next_meet:
                 next_meet = time.monotonic() + 5
@@ -91,7 +91,8 @@ class Run:
                 return
             if time.monotonic() > deadline:
                 raise TimeoutError(
-                    f"[CLUSTER_MEET_TIMEOUT] {missing[0]} has not connected to {missing[1]} after {KNOWN} s; check "
+                    f"[CLUSTER_MEET_TIMEOUT] {missing[0]} has not connected to {missing[1]} after "
+                    f"{GOSSIP_TIMEOUT_SECONDS} s; check "
                     f"that the cluster bus port {missing[2]} is open between them"
                 )
             time.sleep(0.1)
@@ -110,14 +111,14 @@ class Run:
     def detach(self, step):
         """Turn a replica into an empty primary that is still a member of the cluster."""
         # The reset flushes the data, which can take a long time.
-        client = self.nodes.connect(step["at"], COPIED)
+        client = self.nodes.connect(step["at"], FULL_SYNC_TIMEOUT_SECONDS)
         client.execute_command("CLUSTER", "RESET", "SOFT")
         client.close()
         seed = next(endpoint for endpoint in self.ids if endpoint != step["at"])
         self.meet({"at": seed, "nodes": [step["at"]]})
 
     def replicate(self, step):
-        until = time.monotonic() + KNOWN
+        until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
         while True:
             try:
                 self.nodes.command(step["at"], "CLUSTER", "REPLICATE", self.ids[step["of"]])
@@ -134,14 +135,14 @@ class Run:
     def _wait_for_replicas(self):
         """Wait until the new replicas have synchronized."""
         began = time.monotonic()
-        until = began + KNOWN
+        until = began + GOSSIP_TIMEOUT_SECONDS
         while self._syncing:
             view = self.nodes.view(self._syncing[0])
             if view.get("linked") and not view.get("syncs"):
                 self._syncing.pop(0)
                 continue
             if view.get("syncs"):
-                until = min(time.monotonic() + KNOWN, began + COPIED)
+                until = min(time.monotonic() + GOSSIP_TIMEOUT_SECONDS, began + FULL_SYNC_TIMEOUT_SECONDS)
             if time.monotonic() > until:
                 host = self.nodes.hosts[self._syncing[0]]
                 raise TimeoutError(
@@ -151,7 +152,7 @@ class Run:
             time.sleep(0.1)
 
     def fail_over(self, step):
-        failover.take_over(self.nodes, step["at"], step["of"])
+        failover.promote_replica(self.nodes, step["at"], step["of"])
 
     # -- Slots
 
@@ -160,13 +161,13 @@ class Run:
 
         A node ignores ownership updates for a slot that it imports, so a slot marked too early stays unassigned there.
         """
-        until = time.monotonic() + KNOWN
+        until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
         for endpoint in (source, target):
             while not _is_ready(self.nodes.view(endpoint), self.ids[source]):
                 if time.monotonic() > until:
                     raise TimeoutError(
                         f"[CLUSTER_STATE_FAIL] {self.nodes.hosts[endpoint]} still reports cluster_state:fail or an "
-                        f"incomplete slot map after {KNOWN} s"
+                        f"incomplete slot map after {GOSSIP_TIMEOUT_SECONDS} s"
                     )
                 time.sleep(0.1)
 
@@ -181,12 +182,12 @@ class Run:
 
     def move(self, step):
         self._wait_serving(step["at"], step["to"])
-        if tasks.follow(self.nodes.client(step["to"])):
+        if tasks.wait_for_import(self.nodes.client(step["to"])):
             # An earlier run's migration has just finished, so the plan is out of date.
             return False
         evicted = self._count_evictions(step["to"])
-        mover = atomic.mover(self.nodes, step["at"], step["to"], self.ids)
-        slots = redis_slots.expanded(step["slots"])
+        mover = atomic.create_migrator(self.nodes, step["at"], step["to"], self.ids)
+        slots = redis_slots.expand_ranges(step["slots"])
         try:
             while slots:
                 if time.monotonic() > self.until:
@@ -223,9 +224,9 @@ class Run:
 
     def take_back(self, step):
         """Move keys from a node that does not own their slots to the owner."""
-        mover = Mover(self.nodes, step["at"], step["to"], self.ids)
+        mover = SlotMigrator(self.nodes, step["at"], step["to"], self.ids)
         try:
-            for slot in redis_slots.expanded(step["slots"]):
+            for slot in redis_slots.expand_ranges(step["slots"]):
                 mover.return_stray_keys(slot)
         finally:
             self._notes += mover.notes
@@ -233,7 +234,7 @@ class Run:
 
     def close(self, step):
         tasks.cancel(self.nodes.client(step["at"]))
-        for slot in redis_slots.expanded(step["slots"]):
+        for slot in redis_slots.expand_ranges(step["slots"]):
             if step.get("to"):
                 # A node ignores ownership updates for an importing slot, so after a failover it sees the slot as
                 # unassigned.

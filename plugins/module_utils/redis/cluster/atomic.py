@@ -13,23 +13,23 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import client a
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import tasks
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import OpenSlot
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import Mover
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parsed
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import SlotMigrator
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parse_cluster_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
 
 # Target duration of a task in seconds. Each task forks the source, and no progress is reported while it runs.
-AIM = 3
+TARGET_TASK_SECONDS = 3
 # Seconds to wait for a task to start. It is delayed while a node pauses writes or deletes already migrated keys.
-PATIENCE = 60
+START_TIMEOUT_SECONDS = 60
 
 
-def mover(nodes: Nodes, source: str, target: str, ids) -> Mover:
+def create_migrator(nodes: Nodes, source: str, target: str, ids) -> SlotMigrator:
     """Return an AtomicMigrator if both primaries support atomic migration, otherwise a SlotMigrator."""
-    is_supported = all(tasks.has(nodes.client(each)) for each in (source, target))
-    return (Importer if is_supported else Mover)(nodes, source, target, ids)
+    is_supported = all(tasks.is_supported(nodes.client(each)) for each in (source, target))
+    return (AtomicMigrator if is_supported else SlotMigrator)(nodes, source, target, ids)
 
 
-class Importer(Mover):
+class AtomicMigrator(SlotMigrator):
     """Migrates slots with CLUSTER MIGRATION IMPORT on the target."""
 
     def __init__(self, nodes: Nodes, source: str, target: str, ids):
@@ -57,7 +57,7 @@ class Importer(Mover):
             with contextlib.suppress(redis_server.RedisError):
                 self._set_importing(marks)
             raise
-        self.chunk = max(1, int(len(remaining) * min(4.0, AIM / (time.monotonic() - began))))
+        self.chunk = max(1, int(len(remaining) * min(4.0, TARGET_TASK_SECONDS / (time.monotonic() - began))))
 
     def _find_partial_slots(self, slots: list[int]) -> list[int]:
         """Return the slots in which the target already has keys. An import task would delete those keys.
@@ -69,16 +69,16 @@ class Importer(Mover):
         return [slot for slot, count in zip(slots, counts) if int(count)]
 
     def _import(self, slots: list[int], marks: list[OpenSlot]):
-        words = redis_slots.bounds(redis_slots.ranges(slots))
+        words = redis_slots.to_bounds(redis_slots.to_ranges(slots))
         close_commands = [
             ("CLUSTER", "SETSLOT", slot, "STABLE") for slot in {*slots, *(mark["slot"] for mark in marks)}
         ]
         self.target.together(*close_commands, ("CLUSTER", "MIGRATION", "IMPORT", *words))
         marks_to_restore = [mark for mark in marks if mark["slot"] not in slots]
         began = time.monotonic()
-        deadline = began + PATIENCE
+        deadline = began + START_TIMEOUT_SECONDS
         while True:
-            task = tasks.latest(self.target)
+            task = tasks.read_latest(self.target)
             if (
                 not task
                 or task.state in ("canceled", "failed")
@@ -86,10 +86,10 @@ class Importer(Mover):
             ):
                 tasks.cancel(self.target)
                 source, target = self._hosts
-                why = task.error if task and task.error else f"the task did not start within {PATIENCE} s"
+                why = task.error if task and task.error else f"the task did not start within {START_TIMEOUT_SECONDS} s"
                 raise redis_server.RedisError(
                     f"[CLUSTER_MIGRATION_FAILED] {target} could not import "
-                    f"{redis_slots.shown(redis_slots.ranges(slots))} from {source}: {why}"
+                    f"{redis_slots.format_ranges(redis_slots.to_ranges(slots))} from {source}: {why}"
                 )
             if task.state != "none":
                 self._set_importing(marks_to_restore)
@@ -99,7 +99,7 @@ class Importer(Mover):
             tasks.check_deadline(task, began)
             time.sleep(0.02)
         # The source accepts no new task until it has seen this one finish.
-        while (task := tasks.latest(self.source)) and task.state not in (*tasks.ENDED, "failed"):
+        while (task := tasks.read_latest(self.source)) and task.state not in (*tasks.FINAL_STATES, "failed"):
             tasks.check_deadline(task, began)
             time.sleep(0.02)
 
@@ -109,4 +109,4 @@ class Importer(Mover):
 
 
 def _read_open_slots(client) -> list[OpenSlot]:
-    return parsed(client.execute_command("CLUSTER", "NODES").splitlines())[2]
+    return parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())[2]

@@ -10,37 +10,39 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
 
 # The size threshold in bytes, and the approximate bytes per second at which a key is migrated.
-BIG, A_SECOND = 32 << 20, 100 << 20
+LARGE_KEY_BYTES, BYTES_PER_SECOND = 32 << 20, 100 << 20
 # Limits of the search: total seconds, and keys per slot.
-PATIENCE, MOST = 5, 1000
-SHOWN = 5
+SEARCH_SECONDS, MAX_KEYS_PER_SLOT = 5, 1000
+MAX_WARNINGS = 5
 
 
-def sentences(nodes: Nodes, steps: list[Step]) -> list[str]:
+def find_large_keys(nodes: Nodes, steps: list[Step]) -> list[str]:
     """Return warnings about the largest keys that the steps would migrate. The search is limited to a few seconds."""
-    until, slots = time.monotonic() + PATIENCE, 0
+    until, slots = time.monotonic() + SEARCH_SECONDS, 0
     found: list[tuple[int, str]] = []
     moves = [step for step in steps if step["do"] == "move"]
     for step in moves:
         client = nodes.client(step["at"])
-        for slot in redis_slots.expanded(step["slots"]):
+        for slot in redis_slots.expand_ranges(step["slots"]):
             if time.monotonic() > until:
                 return _format_warnings(found, f" (in the first {slots} slots; there may be more)")
             slots += 1
-            keys = client.execute_command("CLUSTER", "GETKEYSINSLOT", slot, MOST)
+            keys = client.execute_command("CLUSTER", "GETKEYSINSLOT", slot, MAX_KEYS_PER_SLOT)
             try:
                 sizes = client.many([("MEMORY", "USAGE", key, "SAMPLES", 5) for key in keys]) if keys else []
             except redis_server.RedisError:
                 # A key of a partially migrated slot has moved in the meantime.
                 continue
             # A key that was deleted in the meantime has no size.
-            found += [(int(size), key) for size, key in zip(sizes, keys) if size.isdigit() and int(size) >= BIG]
+            found += [
+                (int(size), key) for size, key in zip(sizes, keys) if size.isdigit() and int(size) >= LARGE_KEY_BYTES
+            ]
     return _format_warnings(found)
 
 
 def _format_warnings(found, caveat="") -> list[str]:
     return [
         f"[CLUSTER_LARGE_KEY] the key {key!r} uses {size >> 20} MiB{caveat}: migrating it blocks both servers for "
-        f"about {size / A_SECOND:.1f} s"
-        for size, key in sorted(found, reverse=True)[:SHOWN]
+        f"about {size / BYTES_PER_SECOND:.1f} s"
+        for size, key in sorted(found, reverse=True)[:MAX_WARNINGS]
     ]

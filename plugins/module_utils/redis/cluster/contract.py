@@ -29,7 +29,7 @@ class Want(typing.TypedDict):
     leaving: list[Member]
 
 
-class Known(typing.TypedDict):
+class NodeEntry(typing.TypedDict):
     """One line of CLUSTER NODES."""
 
     endpoint: str
@@ -62,7 +62,7 @@ class NodeView(_Answers, total=False):
     # whether CLUSTER INFO reports cluster_state:ok
     ok: bool
     epoch: int
-    knows: dict[str, Known]
+    knows: dict[str, NodeEntry]
     open: list[OpenSlot]
     keys: int
     # whether the replication link is up, and whether the node is synchronizing or loading

@@ -7,15 +7,18 @@ import time
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard, Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate, hazards
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    compute_slot_owners,
+    select_reachable,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Member
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering, owners
 
 # Seconds per attempt, and their number. Redis aborts a manual failover and resumes writes after 5 s (src/cluster.h).
-ATTEMPT, ATTEMPTS = 7, 4
+ATTEMPT_SECONDS, ATTEMPTS = 7, 4
 
 
-def primary_of(have: Have, replica: str, hosts) -> str:
+def find_primary(have: Have, replica: str, hosts) -> str:
     """Return the endpoint of a replica's primary, or "" if the node is itself a primary.
 
     Raises Refused if the primary responds and the cluster is degraded.
@@ -27,12 +30,12 @@ def primary_of(have: Have, replica: str, hosts) -> str:
     if not primary_id:
         return ""
     # Match by node ID: nodes report IP addresses even if the inventory uses host names.
-    endpoints = {each["id"]: endpoint for endpoint, each in answering(have).items()}
+    endpoints = {each["id"]: endpoint for endpoint, each in select_reachable(have).items()}
     is_reachable = primary_id in endpoints
     primary = endpoints.get(primary_id) or (
         view["knows"][primary_id]["endpoint"] if primary_id in view["knows"] else ""
     )
-    problems = gate.problems(have, hosts) if is_reachable else []
+    problems = gate.find_health_problems(have, hosts) if is_reachable else []
     if problems:
         raise Refused("; ".join(problems))
     return primary
@@ -41,9 +44,11 @@ def primary_of(have: Have, replica: str, hosts) -> str:
 def plan_takeover(have: Have, replica: str, primary: str) -> list[dict]:
     """Return the step that replaces `primary`, the result of find_primary(). `how` is the CLUSTER FAILOVER option."""
     view = have["nodes"][replica]
-    responds = view["knows"][view["id"]]["of"] in {each["id"] for each in answering(have).values()}
+    responds = view["knows"][view["id"]]["of"] in {each["id"] for each in select_reachable(have).values()}
     return (
-        [{"do": "fail over", "at": replica, "of": primary, "how": "" if responds else forced(have)}] if primary else []
+        [{"do": "fail over", "at": replica, "of": primary, "how": "" if responds else select_force_option(have)}]
+        if primary
+        else []
     )
 
 
@@ -61,10 +66,10 @@ def _assess_lost_primary(step, want, _have):
 STEP_HAZARDS = {"fail over": Hazard(Effect.DESTROYS_DATA, _assess_lost_primary)}
 
 
-def crowded(have: Have, members: list[Member], replica: str, primary: str) -> list[str]:
+def check_colocation(have: Have, members: list[Member], replica: str, primary: str) -> list[str]:
     """Return a warning if the failover puts at least half of the primaries on the replica's machine."""
-    serving = {name for name in owners(answering(have).values()) if name}
-    primaries = {endpoint for endpoint, view in answering(have).items() if view["id"] in serving} - {primary} | {
+    serving = {name for name in compute_slot_owners(select_reachable(have).values()) if name}
+    primaries = {endpoint for endpoint, view in select_reachable(have).items() if view["id"] in serving} - {primary} | {
         replica
     }
     machines = {each["endpoint"]: each["machine"] for each in members}
@@ -78,28 +83,28 @@ def crowded(have: Have, members: list[Member], replica: str, primary: str) -> li
     ]
 
 
-def forced(have: Have) -> str:
+def select_force_option(have: Have) -> str:
     """Return FORCE if a majority of the primaries can vote on a failover, otherwise TAKEOVER.
 
     https://redis.io/docs/latest/commands/cluster-failover/
     """
-    views = answering(have)
-    primaries = {name for name in owners(views.values()) if name}
+    views = select_reachable(have)
+    primaries = {name for name in compute_slot_owners(views.values()) if name}
     return "FORCE" if 2 * len(primaries & {view["id"] for view in views.values()}) > len(primaries) else "TAKEOVER"
 
 
-def take_over(nodes: Nodes, replica: str, primary: str, how="") -> None:
+def promote_replica(nodes: Nodes, replica: str, primary: str, how="") -> None:
     """Promote a replica and wait until the roles have changed. Raises Failed.
 
     If the primary is down, `how` is the result of select_force_option(). CLUSTER FAILOVER returns OK as soon as it has
     started, so the roles are polled.
     """
     for _attempt in range(ATTEMPTS):
-        if _role(nodes, replica) != "master":
+        if _read_role(nodes, replica) != "master":
             nodes.command(replica, "CLUSTER", "FAILOVER", *filter(None, [how]))
-        until = time.monotonic() + ATTEMPT
+        until = time.monotonic() + ATTEMPT_SECONDS
         while time.monotonic() < until:
-            if _role(nodes, replica) == "master" and (how or _role(nodes, primary) != "master"):
+            if _read_role(nodes, replica) == "master" and (how or _read_role(nodes, primary) != "master"):
                 return
             time.sleep(0.02)
     raise Failed(
@@ -108,7 +113,7 @@ def take_over(nodes: Nodes, replica: str, primary: str, how="") -> None:
     )
 
 
-def hand_over(deployment, passwords) -> None:
+def fail_over_to_best_replica(deployment, passwords) -> None:
     """Fail over from the deployment's instance `me` to its most up-to-date replica. Raises Failed."""
     nodes = Nodes(deployment["nodes"], passwords)
     views = {endpoint: view for endpoint, view in nodes.observe()["nodes"].items() if view["answers"]}
@@ -125,10 +130,10 @@ def hand_over(deployment, passwords) -> None:
         raise Failed(
             f"[CLUSTER_NO_FAILOVER_CANDIDATE] {nodes.hosts[me]} has no synchronized replica with enough maxmemory"
         )
-    take_over(nodes, max(replicas, key=lambda endpoint: views[endpoint]["offset"]), me)
+    promote_replica(nodes, max(replicas, key=lambda endpoint: views[endpoint]["offset"]), me)
 
 
-def _role(nodes: Nodes, endpoint: str) -> str:
+def _read_role(nodes: Nodes, endpoint: str) -> str:
     try:
         return nodes.command(endpoint, "ROLE")[0]
     except ERRORS:

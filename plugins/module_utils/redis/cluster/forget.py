@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, is_addressless
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import Shape, is_addressless
 
 
-def _find_successors(want: Want, now: Shape) -> dict[str, list[str]]:
+def _find_successors(want: Want, now: Topology) -> dict[str, list[str]]:
     """Return {ID: IDs of its usable replicas} for primaries that are gone and still own slots."""
     declared = {now.ids.get(each["endpoint"]) for each in want["nodes"]}
     return {
@@ -21,10 +21,13 @@ def _find_successors(want: Want, now: Shape) -> dict[str, list[str]]:
     }
 
 
-def lost_shard_steps(want: Want, now: Shape) -> list[Step]:
+def plan_lost_shards(want: Want, now: Topology) -> list[Step]:
     """Return the steps that forget primaries which are gone and have no replica. They require confirmation."""
     return [
-        {**_step(name, now.endpoints.get(name) or now.strangers[name]), "slots": redis_slots.ranges(now.served(name))}
+        {
+            **_build_step(name, now.endpoints.get(name) or now.strangers[name]),
+            "slots": redis_slots.to_ranges(now.served(name)),
+        }
         for name, successors in _find_successors(want, now).items()
         if not successors
     ]
@@ -41,7 +44,7 @@ def without_nodes(have: Have, ids: list[str]) -> Have:
     return {"nodes": views}
 
 
-def refuse(want: Want, now: Shape) -> None:
+def require_completed_failover(want: Want, now: Topology) -> None:
     """Raise Refused while the replica of a departing primary has not taken over."""
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     departing = _find_departed(want, now)
@@ -52,7 +55,7 @@ def refuse(want: Want, now: Shape) -> None:
                 if name in now.endpoints
                 else f"a node that was at {_format_endpoint(departing[name])}"
             )
-            slots = redis_slots.shown(redis_slots.ranges(now.served(name)))
+            slots = redis_slots.format_ranges(redis_slots.to_ranges(now.served(name)))
             successor = now.endpoints.get(successors[0]) or now.strangers[successors[0]]
             raise Refused(
                 f"[CLUSTER_FAILOVER_PENDING] {host} is gone and still owns {slots} of {want['name']}. Its replica "
@@ -61,22 +64,22 @@ def refuse(want: Want, now: Shape) -> None:
             )
 
 
-def _step(name: str, endpoint: str) -> Step:
+def _build_step(name: str, endpoint: str) -> Step:
     return {"do": "forget", "id": name, "at": "a node without an address" if is_addressless(endpoint) else endpoint}
 
 
-def steps(want: Want, now: Shape) -> list[Step]:
+def plan_forget(want: Want, now: Topology) -> list[Step]:
     """Return the steps that forget permanently removed nodes."""
     followed = {now.of[name] for name in now.ids.values() if name not in now.unreachable and now.of.get(name)}
     return [
-        _step(name, endpoint)
+        _build_step(name, endpoint)
         for name, endpoint in _find_departed(want, now).items()
         # A replica cannot forget its own primary. Such a replica is also leaving, and is removed first.
         if name not in followed
     ]
 
 
-def _find_departed(want: Want, now: Shape) -> dict[str, str]:
+def _find_departed(want: Want, now: Topology) -> dict[str, str]:
     """Return {node ID: endpoint} for stopped nodes that are leaving, and for the previous IDs of rebuilt nodes."""
     leaving = {now.ids[each["endpoint"]]: each["endpoint"] for each in want["leaving"] if each["endpoint"] in now.ids}
     return {

@@ -8,14 +8,17 @@ from __future__ import annotations
 
 import hashlib
 
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    get_shard_view,
+    select_serving_views,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import serving_views, shard_view
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, parse_pairs
 
 
 def read_libraries(client) -> dict[str, str]:
     """Return {library name: source code}."""
-    libraries = map(pairs, client.execute_command("FUNCTION", "LIST", "WITHCODE"))
+    libraries = map(parse_pairs, client.execute_command("FUNCTION", "LIST", "WITHCODE"))
     return {each["library_name"]: each["library_code"] for each in libraries}
 
 
@@ -35,7 +38,7 @@ def read_digests(client, info) -> dict[str, str] | None:
 
 def add_copy_steps(steps: list[Step], have: Have) -> list[Step]:
     """Return the steps, with a copy step before each one that gives slots to a node that lacks libraries."""
-    loaded = {endpoint: dict(shard_view(have, endpoint).get("libraries") or {}) for endpoint in have["nodes"]}
+    loaded = {endpoint: dict(get_shard_view(have, endpoint).get("libraries") or {}) for endpoint in have["nodes"]}
     result: list[Step] = []
 
     def copy(source, target, names):
@@ -53,7 +56,7 @@ def add_copy_steps(steps: list[Step], have: Have) -> list[Step]:
         elif step["do"] == "move":
             copy(step["at"], step["to"], sorted(dict(loaded[step["at"]].items() - loaded[step["to"]].items())))
         elif step["do"] == "assign":
-            for source in serving_views(have):
+            for source in select_serving_views(have):
                 copy(source, step["at"], sorted(loaded[source].keys() - loaded[step["at"]].keys()))
         result.append(step)
     return result
@@ -61,5 +64,5 @@ def add_copy_steps(steps: list[Step], have: Have) -> list[Step]:
 
 def find_inconsistent(have: Have) -> list[str]:
     """Return the names of libraries that are missing or different on some primaries."""
-    loaded = [each for view in serving_views(have).values() if (each := view.get("libraries")) is not None]
+    loaded = [each for view in select_serving_views(have).values() if (each := view.get("libraries")) is not None]
     return sorted({name for one in loaded for other in loaded for name in one if one[name] != other.get(name)})

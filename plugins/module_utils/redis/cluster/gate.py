@@ -6,17 +6,20 @@ import time
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    compute_slot_owners,
+    select_reachable,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering, owners
 
 # A restarted replica reconnects within seconds. A full synchronization extends the wait.
-SECONDS = 120
+TIMEOUT_SECONDS = 120
 # A full synchronization that fails and restarts repeatedly must not extend a wait forever.
 SYNC_TIMEOUT_SECONDS = 3600
 
 
-def problems(have: Have, hosts: typing.Mapping[str, str], replicas=0) -> list[str]:
+def find_health_problems(have: Have, hosts: typing.Mapping[str, str], replicas=0) -> list[str]:
     """Return the cluster's health problems as coded messages.
 
     `hosts` is {endpoint: inventory host}. `replicas` is the minimum number of replicas per primary.
@@ -27,8 +30,8 @@ def problems(have: Have, hosts: typing.Mapping[str, str], replicas=0) -> list[st
         if not view["answers"]
     ]
     maps = set()
-    for endpoint, view in answering(have).items():
-        serving = owners([view])
+    for endpoint, view in select_reachable(have).items():
+        serving = compute_slot_owners([view])
         maps.add(tuple(serving))
         found += _check_node(hosts[endpoint], view, serving, hosts)
         found += _check_replica_counts(view, serving, hosts, replicas)
@@ -38,15 +41,15 @@ def problems(have: Have, hosts: typing.Mapping[str, str], replicas=0) -> list[st
 
 
 def _check_node(host, view: NodeView, serving, hosts) -> typing.Iterator[str]:
-    missing = redis_slots.ranges(slot for slot, owner in enumerate(serving) if owner is None)
+    missing = redis_slots.to_ranges(slot for slot, owner in enumerate(serving) if owner is None)
     if missing:
-        yield f"[CLUSTER_SLOTS_UNCOVERED] no primary serves {redis_slots.shown(missing)}"
+        yield f"[CLUSTER_SLOTS_UNCOVERED] no primary serves {redis_slots.format_ranges(missing)}"
     elif not view["ok"]:
         yield f"[CLUSTER_STATE_FAIL] {host} reports cluster_state:fail"
     if view["open"]:
         yield (
             f"[CLUSTER_SLOTS_OPEN] {host} has an unfinished migration of "
-            f"{redis_slots.shown(redis_slots.ranges(mark['slot'] for mark in view['open']))}"
+            f"{redis_slots.format_ranges(redis_slots.to_ranges(mark['slot'] for mark in view['open']))}"
         )
     if view["syncs"]:
         yield f"[CLUSTER_NODE_LOADING] {host} is still loading its data"
@@ -71,7 +74,7 @@ def _check_replica_counts(view: NodeView, serving, hosts, replicas) -> typing.It
             )
 
 
-def wait(nodes: Nodes, replicas=0, leaving: typing.Container[str] = (), seconds=SECONDS) -> Have:
+def wait_until_healthy(nodes: Nodes, replicas=0, leaving: typing.Container[str] = (), seconds=TIMEOUT_SECONDS) -> Have:
     """Wait until the cluster is healthy, ignoring the endpoints in `leaving`, and return the last observation.
 
     Raises TimeoutError with the remaining problems.
@@ -82,7 +85,7 @@ def wait(nodes: Nodes, replicas=0, leaving: typing.Container[str] = (), seconds=
     while True:
         seen = nodes.observe()
         have: Have = {"nodes": {endpoint: view for endpoint, view in seen["nodes"].items() if endpoint in hosts}}
-        found = problems(have, hosts, replicas)
+        found = find_health_problems(have, hosts, replicas)
         if not found:
             return have
         if any(view.get("syncs") for view in have["nodes"].values()):

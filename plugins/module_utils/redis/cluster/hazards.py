@@ -5,11 +5,14 @@ from __future__ import annotations
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    get_shard_view,
+    list_own_slots,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import own_slots, shard_view
 
 Risks = typing.Iterator[Risk]
 # Slot counts of balanced shards differ slightly, so their memory limits per slot do too.
@@ -36,38 +39,39 @@ def _get_host(want: Want, endpoint: str) -> str:
 
 def _estimate_bytes(move: Step, have: Have) -> float:
     """Estimate the memory of the moved keys from their number or, if they were not counted, from the slot count."""
-    source, slots = shard_view(have, move["at"]), redis_slots.expanded(move["slots"])
+    source, slots = get_shard_view(have, move["at"]), redis_slots.expand_ranges(move["slots"])
     if "slot_keys" in source:
         share = sum(source["slot_keys"].get(slot, 0) for slot in slots) / max(1, source["keys"])
     else:
-        share = len(slots) / max(1, len(own_slots(source))) if source["keys"] else 0
+        share = len(slots) / max(1, len(list_own_slots(source))) if source["keys"] else 0
     return source["memory"] * min(1, share)
 
 
 def _count_slots(moves: list[Step]) -> int:
-    return sum(len(redis_slots.expanded(move["slots"])) for move in moves)
+    return sum(len(redis_slots.expand_ranges(move["slots"])) for move in moves)
 
 
 def _assess_memory(step: Step, want: Want, have: Have) -> Risks:
-    target, source = have["nodes"][step["to"]], shard_view(have, step["at"])
+    target, source = have["nodes"][step["to"]], get_shard_view(have, step["at"])
     incoming = [move for move in step["moves"] if move["to"] == step["to"]]
     added = sum(_estimate_bytes(move, have) for move in incoming)
     # A replica keeps its keys only if it takes over from a primary that leaves. Otherwise it is reset first.
-    shard = shard_view(have, step["to"])
+    shard = get_shard_view(have, step["to"])
     keeps_keys = shard is target or any(have["nodes"].get(each["endpoint"]) is shard for each in want["leaving"])
-    memory, slots = (target["memory"], len(own_slots(shard))) if keeps_keys else (0, 0)
+    memory, slots = (target["memory"], len(list_own_slots(shard))) if keeps_keys else (0, 0)
     needed = memory + target.get("overhead", 0) + added + min(added, target.get("backlog_room", 0))
     limit = target["maxmemory"]
     if not added or not 0 < limit < needed:
         return
     # A cache that already evicts keys loses nothing if the slots have as much memory after the move as before.
-    before = source["maxmemory"] / max(1, len(own_slots(source)))
+    before = source["maxmemory"] / max(1, len(list_own_slots(source)))
     if source.get("evicted") and 0 < before * (1 - CAPACITY_TOLERANCE) <= limit / (slots + _count_slots(incoming)):
         return
     host = _get_host(want, step["to"])
     yield Risk(
-        f"[CLUSTER_INSUFFICIENT_MEMORY] {host} would need about {size(needed)} after receiving "
-        f"{_count_slots(incoming)} slots, but its maxmemory is {size(limit)}. It would evict keys or reject writes.",
+        f"[CLUSTER_INSUFFICIENT_MEMORY] {host} would need about {format_size(needed)} after receiving "
+        f"{_count_slots(incoming)} slots, but its maxmemory is {format_size(limit)}. It would evict keys or "
+        "reject writes.",
         "Raise maxmemory with playbooks/redis.yml, or use more shards. Only a backup can restore evicted keys.",
         host,
     )
@@ -75,7 +79,7 @@ def _assess_memory(step: Step, want: Want, have: Have) -> Risks:
 
 def _assess_move(step: Step, want: Want, have: Have) -> Risks:
     yield from _assess_memory(step, want, have)
-    source, host = shard_view(have, step["at"]), _get_host(want, step["to"])
+    source, host = get_shard_view(have, step["at"]), _get_host(want, step["to"])
     if source.get("libraries", {}) is None:
         yield Risk(
             f"[CLUSTER_FUNCTIONS_UNREADABLE] FUNCTION LIST fails on {_get_host(want, step['at'])}, so its function "
@@ -108,8 +112,9 @@ def _assess_failover(step: Step, want: Want, have: Have) -> Risks:
     replica, host = have["nodes"][step["at"]], _get_host(want, step["at"])
     if is_too_small(replica, have["nodes"].get(step["of"], replica)):
         yield Risk(
-            f"[CLUSTER_INSUFFICIENT_MEMORY] {host} uses {size(replica['memory'] + replica.get('overhead', 0))}, but "
-            f"its maxmemory is {size(replica['maxmemory'])}. As a primary it would evict keys or reject writes.",
+            f"[CLUSTER_INSUFFICIENT_MEMORY] {host} uses "
+            f"{format_size(replica['memory'] + replica.get('overhead', 0))}, but "
+            f"its maxmemory is {format_size(replica['maxmemory'])}. As a primary it would evict keys or reject writes.",
             "Raise maxmemory with playbooks/redis.yml. Only a backup can restore evicted keys.",
             host,
         )
@@ -133,7 +138,8 @@ def _assess_forget(step: Step, want: Want, _have: Have) -> Risks:
     if step.get("slots"):
         yield Risk(
             f"[CLUSTER_SHARD_LOST] Node {step['id'][:8]} ({_get_host(want, step['at'])}), the primary for "
-            f"{redis_slots.shown(step['slots'])} of {want['name']}, is gone or has lost its nodes.conf, and has no "
+            f"{redis_slots.format_ranges(step['slots'])} of {want['name']}, is gone or has lost its nodes.conf, "
+            "and has no "
             "replica. Reassigning the slots abandons their keys, except those that a running node still holds.",
             "Bring the node back with its data directory, or reassign the slots and run playbooks/redis_restore.yml.",
             want["name"],

@@ -10,11 +10,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import NodeView
 
 # CLUSTER NODES flags of a node that is down, and of one that is not a member yet.
-GONE = ("fail", "noaddr")
-NO_MEMBER = ("handshake",)
+DOWN_FLAGS = ("fail", "noaddr")
+JOINING_FLAGS = ("handshake",)
 
 
-def members(views: dict[str, NodeView]) -> list[str]:
+def find_members(views: dict[str, NodeView]) -> list[str]:
     """Return the endpoints of the current members: nodes that know, and are known by, at least half of the cluster.
 
     Both directions matter. A forgotten node still knows the others, and a reset node is still known but knows no
@@ -38,18 +38,18 @@ def members(views: dict[str, NodeView]) -> list[str]:
     ]
 
 
-def known(views: typing.Iterable[NodeView]) -> dict[str, dict]:
+def merge_node_tables(views: typing.Iterable[NodeView]) -> dict[str, dict]:
     """Return {node ID: {endpoint, of, lost, linked, epoch, serves}}, by majority of the views."""
     reported = collections.defaultdict(list)
     for view in views:
         for name, known in view["knows"].items():
-            if not set(NO_MEMBER) & set(known["flags"]):
+            if not set(JOINING_FLAGS) & set(known["flags"]):
                 reported[name].append(known)
     return {
         name: {
             "endpoint": _most_common(known["endpoint"] for known in each),
             "of": _most_common(known["of"] for known in each),
-            "lost": 2 * sum(bool(set(GONE) & set(known["flags"])) for known in each) >= len(each),
+            "lost": 2 * sum(bool(set(DOWN_FLAGS) & set(known["flags"])) for known in each) >= len(each),
             "linked": 2 * sum(known["linked"] for known in each) > len(each),
             "epoch": max(known["epoch"] for known in each),
             "serves": any(known["slots"] for known in each),
@@ -62,7 +62,7 @@ def _most_common(values):
     return collections.Counter(values).most_common(1)[0][0]
 
 
-def refuse_twins(views: dict[str, NodeView], hosts):
+def validate_unique_ids(views: dict[str, NodeView], hosts):
     """Raise Refused if two nodes have the same ID, which happens when nodes.conf is copied."""
     by_id = collections.defaultdict(list)
     for endpoint, view in views.items():
@@ -75,7 +75,7 @@ def refuse_twins(views: dict[str, NodeView], hosts):
             )
 
 
-def refuse_foreign(cluster: str, views: dict[str, NodeView], member_endpoints: list[str], hosts, owner, served):
+def validate_joining(cluster: str, views: dict[str, NodeView], member_endpoints: list[str], hosts, owner, served):
     """Raise Refused unless each joining node is empty and belongs to no other cluster.
 
     A node may also join with keys if it keeps its slots: as a previous member, or because they have no other owner.
@@ -93,19 +93,22 @@ def refuse_foreign(cluster: str, views: dict[str, NodeView], member_endpoints: l
         if contested:
             raise LosesData(
                 f"[CLUSTER_SLOT_OWNERSHIP_CONFLICT] {hosts[endpoint]} is not a member of {cluster}, but claims "
-                f"{redis_slots.shown(redis_slots.ranges(contested))} with a newer epoch. If it joined, the current "
+                f"{redis_slots.format_ranges(redis_slots.to_ranges(contested))} with a newer epoch. If it "
+                "joined, the current "
                 "owners would delete their keys in these slots. Reset it (FLUSHALL, then CLUSTER RESET HARD), or "
                 "remove it from the inventory group"
             )
         was_member = any(views[each]["id"] in view["knows"] for each in member_endpoints)
         serves = bool(slots) and all(owner[slot] == view["id"] for slot in slots)
         is_uncontested = was_member or all(served[slot] is None for slot in slots)
-        if _holds(view) and not (is_uncontested and serves):
+        if _has_own_keys(view) and not (is_uncontested and serves):
             raise LosesData(describe_joining_keys(hosts[endpoint], view["keys"], cluster))
         foreign = [
             each["endpoint"]
             for name, each in view["knows"].items()
-            if name not in member_ids and each["endpoint"] not in hosts and not {*GONE, *NO_MEMBER} & set(each["flags"])
+            if name not in member_ids
+            and each["endpoint"] not in hosts
+            and not {*DOWN_FLAGS, *JOINING_FLAGS} & set(each["flags"])
         ]
         if foreign:
             raise Refused(
@@ -124,10 +127,10 @@ def describe_joining_keys(host: str, keys: int, cluster: str) -> str:
 
 
 def _list_own_slots(view: NodeView) -> list[int]:
-    return redis_slots.expanded(view["knows"][view["id"]]["slots"])
+    return redis_slots.expand_ranges(view["knows"][view["id"]]["slots"])
 
 
-def _holds(view: NodeView) -> bool:
+def _has_own_keys(view: NodeView) -> bool:
     """Whether a node is a primary with keys."""
     return bool(view["keys"]) and not view["knows"][view["id"]]["of"]
 
@@ -139,7 +142,7 @@ def _find_connected_groups(views: dict[str, NodeView]) -> list[list[str]]:
     for endpoint, view in views.items():
         for name, known in view["knows"].items():
             other = by_id.get(name)
-            if other and not set(NO_MEMBER) & set(known["flags"]):
+            if other and not set(JOINING_FLAGS) & set(known["flags"]):
                 neighbors[endpoint].add(other)
                 neighbors[other].add(endpoint)
     groups, seen = [], set()

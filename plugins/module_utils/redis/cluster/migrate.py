@@ -17,23 +17,23 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import value as
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
 
 # Target duration of a batch in seconds, and the maximum fraction of time for which the servers are blocked.
-AIM, SHARE = 0.003, 0.5
-MOST_KEYS = 500
+TARGET_BATCH_SECONDS, MAX_BUSY_RATIO = 0.003, 0.5
+MAX_BATCH_KEYS = 500
 # The idle timeout of MIGRATE in milliseconds. After a timeout, both nodes may have the keys.
-PATIENCE = 60000
+MIGRATE_TIMEOUT_MS = 60000
 # Values that lost a key conflict, as JSON lines with the key and its DUMP payload in base64.
-ASIDE = "/var/lib/cistern/redis-cluster-replaced.jsonl"
+CONFLICTS_FILE = "/var/lib/cistern/redis-cluster-replaced.jsonl"
 
 
-class Mover:
+class SlotMigrator:
     """Migrates slots between two primaries over dedicated connections with a long timeout."""
 
     def __init__(self, nodes: Nodes, source: str, target: str, ids):
-        self.source, self.target = (nodes.connect(each, 2 * PATIENCE / 1000) for each in (source, target))
+        self.source, self.target = (nodes.connect(each, 2 * MIGRATE_TIMEOUT_MS / 1000) for each in (source, target))
         self._ids = {"source": ids[source], "target": ids[target]}
         address, port = target.rsplit(" ", 1)
         password = next((each for each in nodes.passwords if each), "")
-        self._target_arguments = [address, port, "", 0, PATIENCE]
+        self._target_arguments = [address, port, "", 0, MIGRATE_TIMEOUT_MS]
         # MIGRATE logs in as the same user as this connection.
         user = self.target.execute_command("ACL", "WHOAMI")
         self._login = ["AUTH2", user, password] if password else []
@@ -53,7 +53,7 @@ class Mover:
         group: list[int] = []
         keys = 0
         for slot, count in zip(slots, map(int, counts)):
-            if group and keys + count > MOST_KEYS:
+            if group and keys + count > MAX_BATCH_KEYS:
                 self._move(group)
                 group, keys = [], 0
             group.append(slot)
@@ -93,8 +93,10 @@ class Mover:
                 self._replace(keys)
             count -= len(keys)
             elapsed = time.monotonic() - began
-            self._batch = max(1, min(MOST_KEYS, int(len(keys) * min(2.0, AIM / max(elapsed, 1e-6))) + 1))
-            time.sleep(elapsed * (1 - SHARE) / SHARE)
+            self._batch = max(
+                1, min(MAX_BATCH_KEYS, int(len(keys) * min(2.0, TARGET_BATCH_SECONDS / max(elapsed, 1e-6))) + 1)
+            )
+            time.sleep(elapsed * (1 - MAX_BUSY_RATIO) / MAX_BUSY_RATIO)
 
     def return_stray_keys(self, slot: int) -> None:
         """Move stray keys to the target, which owns the slot. On a conflict, the target's value wins."""
@@ -102,7 +104,7 @@ class Mover:
         # A node accepts commands for a slot that it does not own only while the slot is open.
         self.source.execute_command("CLUSTER", "SETSLOT", slot, "IMPORTING", self._ids["target"])
         while True:
-            keys = self.source.execute_command("CLUSTER", "GETKEYSINSLOT", slot, MOST_KEYS)
+            keys = self.source.execute_command("CLUSTER", "GETKEYSINSLOT", slot, MAX_BATCH_KEYS)
             if not keys:
                 break
             try:
@@ -153,16 +155,18 @@ class Mover:
             name: base64.b64encode(text.encode(errors="surrogateescape"))
             for name, text in (("key", key), ("dump", value))
         }
-        os.makedirs(os.path.dirname(ASIDE), exist_ok=True)
-        with open(os.open(ASIDE, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "a", encoding="ascii") as file:
+        os.makedirs(os.path.dirname(CONFLICTS_FILE), exist_ok=True)
+        with open(
+            os.open(CONFLICTS_FILE, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "a", encoding="ascii"
+        ) as file:
             file.write(json.dumps({name: each.decode() for name, each in encoded.items()}) + "\n")
         self.notes.append(
             f"[CLUSTER_KEY_CONFLICT] the key {key!r} had different values on two nodes; the value that clients saw "
-            f"was kept, and the other one was saved in {ASIDE}"
+            f"was kept, and the other one was saved in {CONFLICTS_FILE}"
         )
 
     def _hash_value(self, client, key):
-        return redis_value.digest(lambda *words: self._execute_asking(client, *words), key)
+        return redis_value.hash_value(lambda *words: self._execute_asking(client, *words), key)
 
     @staticmethod
     def _execute_asking(client, *words):

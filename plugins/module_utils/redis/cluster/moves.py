@@ -5,8 +5,8 @@ from __future__ import annotations
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, select_reachable
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import Shape, answering
 
 # A primary that is less than this fraction below its share is not rebalanced. redis-cli uses the same threshold.
 TOLERANCE = 0.02
@@ -18,7 +18,7 @@ class Move(typing.NamedTuple):
     slots: list[int]
 
 
-def steps(want: Want, have: Have, now: Shape, chosen: list[str], settled: set[int]) -> list[Step]:
+def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], settled: set[int]) -> list[Step]:
     """Return the migrations that fill new primaries and drain surplus ones, and update `now`.
 
     Otherwise the distribution is kept, because the operator may have balanced it by memory. An importing slot indicates
@@ -30,7 +30,7 @@ def steps(want: Want, have: Have, now: Shape, chosen: list[str], settled: set[in
     surplus = [name for name in serving if name not in chosen and name in now.endpoints]
     importing = [
         view["id"]
-        for view in answering(have).values()
+        for view in select_reachable(have).values()
         if view["id"] in chosen and any(mark["state"] == "importing" for mark in view["open"])
     ]
     if not (surplus or (want["rebalance"] and (is_empty or importing))):
@@ -39,22 +39,22 @@ def steps(want: Want, have: Have, now: Shape, chosen: list[str], settled: set[in
     for slot, owner in enumerate(now.owner):
         if owner in owned:
             owned[owner].append(slot)
-    wanted = shares(dict.fromkeys(chosen, 1))
-    is_unfinished = any(uneven({name: owned[name]}, {name: wanted[name]}) for name in importing)
+    wanted = divide_slots(dict.fromkeys(chosen, 1))
+    is_unfinished = any(is_unbalanced({name: owned[name]}, {name: wanted[name]}) for name in importing)
     for name in chosen:
         wanted[name] -= len(settled.intersection(owned[name]))
         owned[name] = [slot for slot in owned[name] if slot not in settled]
     found: list[Step] = []
-    for move in balanced(owned, wanted):
+    for move in compute_moves(owned, wanted):
         if move.of in surplus or (want["rebalance"] and (is_empty or is_unfinished)):
             ends = {"at": now.endpoints[move.of], "to": now.endpoints[move.to]}
-            found.append({"do": "move", "slots": redis_slots.ranges(move.slots), **ends})  # type: ignore[typeddict-item]
+            found.append({"do": "move", "slots": redis_slots.to_ranges(move.slots), **ends})  # type: ignore[typeddict-item]
             for slot in move.slots:
                 now.owner[slot] = move.to
     return found
 
 
-def shares(weights: typing.Mapping[str, float]) -> dict[str, int]:
+def divide_slots(weights: typing.Mapping[str, float]) -> dict[str, int]:
     """Return {name: slot count}, dividing all slots in proportion to the weights."""
     total = sum(weights.values())
     exact = {name: redis_slots.COUNT * weight / total for name, weight in weights.items()}
@@ -65,7 +65,7 @@ def shares(weights: typing.Mapping[str, float]) -> dict[str, int]:
     return found
 
 
-def balanced(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, float], weigh=None) -> list[Move]:
+def compute_moves(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, float], weigh=None) -> list[Move]:
     """Return the moves that bring each primary to its `wanted` weight. A primary not in `wanted` is drained.
 
     Slots go from the largest surplus to the largest deficit. `weigh(slot)` returns a slot's weight, by default 1.
@@ -104,7 +104,7 @@ def _make_contiguous(moves: list[Move]) -> list[Move]:
     return [Move(of, to, [next(left[of]) for _slot in moved]) for of, to, moved in moves]
 
 
-def uneven(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, int]) -> bool:
+def is_unbalanced(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, int]) -> bool:
     """Whether a primary is below its share by more than TOLERANCE, or has slots and should have none."""
     return any(want - len(owned.get(name, [])) > want * TOLERANCE for name, want in wanted.items()) or any(
         each and not wanted.get(name) for name, each in owned.items()

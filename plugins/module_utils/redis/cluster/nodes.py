@@ -9,8 +9,8 @@ import re
 import typing
 
 from ...host.endpoint import Endpoint
-from .contract import Known, OpenSlot
-from .slots import expanded
+from .contract import NodeEntry, OpenSlot
+from .slots import expand_ranges
 
 
 class Shard(typing.NamedTuple):
@@ -21,14 +21,14 @@ class Shard(typing.NamedTuple):
     slots: list[str]
 
 
-def parsed(lines: list[str]) -> tuple[dict[str, Known], str, list[OpenSlot]]:
+def parse_cluster_nodes(lines: list[str]) -> tuple[dict[str, NodeEntry], str, list[OpenSlot]]:
     """Return ({node ID: entry}, the node's own ID, its open slots) from the lines of CLUSTER NODES.
 
     The format is: id address:port@busport[,name] flags primary ping pong epoch link slots. The node's own line also
     lists open slots as [slot->-id] (migrating) and [slot-<-id] (importing).
     https://redis.io/docs/latest/commands/cluster-nodes/
     """
-    entries: dict[str, Known] = {}
+    entries: dict[str, NodeEntry] = {}
     own_id, open_slots = "", []
     for line in lines:
         name, location, flags, of, _ping, _pong, epoch, link, *slots = line.split()
@@ -55,9 +55,9 @@ def parsed(lines: list[str]) -> tuple[dict[str, Known], str, list[OpenSlot]]:
     return entries, own_id, open_slots
 
 
-def shard(text: str) -> Shard:
+def parse_shard(text: str) -> Shard:
     """Return the shard of the node that produced this CLUSTER NODES output."""
-    knows, own, _marks = parsed(text.splitlines())
+    knows, own, _marks = parse_cluster_nodes(text.splitlines())
     primary = knows[own]["of"] or own
     members = [each["endpoint"] for name, each in knows.items() if primary in (name, each["of"])]
     # A replica still refers to its primary after that node was forgotten.
@@ -65,7 +65,7 @@ def shard(text: str) -> Shard:
     return Shard(knows.get(primary, knows[own])["endpoint"], sorted(members), slots)
 
 
-class Held(typing.NamedTuple):
+class SlotOwnership(typing.NamedTuple):
     """A node's `own` slots, those of them that are migrating (`giving`), and the importing slots (`getting`)."""
 
     own: frozenset[int]
@@ -73,10 +73,10 @@ class Held(typing.NamedTuple):
     getting: frozenset[int]
 
 
-def held(text: str) -> Held:
+def parse_slot_ownership(text: str) -> SlotOwnership:
     """Return the slots of the node that produced this CLUSTER NODES output. A replica owns none."""
-    knows, own, marks = parsed(text.splitlines())
+    knows, own, marks = parse_cluster_nodes(text.splitlines())
     giving, getting = (
         frozenset(mark["slot"] for mark in marks if mark["state"] == state) for state in ("migrating", "importing")
     )
-    return Held(frozenset(expanded(knows[own]["slots"])), giving, getting)
+    return SlotOwnership(frozenset(expand_ranges(knows[own]["slots"])), giving, getting)

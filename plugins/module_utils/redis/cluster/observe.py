@@ -11,14 +11,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import functions, tasks
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Known, NodeView, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parsed
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import (
-    answering,
-    own_slots,
-    serving_views,
-    unserved,
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    list_own_slots,
+    list_unassigned_slots,
+    select_reachable,
+    select_serving_views,
 )
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeEntry, NodeView, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parse_cluster_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Node
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
@@ -29,15 +29,15 @@ OVERHEAD = (
 )
 
 
-def view(client, info=None) -> NodeView:
+def observe_view(client, info=None) -> NodeView:
     """Return one node's view of the cluster. Pass `info` to reuse an earlier INFO reply."""
     info = info or client.info()
     lines = client.execute_command("CLUSTER", "NODES").splitlines()
     cluster = dict(line.split(":", 1) for line in client.execute_command("CLUSTER", "INFO").splitlines() if ":" in line)
-    state = redis_topology.node_state(info)
-    knows, own, marks = parsed(lines)
+    state = redis_topology.parse_node_state(info)
+    knows, own, marks = parse_cluster_nodes(lines)
     if cluster.get("cluster_slot_migration_active_tasks", "0") != "0":
-        marks += tasks.marks(client)
+        marks += tasks.list_open_slots(client)
     overhead = sum(info.get(name, 0) for name in OVERHEAD)
     return {
         "answers": True,
@@ -66,7 +66,7 @@ class Nodes:
 
     def __init__(self, members: typing.Iterable[Node], passwords):
         self.members = list(members)
-        self.hosts = {redis_topology.endpoint_of(each): each["host"] for each in self.members}
+        self.hosts = {redis_topology.get_endpoint(each): each["host"] for each in self.members}
         self.passwords = passwords
         self._clients: dict[str, typing.Any] = {}
 
@@ -79,14 +79,14 @@ class Nodes:
     def connect(self, endpoint, seconds):
         """Return a new connection with a timeout of `seconds`."""
         address, port = endpoint.rsplit(" ", 1)
-        return redis_server.reach(address, port, self.passwords, seconds)
+        return redis_server.connect_remote(address, port, self.passwords, seconds)
 
     def command(self, endpoint, *words):
         return self.client(endpoint).execute_command(*words)
 
     def view(self, endpoint) -> NodeView:
         try:
-            return redis_tls.node_by_one_door(view(self.client(endpoint)), self.members)
+            return redis_tls.normalize_node_endpoints(observe_view(self.client(endpoint)), self.members)
         except ERRORS as error:
             self._clients.pop(endpoint, None)
             return {"answers": False, "why": str(error)}
@@ -100,9 +100,9 @@ class Nodes:
 
     def add_migration_details(self, have: Have) -> None:
         """Add the ACL users and the key count of each slot, which the guard needs before slots move."""
-        for endpoint, each in answering(have).items():
-            client, slots = self.client(endpoint), own_slots(each)
-            users = redis_users.of_server(client)
+        for endpoint, each in select_reachable(have).items():
+            client, slots = self.client(endpoint), list_own_slots(each)
+            users = redis_users.read_users(client)
             each["users"] = [
                 name
                 for name, rules in users.items()
@@ -114,7 +114,7 @@ class Nodes:
     def _count_unsettled_keys(self, have: Have):
         """Set each view's `held` to its key counts in open and unassigned slots."""
         views = {endpoint: each for endpoint, each in have["nodes"].items() if each["answers"]}
-        missing = unserved(have)
+        missing = list_unassigned_slots(have)
         # If no slot is assigned, the cluster is new and has no keys.
         slots = sorted(
             {mark["slot"] for each in views.values() for mark in each["open"]}
@@ -129,30 +129,30 @@ class Nodes:
             each["held"] = {slot: int(count) for slot, count in zip(slots, counts) if int(count)}
 
 
-def with_blank(have: Have) -> Have:
+def predict_started_nodes(have: Have) -> Have:
     """Return the views as they will be once the run has started the nodes that are not members yet."""
     known = {each["endpoint"] for view in have["nodes"].values() for each in view.get("knows", {}).values()}
     views = dict(have["nodes"])
     for endpoint, each in have["nodes"].items():
         if not each["answers"] and not each.get("is_member", endpoint in known):
             # A node claims the slots of the keys that it loads. It can keep them in a new cluster or in its own shard.
-            keys = each.get("keys", 0) if serving_views(have) and endpoint not in known else 0
-            views[endpoint] = {**blank(endpoint), "keys": keys}
+            keys = each.get("keys", 0) if select_serving_views(have) and endpoint not in known else 0
+            views[endpoint] = {**build_empty_view(endpoint), "keys": keys}
     return {"nodes": views}
 
 
-def as_configured(want: Want, have: Have) -> Have:
+def predict_configured_nodes(want: Want, have: Have) -> Have:
     """Return the views as they will be once the run has started new nodes and applied the declared maxmemory."""
-    views = {endpoint: each.copy() for endpoint, each in with_blank(have)["nodes"].items()}
+    views = {endpoint: each.copy() for endpoint, each in predict_started_nodes(have)["nodes"].items()}
     for member in want["nodes"]:
         if "maxmemory" in member:
             views[member["endpoint"]]["maxmemory"] = member["maxmemory"]
     return {"nodes": views}
 
 
-def blank(endpoint: str) -> NodeView:
+def build_empty_view(endpoint: str) -> NodeView:
     """Return the view of a newly started, empty node. Its endpoint stands in for the unknown ID."""
-    entry: Known = {"endpoint": endpoint, "flags": ["master"], "of": "", "epoch": 0, "linked": True, "slots": []}
+    entry: NodeEntry = {"endpoint": endpoint, "flags": ["master"], "of": "", "epoch": 0, "linked": True, "slots": []}
     return {
         "answers": True,
         "id": endpoint,

@@ -7,14 +7,14 @@ based on where the keys are, and on the owner with the highest epoch.
 from __future__ import annotations
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, select_reachable
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import Shape, answering
 
 
-def steps(want: Want, have: Have, now: Shape, chosen: list[str]) -> list[Step]:
+def plan_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> list[Step]:
     """Return the steps that complete each migration if its target is a chosen primary, or else roll it back."""
     # Replicas only mirror their primaries.
-    views = {view["id"]: view for view in answering(have).values() if not now.of.get(view["id"])}
+    views = {view["id"]: view for view in select_reachable(have).values() if not now.of.get(view["id"])}
     marked = {mark["slot"] for view in views.values() for mark in view["open"]}
     # {(phase number, action, node ID, other node ID): slots}
     found: dict[tuple[int, str, str, str], list[int]] = {}
@@ -24,7 +24,7 @@ def steps(want: Want, have: Have, now: Shape, chosen: list[str]) -> list[Step]:
             # Leave the slot until its owner is reachable.
             continue
         for name, view in views.items():
-            if _mark(view, slot, "importing") not in (None, owner):
+            if _get_migration_peer(view, slot, "importing") not in (None, owner):
                 # The node imports from a primary that has since failed over, and sees the slot as unassigned until it
                 # is closed.
                 found.setdefault((0, "close", name, owner), []).append(slot)
@@ -44,7 +44,7 @@ def steps(want: Want, have: Have, now: Shape, chosen: list[str]) -> list[Step]:
             found.setdefault((3, "move", owner, target), []).append(slot)
             now.owner[slot] = target
     return [
-        {"do": do, "at": now.endpoints[at], "to": now.endpoints[to], "slots": redis_slots.ranges(slots)}
+        {"do": do, "at": now.endpoints[at], "to": now.endpoints[to], "slots": redis_slots.to_ranges(slots)}
         for (_phase, do, at, to), slots in sorted(found.items(), key=lambda each: each[0][0])
     ]
 
@@ -57,13 +57,13 @@ def _find_target(slot: int, owner: str, views: dict[str, NodeView], chosen: list
     importing = {
         name: view.get("held", {}).get(slot, 0)
         for name, view in views.items()
-        if name != owner and name in chosen and _mark(view, slot, "importing")
+        if name != owner and name in chosen and _get_migration_peer(view, slot, "importing")
     }
-    owner_target = _mark(views[owner], slot, "migrating")
+    owner_target = _get_migration_peer(views[owner], slot, "migrating")
     if importing and owner_target not in importing:
         return max(importing, key=lambda name: importing[name])
     return owner_target if owner_target in chosen and owner_target in views and owner_target != owner else None
 
 
-def _mark(view: NodeView, slot: int, state: str) -> str | None:
+def _get_migration_peer(view: NodeView, slot: int, state: str) -> str | None:
     return next((mark["node"] for mark in view["open"] if mark["slot"] == slot and mark["state"] == state), None)

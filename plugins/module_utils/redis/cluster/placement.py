@@ -7,15 +7,15 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Member
 
 # The cost of a replica that shares its primary's machine, shares its zone, exceeds the replica count, or is reassigned.
-MACHINE, ZONE, MORE, CHANGE = 100000, 1000, 30000, 1
+SAME_MACHINE_COST, SAME_ZONE_COST, EXTRA_REPLICA_COST, CHANGE_COST = 100000, 1000, 30000, 1
 
 
-def count(nodes, replicas: int) -> int:
+def count_primaries(nodes, replicas: int) -> int:
     """Return the number of primaries for a number of nodes and of replicas per primary."""
     return nodes // (replicas + 1)
 
 
-def primaries(nodes: list[Member], wanted: int, present: typing.Sequence[str] = ()) -> list[str]:
+def select_primaries(nodes: list[Member], wanted: int, present: typing.Sequence[str] = ()) -> list[str]:
     """Return the endpoints of `wanted` primaries. Keep the `present` ones; spread others over machines, then zones."""
     chosen = [each for each in nodes if each["endpoint"] in present][:wanted]
     while len(chosen) < min(wanted, len(nodes)):
@@ -33,7 +33,7 @@ def _count_colocated(node, others, domain):
     return sum(bool(node[domain]) and node[domain] == other[domain] for other in others)
 
 
-def replicas(
+def assign_replicas(
     nodes: list[Member], of: typing.Sequence[str], wanted: int, present: typing.Mapping[str, str]
 ) -> dict[str, str]:
     """Return {replica endpoint: primary endpoint} for all nodes except the primaries, which are listed in `of`.
@@ -50,8 +50,8 @@ def replicas(
     costs = [
         [
             _compute_cost(each, by_endpoint[endpoint])
-            + MORE * is_extra
-            + CHANGE * (present.get(each["endpoint"]) != endpoint)
+            + EXTRA_REPLICA_COST * is_extra
+            + CHANGE_COST * (present.get(each["endpoint"]) != endpoint)
             for endpoint, is_extra in positions
         ]
         for each in free
@@ -63,11 +63,11 @@ def replicas(
 
 def _compute_cost(replica: Member, primary: Member) -> int:
     if replica["machine"] == primary["machine"]:
-        return MACHINE
-    return ZONE if replica["zone"] and replica["zone"] == primary["zone"] else 0
+        return SAME_MACHINE_COST
+    return SAME_ZONE_COST if replica["zone"] and replica["zone"] == primary["zone"] else 0
 
 
-def beside(nodes: list[Member], assignment: typing.Mapping[str, str], domain: str) -> list[tuple[str, str]]:
+def find_colocated(nodes: list[Member], assignment: typing.Mapping[str, str], domain: str) -> list[tuple[str, str]]:
     """Return the (replica, primary) endpoint pairs that share a failure domain, "machine" or "zone"."""
     by_endpoint = {each["endpoint"]: each for each in nodes}
     return [

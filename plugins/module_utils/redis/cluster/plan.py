@@ -18,6 +18,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves as redis_moves
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    Topology,
+    build_topology,
+    select_reachable,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import (
     Have,
     Member,
@@ -25,16 +30,15 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
     Step,
     Want,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import Shape, answering, shape
 
 
-class Silent(Refused):
+class NodesUnreachable(Refused):
     """A change requires all nodes, but some are unreachable."""
 
 
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps in order, or [] if the cluster matches the inventory. Raises Refused."""
-    lost = forget.lost_shard_steps(want, shape(want, have, check_joining=False))
+    lost = forget.plan_lost_shards(want, build_topology(want, have, check_joining=False))
     if lost:
         _require_reachable(want, have, "changed")
         have = forget.without_nodes(have, [step["id"] for step in lost])
@@ -42,39 +46,39 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def _plan_topology(want: Want, have: Have) -> list[Step]:
-    now = shape(want, have)
+    now = build_topology(want, have)
     if not now.primaries():
         _require_reachable(want, have, "created")
     try:
-        forget.refuse(want, now)
+        forget.require_completed_failover(want, now)
     except Refused:
         _require_reachable(want, have, "changed")
         known = [each for each in now.apart if len(have["nodes"][each]["knows"]) > 1]
         if known:
             # Rejoin forgotten nodes first: the failover may need them as voters or candidates.
-            return _meet(have, now)
+            return _plan_meet(have, now)
         raise
     # Ignore nodes that have left the cluster but are still running.
     have = {"nodes": {each: view for each, view in have["nodes"].items() if not _has_left(now, each, view)}}
     nodes = _list_managed_nodes(want, now)
     chosen = _select_primaries(want, have, now, nodes)
     steps = _plan_slot_assignment(have, now, chosen)
-    steps += _meet(have, now)
-    closing = open_slots.steps(want, have, now, chosen)
-    settled = {slot for step in closing if step["do"] == "move" for slot in redis_slots.expanded(step["slots"])}
+    steps += _plan_meet(have, now)
+    closing = open_slots.plan_repairs(want, have, now, chosen)
+    settled = {slot for step in closing if step["do"] == "move" for slot in redis_slots.expand_ranges(step["slots"])}
     steps += closing
     steps += _plan_promotions(have, now, chosen)
     steps += _plan_replicas(want, now, nodes, chosen)
-    steps += redis_moves.steps(want, have, now, chosen, settled)
+    steps += redis_moves.plan_migrations(want, have, now, chosen, settled)
     steps += _plan_replicas(want, now, nodes, chosen)
-    steps += forget.steps(want, now)
-    steps += spread.steps(have, now, nodes, chosen)
+    steps += forget.plan_forget(want, now)
+    steps += spread.plan_failovers(have, now, nodes, chosen)
     if steps:
         _require_reachable(want, have, "changed")
     return steps
 
 
-def _has_left(now: Shape, endpoint: str, view: NodeView) -> bool:
+def _has_left(now: Topology, endpoint: str, view: NodeView) -> bool:
     return view["answers"] and (now.ids.get(endpoint) != view["id"] or view["id"] in now.unreachable)
 
 
@@ -85,13 +89,13 @@ def _require_reachable(want: Want, have: Have, action):
         if not (view := have["nodes"].get(each["endpoint"], {"answers": False, "why": "not queried"}))["answers"]
     ]
     if unreachable:
-        raise Silent(
+        raise NodesUnreachable(
             f"[CLUSTER_NODE_UNREACHABLE] {want['name']} can only be {action} while all of its nodes are reachable: "
             f"{'; '.join(unreachable)}"
         )
 
 
-def _list_managed_nodes(want: Want, now: Shape) -> list[Member]:
+def _list_managed_nodes(want: Want, now: Topology) -> list[Member]:
     """Return the declared nodes, except replicas of a primary that is not in the inventory."""
     serving = {*now.owner}
     unmanaged = {name for name, of in now.of.items() if of in now.strangers and of in serving}
@@ -100,7 +104,7 @@ def _list_managed_nodes(want: Want, now: Shape) -> list[Member]:
     ]
 
 
-def _select_primaries(want: Want, have: Have, now: Shape, nodes: list[Member]) -> list[str]:
+def _select_primaries(want: Want, have: Have, now: Topology, nodes: list[Member]) -> list[str]:
     """Return the IDs of the nodes that should serve slots, preferring the current primaries."""
     declared_ids = [now.ids[each["endpoint"]] for each in nodes]
     counts = collections.Counter(now.owner)
@@ -112,7 +116,7 @@ def _select_primaries(want: Want, have: Have, now: Shape, nodes: list[Member]) -
         for name in serving
         if name not in declared_ids and (successor := _find_successor(have, now, name, declared_ids))
     ]
-    wanted = max(1, placement.count(len(nodes), want["replicas"]))
+    wanted = max(1, placement.count_primaries(len(nodes), want["replicas"]))
     empty = [name for name in declared_ids if name not in keep and not now.of.get(name)]
     if not want["rebalance"]:
         # Do not drain a primary or detach a replica.
@@ -126,28 +130,28 @@ def _select_primaries(want: Want, have: Have, now: Shape, nodes: list[Member]) -
             candidates = [*candidates, *(name for name in group if name not in candidates)]
     members = [each for each in nodes if now.ids[each["endpoint"]] in candidates]
     present = [now.endpoints[name] for name in keep[:wanted]]
-    return [now.ids[each] for each in placement.primaries(members, wanted, present)]
+    return [now.ids[each] for each in placement.select_primaries(members, wanted, present)]
 
 
-def _find_successor(have: Have, now: Shape, name: str, among: list[str]) -> str | None:
+def _find_successor(have: Have, now: Topology, name: str, among: list[str]) -> str | None:
     """Return the ID of the primary's connected replica with the highest offset, limited to `among`, or None."""
-    views = {view["id"]: view for view in answering(have).values()}
+    views = {view["id"]: view for view in select_reachable(have).values()}
     candidates = [each for each in now.replicas(name) if each in among and each in views and views[each]["linked"]]
     return max(candidates, key=lambda each: views[each].get("offset", 0), default=None)
 
 
-def _plan_slot_assignment(have: Have, now: Shape, chosen: list[str]) -> list[Step]:
+def _plan_slot_assignment(have: Have, now: Topology, chosen: list[str]) -> list[Step]:
     """Return the steps that assign unowned slots: to a node that has keys in them, otherwise evenly."""
     missing = [slot for slot, owner in enumerate(now.owner) if owner is None]
     if not missing:
         return []
     steps: list[Step] = []
-    views = {view["id"]: view for view in answering(have).values() if not now.of.get(view["id"])}
+    views = {view["id"]: view for view in select_reachable(have).values() if not now.of.get(view["id"])}
     if len(missing) == redis_slots.COUNT:
         # Distinct initial epochs avoid epoch collisions.
         empty = [now.endpoints[name] for name, view in views.items() if len(view["knows"]) == 1 and not view["epoch"]]
         steps += [{"do": "number", "nodes": empty}] if len(empty) == len(now.ids) else []
-    shares = redis_moves.shares(dict.fromkeys(chosen, 1))
+    shares = redis_moves.divide_slots(dict.fromkeys(chosen, 1))
     targets = [name for name in chosen if name in views] or [name for name in views if name in now.endpoints]
     served = collections.Counter(now.owner)
     key_holders: dict[int, str] = {}
@@ -168,23 +172,23 @@ def _plan_slot_assignment(have: Have, now: Shape, chosen: list[str]) -> list[Ste
         for slot in slots:
             now.owner[slot] = name
     return steps + [
-        {"do": "assign", "at": now.endpoints[name], "slots": redis_slots.ranges(slots)}
+        {"do": "assign", "at": now.endpoints[name], "slots": redis_slots.to_ranges(slots)}
         for name, slots in assigned.items()
         if slots
     ]
 
 
-def _meet(have: Have, now: Shape) -> list[Step]:
+def _plan_meet(have: Have, now: Topology) -> list[Step]:
     """Return the step that joins nodes which the members do not know yet."""
     if not now.apart:
         return []
-    seeds = [endpoint for endpoint in answering(have) if endpoint not in now.apart] or now.apart[:1]
+    seeds = [endpoint for endpoint in select_reachable(have) if endpoint not in now.apart] or now.apart[:1]
     for endpoint in now.apart:
         now.of.setdefault(now.ids[endpoint], "")
     return [{"do": "meet", "at": seeds[0], "nodes": [each for each in now.apart if each != seeds[0]]}]
 
 
-def _plan_promotions(have: Have, now: Shape, chosen: list[str]) -> list[Step]:
+def _plan_promotions(have: Have, now: Topology, chosen: list[str]) -> list[Step]:
     """Return the steps that turn the chosen replicas into primaries.
 
     The replica of a leaving primary takes over by failover. Any other replica is reset and rejoins as an empty primary.
@@ -203,7 +207,7 @@ def _plan_promotions(have: Have, now: Shape, chosen: list[str]) -> list[Step]:
     return steps
 
 
-def _plan_replicas(want: Want, now: Shape, nodes: list[Member], chosen: list[str]) -> list[Step]:
+def _plan_replicas(want: Want, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
     """Return the steps that give each primary its replicas on other machines."""
     # A primary that is being drained keeps its replicas until it has no slots.
     draining = {name for name in now.primaries() if name not in chosen}
@@ -216,7 +220,7 @@ def _plan_replicas(want: Want, now: Shape, nodes: list[Member], chosen: list[str
     }
     if _is_placement_valid(want, free, primaries, present):
         return []
-    wanted = placement.replicas(free, primaries, want["replicas"], present)
+    wanted = placement.assign_replicas(free, primaries, want["replicas"], present)
     changes = {endpoint: of for endpoint, of in wanted.items() if present[endpoint] != of}
     steps: list[Step] = []
     # Attach unassigned nodes first, so that no primary is temporarily without a replica.
@@ -232,6 +236,6 @@ def _is_placement_valid(want: Want, nodes, primaries: list[str], present: dict[s
     return (
         all(of in primaries for of in present.values())
         and min(replica_counts, default=0) >= min(want["replicas"], len(present) // max(1, len(primaries)))
-        and not placement.beside(nodes, present, "machine")
-        and not placement.beside(nodes, present, "zone")
+        and not placement.find_colocated(nodes, present, "machine")
+        and not placement.find_colocated(nodes, present, "zone")
     )

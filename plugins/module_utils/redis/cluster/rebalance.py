@@ -6,30 +6,33 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves as redis_moves
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    compute_slot_owners,
+    select_reachable,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering, owners
 
-BY = ("slots", "keys", "memory")
+METRICS = ("slots", "keys", "memory")
 # Keys change during the migration and memory per slot is an estimate, so a tighter tolerance would never converge.
 TOLERANCE = 0.05
 MEBIBYTE = 1 << 20
 
 
-def served(have: Have) -> dict[str, list[int]]:
+def map_served_slots(have: Have) -> dict[str, list[int]]:
     """Return {endpoint: slots} for the primaries that own slots."""
-    views = answering(have)
-    serving = owners(views.values())
+    views = select_reachable(have)
+    serving = compute_slot_owners(views.values())
     found = {
         endpoint: [slot for slot, name in enumerate(serving) if name == view["id"]] for endpoint, view in views.items()
     }
     return {endpoint: slots for endpoint, slots in found.items() if slots}
 
 
-def weights(nodes: Nodes, have: Have, by: str) -> dict[int, float]:
+def measure_slot_weights(nodes: Nodes, have: Have, by: str) -> dict[int, float]:
     """Return {slot: weight}. Memory is estimated from the slot's key count and the node's average key size."""
     found: dict[int, float] = {}
-    for endpoint, slots in served(have).items():
+    for endpoint, slots in map_served_slots(have).items():
         if by == "slots":
             found.update(dict.fromkeys(slots, 1))
             continue
@@ -40,7 +43,7 @@ def weights(nodes: Nodes, have: Have, by: str) -> dict[int, float]:
     return found
 
 
-def steps(owned: typing.Mapping[str, list[int]], weight: typing.Mapping[int, float]) -> list[Step]:
+def plan_rebalance(owned: typing.Mapping[str, list[int]], weight: typing.Mapping[int, float]) -> list[Step]:
     """Return the migrations that equalize the primaries' weights, or [] if they are within TOLERANCE."""
     total = {endpoint: sum(weight[slot] for slot in slots) for endpoint, slots in owned.items()}
     share = sum(total.values()) / len(total)
@@ -48,14 +51,14 @@ def steps(owned: typing.Mapping[str, list[int]], weight: typing.Mapping[int, flo
         return []
     # Migrating a slot of weight 0 would not change the balance.
     weighted = {endpoint: [slot for slot in slots if weight[slot]] for endpoint, slots in owned.items()}
-    found = redis_moves.balanced(weighted, dict.fromkeys(owned, share), weight.__getitem__)
-    return [{"do": "move", "at": move.of, "to": move.to, "slots": redis_slots.ranges(move.slots)} for move in found]
+    found = redis_moves.compute_moves(weighted, dict.fromkeys(owned, share), weight.__getitem__)
+    return [{"do": "move", "at": move.of, "to": move.to, "slots": redis_slots.to_ranges(move.slots)} for move in found]
 
 
-def holdings(have: Have, hosts) -> list[str]:
+def describe_usage(have: Have, hosts) -> list[str]:
     """Return a message with the slot count, key count and memory usage of each primary."""
     return [
         f"[CLUSTER_SHARD_USAGE] {hosts[endpoint]} serves {len(slots)} slots with {have['nodes'][endpoint]['keys']} "
         f"keys, and uses {have['nodes'][endpoint]['memory'] // MEBIBYTE} MiB"
-        for endpoint, slots in served(have).items()
+        for endpoint, slots in map_served_slots(have).items()
     ]

@@ -8,7 +8,7 @@ import typing
 COUNT = 16384
 
 
-def of_key(key: bytes) -> int:
+def compute_key_slot(key: bytes) -> int:
     """Return the slot of a key. If the key has a non-empty hash tag in braces, only the tag is hashed.
 
     https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/#hash-tags
@@ -22,7 +22,7 @@ def of_key(key: bytes) -> int:
     return binascii.crc_hqx(key, 0) % COUNT
 
 
-def expanded(ranges: typing.Iterable[str]) -> list[int]:
+def expand_ranges(ranges: typing.Iterable[str]) -> list[int]:
     """Return the slots in ranges such as "0-5460"."""
     found: list[int] = []
     for text in ranges:
@@ -31,7 +31,7 @@ def expanded(ranges: typing.Iterable[str]) -> list[int]:
     return found
 
 
-def ranges(slots: typing.Iterable[int]) -> list[str]:
+def to_ranges(slots: typing.Iterable[int]) -> list[str]:
     """Return sorted range strings, with consecutive slots merged."""
     found: list[list[int]] = []
     for slot in sorted(set(slots)):
@@ -42,14 +42,14 @@ def ranges(slots: typing.Iterable[int]) -> list[str]:
     return [str(first) if first == last else f"{first}-{last}" for first, last in found]
 
 
-def bounds(texts: typing.Iterable[str]) -> list[str]:
+def to_bounds(texts: typing.Iterable[str]) -> list[str]:
     """Return the first and last slot of each range as a flat list of command arguments."""
     pairs = [text.partition("-")[::2] for text in texts]
     return [word for first, last in pairs for word in (first, last or first)]
 
 
-def shown(texts: list[str], most=4) -> str:
+def format_ranges(texts: list[str], most=4) -> str:
     """Format ranges for a message, for example "3 slots (1-2, 7)". At most `most` ranges are listed."""
-    count = len(expanded(texts))
+    count = len(expand_ranges(texts))
     more = f" and {len(texts) - most} more ranges" if len(texts) > most else ""
     return f"{count} slot{'s' if count != 1 else ''} ({', '.join(texts[:most])}{more})"

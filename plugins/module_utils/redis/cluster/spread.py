@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import collections
 
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, select_reachable
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Member, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import Shape, answering
 
 
-def steps(have: Have, now: Shape, nodes: list[Member], chosen: list[str]) -> list[Step]:
+def plan_failovers(have: Have, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
     """Return the failovers after which no machine hosts half of the primaries, as far as the replicas allow."""
     machines = {now.ids[each["endpoint"]]: each["machine"] for each in nodes}
-    linked = {view["id"] for view in answering(have).values() if view["linked"]}
+    linked = {view["id"] for view in select_reachable(have).values() if view["linked"]}
     primaries = [name for name in chosen if name in machines]
     found: list[Step] = []
     while True:

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import connecti
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import OpenSlot
 
-ENDED = ("completed", "canceled")
+FINAL_STATES = ("completed", "canceled")
 TIMEOUT_SECONDS = 3600
 STATUS = ("CLUSTER", "MIGRATION", "STATUS", "ALL")
 
@@ -25,42 +25,42 @@ class Task(typing.NamedTuple):
 
     def is_active_import(self) -> bool:
         """Whether this is an active import. The server retries a failed task automatically."""
-        return self.is_import and self.state not in ENDED
+        return self.is_import and self.state not in FINAL_STATES
 
 
-def parsed(reply) -> Task | None:
+def parse_task(reply) -> Task | None:
     """Return the latest task in a reply to STATUS, or None. A node runs one task at a time."""
     if not reply:
         return None
-    found = connection.pairs(reply[0])
-    slots = redis_slots.expanded(found["slots"].split())
+    found = connection.parse_pairs(reply[0])
+    slots = redis_slots.expand_ranges(found["slots"].split())
     return Task(slots, found["source"], found["operation"] == "import", found["state"], found["last_error"])
 
 
-def latest(client) -> Task | None:
-    return parsed(client.execute_command(*STATUS))
+def read_latest(client) -> Task | None:
+    return parse_task(client.execute_command(*STATUS))
 
 
-def has(client) -> bool:
+def is_supported(client) -> bool:
     """Whether the server supports atomic slot migration."""
     return any(client.execute_command("COMMAND", "INFO", "cluster|migration"))
 
 
-def getting(client) -> Task | None:
+def find_active_import(client) -> Task | None:
     """Return the node's active import task, or None."""
-    found = latest(client) if has(client) else None
+    found = read_latest(client) if is_supported(client) else None
     return found if found and found.is_active_import() else None
 
 
-def marks(client) -> list[OpenSlot]:
+def list_open_slots(client) -> list[OpenSlot]:
     """Represent an active import as an open slot: its last slot, in the importing state."""
-    found = getting(client)
+    found = find_active_import(client)
     return [OpenSlot(slot=found.slots[-1], state="importing", node=found.source)] if found else []
 
 
 def cancel(client) -> None:
     """Cancel an active import. The slots and their keys stay on the source."""
-    if getting(client):
+    if find_active_import(client):
         client.execute_command("CLUSTER", "MIGRATION", "CANCEL", "ALL")
 
 
@@ -68,18 +68,19 @@ def check_deadline(task: Task, began: float) -> None:
     """Raise TimeoutError if the wait for a task, which started at the monotonic time `began`, has lasted too long."""
     if time.monotonic() > began + TIMEOUT_SECONDS:
         raise TimeoutError(
-            f"[CLUSTER_MIGRATION_TIMEOUT] the migration of {redis_slots.shown(redis_slots.ranges(task.slots))} is "
+            "[CLUSTER_MIGRATION_TIMEOUT] the migration of "
+            f"{redis_slots.format_ranges(redis_slots.to_ranges(task.slots))} is "
             f"still in state {task.state} after {TIMEOUT_SECONDS} s; see CLUSTER MIGRATION STATUS ALL"
         )
 
 
-def follow(client) -> bool:
+def wait_for_import(client) -> bool:
     """Wait for an import that an interrupted run has started. Return whether there was one."""
-    found, began = getting(client), time.monotonic()
+    found, began = find_active_import(client), time.monotonic()
     while found and found.is_active_import() and found.state != "failed":
         check_deadline(found, began)
         time.sleep(0.1)
-        found = latest(client)
+        found = read_latest(client)
     if found and found.state == "failed":
         cancel(client)
     return found is not None

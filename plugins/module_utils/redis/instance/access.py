@@ -8,21 +8,23 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 
 CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 
-INSTEAD = (redis_users.ADMIN, redis_users.REPLICA, redis_users.SENTINEL)
+REPLACEMENT_USERS = (redis_users.ADMIN, redis_users.REPLICA, redis_users.SENTINEL)
 
 
-class StillInUse(Refused):
+class DefaultUserInUse(Refused):
     """Clients still use the `default` user, so it must not be disabled on any instance of the deployment."""
 
 
-def doors(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+def plan_tls_preparation(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that precede a TLS change. Setting a certificate's path again makes the server reload it.
 
     Sentinels would revert a replica that switches to its primary's other port, so their reconfiguration is suspended.
     """
     steps: list[Step] = []
     if want["certificate"] and running.get("tls-port", "0") != "0" and not {*CERTIFICATES} & {*drift}:
-        changed = [file["path"] for file in want["files"] if files.differs(file, have["files"].get(file["path"]))]
+        changed = [
+            file["path"] for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))
+        ]
         if have["certificate"] or have["unread"] or want["certificate"]["ca"] in changed:
             steps.append({"do": "read certificates"})
     if "tls-replication" in drift and want["deployment"] and want["deployment"]["sentinels"]:
@@ -30,26 +32,26 @@ def doors(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     return steps
 
 
-def steps(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+def plan_access(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that change the users of a running server.
 
     A run that enables `default` again keeps the users that replaced it, because Sentinels, replicas and this connection
     still use them. The next run removes them.
     """
-    found = users(have, running)
+    found = plan_users(have, running)
     if want["default_user"] and (want["default_returns"] or not have["default_on"]):
-        found = [step for step in found if step["do"] != "remove user" or step["name"] not in INSTEAD]
-    return default(want, have, running, drift) + found + switch(want, have)
+        found = [step for step in found if step["do"] != "remove user" or step["name"] not in REPLACEMENT_USERS]
+    return plan_default_password(want, have, running, drift) + found + plan_default_user(want, have)
 
 
-def default(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+def plan_default_password(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that set the password of `default` where changing requirepass is not enough."""
     state = have["acl_default"]
     if state:
         if running["aclfile"] != have["acl_file"]:
-            redis_acl_file.refuse_other_password(have["acl_file"], state, want["password"])
+            redis_acl_file.validate_password(have["acl_file"], state, want["password"])
             return []
-        same = redis_acl_file.digest(want["password"]) in state["digests"] and "requirepass" not in drift
+        same = redis_acl_file.hash_password(want["password"]) in state["digests"] and "requirepass" not in drift
         step: list[Step] = [{"do": "default password"}, {"do": "save users", "path": have["acl_file"]}]
         # A password that was removed only at runtime would be loaded from the file at the next start.
         return [] if same and not have["open"] and not have["forgotten"] else step
@@ -59,25 +61,25 @@ def default(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     return []
 
 
-def switch(want: Want, have: Have) -> list[Step]:
+def plan_default_user(want: Want, have: Have) -> list[Step]:
     """Return the step that enables or disables `default`. It must follow the creation of the replacement users."""
     if have["default_on"] == want["default_user"]:
         return []
     if have["by_default"]:
-        raise StillInUse(
+        raise DefaultUserInUse(
             "[ACL_DEFAULT_USER_IN_USE] Cannot disable the default user (redis_default_user): clients from "
             f"{', '.join(have['by_default'])} are logged in as default. Switch them to a user in redis_users first"
         )
     return [{"do": "open default" if want["default_user"] else "close default"}]
 
 
-def users(have: Have, running: Settings) -> list[Step]:
+def plan_users(have: Have, running: Settings) -> list[Step]:
     """Return the steps for the managed users, including the update of the ACL file if there is one."""
-    steps = redis_users.differ(have["wanted"], running)
+    steps = redis_users.plan_changes(have["wanted"], running)
     if have["acl_file"] and running["aclfile"] != have["acl_file"]:
-        return steps + users_of_the_file(have)
+        return steps + plan_acl_file(have)
     return steps + ([{"do": "save users", "path": have["acl_file"]}] if steps and have["acl_file"] else [])
 
 
-def users_of_the_file(have: Have) -> list[Step]:
+def plan_acl_file(have: Have) -> list[Step]:
     return [] if have["acl_users"] else [{"do": "write users", "path": have["acl_file"]}]

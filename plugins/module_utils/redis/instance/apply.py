@@ -25,22 +25,25 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance import
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import CERTIFICATES
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import describe_stuck_shutdown, look
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import restarts
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import (
+    describe_stuck_shutdown,
+    observe_members,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import select_restart_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_next_settings
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
 # A restarted replica reconnects within seconds, unless it needs a full synchronization.
 IN_SYNC_SECONDS = 120
 # How long to wait for other replicas to switch ports. They do so within a second, unless they are not in the run.
-OTHERS_SECONDS = 5
+PORT_SWITCH_WAIT_SECONDS = 5
 FULL_SYNC_TIMEOUT_SECONDS = 3600
 # In addition to the time for the final save and for waiting for replicas.
 SHUTDOWN_TIMEOUT_SECONDS = 60
 STEP_FAILURES = (redis_server.RedisError, Failed, OSError, RuntimeError)
 
 
-def take_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
+def apply_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
     """Apply the steps. Before and after a restart, wait until the whole deployment is in sync.
 
     `replan(want, link)` returns the new state and steps after a switchover. `link` holds the connection to the server.
@@ -58,7 +61,7 @@ def take_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
             raise RuntimeError(with_context(text_of(describe(step)), cause)) from error
         if step["do"] == "switch over":
             have, remaining = replan(want, link)
-            take_steps(restarts(remaining, want), want, have, replan, link)
+            apply_steps(select_restart_steps(remaining, want), want, have, replan, link)
             return
     if want["restart"]:
         wait_in_sync(want, have, link)
@@ -72,9 +75,9 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do in ("write", "remove"):
         files.write_once(_build_file(step, want, have), step.get("modified"))
     elif do == "reload units":
-        systemd.do("daemon-reload")
+        systemd.run_systemctl("daemon-reload")
     elif do == "enable":
-        systemd.do("enable", step["unit"])
+        systemd.run_systemctl("enable", step["unit"])
     elif do == "start":
         with start_guard.requesting(want["unit"], replication_risks.select_start_request(want, have)):
             _start(want, have)
@@ -92,7 +95,7 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         if have["acl_file"]:
             # Make sure that the ACL file is writable before changing the password.
             _save_users(link.client, have["acl_file"])
-        rules = ["resetpass", "#" + redis_acl_file.digest(want["password"])]
+        rules = ["resetpass", "#" + redis_acl_file.hash_password(want["password"])]
         link.client.execute_command("ACL", "SETUSER", redis_acl_file.USER, *rules)
     elif do == "certificate" and want["certificate"]:
         certificate.install(want["certificate"], redis_server.USER)
@@ -103,11 +106,11 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do == "write users":
         _write_users(want, step["path"])
     elif do == "close default":
-        link.client.execute_command("ACL", "SETUSER", redis_users.DEFAULT, *redis_users.CLOSED.split())
+        link.client.execute_command("ACL", "SETUSER", redis_users.DEFAULT, *redis_users.DISABLED_RULES.split())
     elif do == "open default":
         everything = {"name": redis_users.DEFAULT, "rules": "~* &* +@all", "path": "", "digests": []}
-        [user] = redis_users.of_version([everything], have["running_version"])
-        words = ["on", "resetpass", "#" + redis_acl_file.digest(want["password"]), *user["rules"].split()]
+        [user] = redis_users.adapt_to_version([everything], have["running_version"])
+        words = ["on", "resetpass", "#" + redis_acl_file.hash_password(want["password"]), *user["rules"].split()]
         link.client.execute_command("ACL", "SETUSER", redis_users.DEFAULT, *words)
     elif do == "save users":
         _save_users(link.client or _reconnect(want), step["path"])
@@ -126,14 +129,14 @@ def apply(step: Step, want: Want, have: Have, link: Link):
 def _switch_over(want: Want, have: Have):
     # Import lazily: few runs switch over, and every host would otherwise compile five more files.
     deployment = want["deployment"]
-    if modes.of_deployment(deployment).has_slots:
+    if modes.get_deployment_mode(deployment).has_slots:
         from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import failover as redis_failover
 
-        redis_failover.hand_over(deployment, have["passwords"])
+        redis_failover.fail_over_to_best_replica(deployment, have["passwords"])
         return
     from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
 
-    redis_switchover.switch(deployment, have["passwords"], want["sentinel_password"])
+    redis_switchover.switch_over(deployment, have["passwords"], want["sentinel_password"])
 
 
 def _wait_for_preceding_replicas(deployment, primary, passwords):
@@ -141,9 +144,9 @@ def _wait_for_preceding_replicas(deployment, primary, passwords):
 
     If all switched at once, the primary would have no replica and would reject writes (min-replicas-to-write).
     """
-    nodes = {redis_topology.endpoint_of(node): node for node in deployment["nodes"]}
+    nodes = {redis_topology.get_endpoint(node): node for node in deployment["nodes"]}
     before = {*list(nodes)[: list(nodes).index(deployment["me"])]} - {primary}
-    until = time.monotonic() + OTHERS_SECONDS
+    until = time.monotonic() + PORT_SWITCH_WAIT_SECONDS
     while before and time.monotonic() < until:
         before -= {*redis_topology.observe_node(nodes[primary], passwords).get("replicas", [])}
         time.sleep(0.05)
@@ -152,12 +155,17 @@ def _wait_for_preceding_replicas(deployment, primary, passwords):
 def _suspend_sentinel_reconfiguration(want: Want):
     """Stop the Sentinels from reconfiguring replicas. Try both ports of each Sentinel, and skip unreachable ones."""
     for each in want["deployment"]["sentinels"]:
-        for endpoint in (redis_topology.endpoint_of(each), each.get("other", "")):
+        for endpoint in (redis_topology.get_endpoint(each), each.get("other", "")):
             try:
                 address, port = endpoint.rsplit(" ", 1)
-                client = redis_server.reach(address, port, [want["sentinel_password"], want["password"]], 2, True)
+                client = redis_server.connect_remote(
+                    address, port, [want["sentinel_password"], want["password"]], 2, True
+                )
                 client.execute_command(
-                    "SENTINEL", "SET", redis_topology.monitor_name(want["deployment"]), *redis_tls.PATIENT
+                    "SENTINEL",
+                    "SET",
+                    redis_topology.get_monitor_name(want["deployment"]),
+                    *redis_tls.MIGRATION_FAILOVER_TIMEOUT,
                 )
             except (ValueError, OSError, redis_server.WrongPassword, redis_server.RedisError):
                 # Another instance may already have done this.
@@ -165,7 +173,7 @@ def _suspend_sentinel_reconfiguration(want: Want):
 
 
 def _write_users(want: Want, path):
-    text = redis_acl_file.with_ours(redis_acl_file.read(path), want["users"], want["former_users"])
+    text = redis_acl_file.replace_managed_users(redis_acl_file.read(path), want["users"], want["former_users"])
     existing = files.observe([path])[path] or {}
     files.write({**existing, "path": os.path.realpath(path), "content": text})
 
@@ -175,7 +183,7 @@ def _set_config(values, want: Want, have: Have, link: Link):
     began = time.time()
     redis_server.set_live(link.client, values, have["running_version"])
     if {*CERTIFICATES} & {*values}:
-        systemd.keep_read(want["unit"], began)
+        systemd.record_reload_time(want["unit"], began)
 
 
 def _save_users(client, path):
@@ -194,23 +202,23 @@ def _build_file(step: Step, want: Want, have: Have):
     on_disk = have["files"][step["path"]]
     text = want["conf"]["content"] or ""
     if "appendonly" in step:
-        text = redis_conf.without(text, ["appendonly"]) + f"appendonly {step['appendonly']}\n"
+        text = redis_conf.remove_directives(text, ["appendonly"]) + f"appendonly {step['appendonly']}\n"
     # With an ACL file, redis.conf must not contain users.
-    text += "".join(redis_users.line(user) + "\n" for user in want["users"] if not have["acl_file"])
-    text += "" if want["default_user"] else f"user {redis_users.DEFAULT} {redis_users.CLOSED}\n"
+    text += "".join(redis_users.format_line(user) + "\n" for user in want["users"] if not have["acl_file"])
+    text += "" if want["default_user"] else f"user {redis_users.DEFAULT} {redis_users.DISABLED_RULES}\n"
     primary = step.get("replicaof")
     if on_disk is None:
-        return {**want["conf"], "content": redis_conf.with_server_lines(text, "", primary)}
+        return {**want["conf"], "content": redis_conf.merge_server_lines(text, "", primary)}
     existing = on_disk["text"] or ""
-    if redis_conf.MARK not in existing and not files.as_packaged(step["path"], existing):
+    if redis_conf.HEADER_MARKER not in existing and not files.is_package_default(step["path"], existing):
         # Keep one backup of a hand-written file.
         original = step["path"] + ".before-cistern"
         if not os.path.exists(original):
             files.write({**want["conf"], "path": original, "content": existing})
     previous_acl_file = (have["running"] or have["on_disk"] or {}).get("aclfile", "")
-    before = redis_acl_file.with_users(existing, previous_acl_file, have["acl_file"])
-    managed_users = redis_users.ours(redis_users.in_file(before), want["users"], want["former_users"])
-    return {**want["conf"], "content": redis_conf.with_server_lines(text, before, primary, managed_users)}
+    before = redis_acl_file.migrate_user_lines(existing, previous_acl_file, have["acl_file"])
+    managed_users = redis_users.list_managed(redis_users.parse_users(before), want["users"], want["former_users"])
+    return {**want["conf"], "content": redis_conf.merge_server_lines(text, before, primary, managed_users)}
 
 
 def _reconnect(want: Want):
@@ -249,7 +257,7 @@ def _restart(step: Step, want: Want, have: Have, link: Link):
     def start_previous():
         unit_start.run("start", unit, old["logfile"])
         addresses = old["bind"].split()[:1] + want["addresses"][:1]
-        redis_server.wait_loaded(redis_server.connect(addresses, redis_server.ports(old), have["passwords"]))
+        redis_server.wait_loaded(redis_server.connect(addresses, redis_server.list_ports(old), have["passwords"]))
 
     with persistence.discarding_snapshot(old):
         try:
@@ -277,19 +285,19 @@ def _restart_unit(unit, pid, log, stop_seconds):
 def wait_in_sync(want: Want, have: Have, link: Link, seconds=IN_SYNC_SECONDS):
     """Wait until the whole deployment is in sync, so that the next instance can be restarted."""
     deployment = want["deployment"]
-    if deployment and modes.of_deployment(deployment).has_slots:
+    if deployment and modes.get_deployment_mode(deployment).has_slots:
         nodes = redis_cluster.Nodes(deployment["nodes"], have["passwords"])
-        redis_gate.wait(nodes, deployment["replicas"], seconds=seconds)
+        redis_gate.wait_until_healthy(nodes, deployment["replicas"], seconds=seconds)
     elif deployment:
-        _seen, decision = redis_topology.settle(lambda: look(want, have, link), deployment)
-        redis_topology.wait_in_sync(lambda: look(want, have, link), deployment, decision.primary, seconds)
+        _seen, decision = redis_topology.wait_for_primary(lambda: observe_members(want, have, link), deployment)
+        redis_topology.wait_in_sync(lambda: observe_members(want, have, link), deployment, decision.primary, seconds)
 
 
-def wait_linked(client, seconds=60):
+def wait_for_replica_link(client, seconds=60):
     """If this instance is a replica, wait until it has synchronized with its primary. Raises TimeoutError."""
     until, sync_deadline = time.monotonic() + seconds, time.monotonic() + FULL_SYNC_TIMEOUT_SECONDS
     while True:
-        state = redis_topology.node_state(client.info())
+        state = redis_topology.parse_node_state(client.info())
         if state["role"] == "primary" or (state["link"] and not state["syncs"]):
             return
         if time.monotonic() > sync_deadline:

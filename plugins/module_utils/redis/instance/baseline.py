@@ -17,7 +17,7 @@ def apply_includes(text: str, baseline: list[str], aliases) -> str:
     included = _parse((line for path, _number, line in redis_include.locate_lines("", text) if path), aliases)
     if not included:
         return text
-    own = _parse(redis_conf.lines_of(text), aliases)
+    own = _parse(redis_conf.split_lines(text), aliases)
     names = [name for name, rows in _parse(baseline, aliases).items() if name in included and own.get(name) == rows]
     text = _comment_out(text, names, "Overridden by an included file")
     if "save" in included and "save" in own and "save" not in names:
@@ -41,14 +41,14 @@ def find_overrides(text: str, baseline: list[str], aliases) -> dict:
 def _parse(lines, aliases):
     """Return {directive: the arguments of each of its lines}."""
     found: dict = {}
-    for name, arguments, _line in redis_conf.directives("\n".join(lines)):
+    for name, arguments, _line in redis_conf.parse_directives("\n".join(lines)):
         found.setdefault(aliases.get(name, name), []).append(arguments or [])
     return found
 
 
 def _comment_out(text, names, reason):
-    lines = {line for name, _arguments, line in redis_conf.directives(text) if name in names}
-    return "".join(f"# {reason}: {line}\n" if line in lines else f"{line}\n" for line in redis_conf.lines_of(text))
+    lines = {line for name, _arguments, line in redis_conf.parse_directives(text) if name in names}
+    return "".join(f"# {reason}: {line}\n" if line in lines else f"{line}\n" for line in redis_conf.split_lines(text))
 
 
 def _list_save_points(rows):
@@ -64,6 +64,6 @@ def _format_final_save_points(rows):
     After an include, Redis 7 keeps only the last save line. Redis 6 accepts only one save point per line.
     """
     points = _list_save_points(rows)
-    if points and redis_server.is_installed() and redis_server.series(redis_server.installed_version()) >= [7, 0]:
+    if points and redis_server.is_installed() and redis_server.parse_series(redis_server.installed_version()) >= [7, 0]:
         points = [" ".join(points)]
     return "# Replace the save points of included files.\n" + "".join(f"save {point}\n" for point in ['""', *points])

@@ -16,16 +16,18 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 CONNECT_TIMEOUT_SECONDS = 2
 
 
-def report(want: Want, have: Have) -> dict:
+def build_report(want: Want, have: Have) -> dict:
     """Return {node, confirm} for the controller, which plans with the views of all nodes; {} in other modes."""
-    if not want["deployment"] or not modes.of_deployment(want["deployment"]).has_slots:
+    if not want["deployment"] or not modes.get_deployment_mode(want["deployment"]).has_slots:
         return {}
     return {"node": have["node"] or _view_stopped(want, have), "confirm": want["confirm"]}
 
 
 def _view_stopped(want: Want, have: Have) -> NodeView:
     conf = want["conf"]["content"]
-    path = os.path.join(redis_conf.value(conf, "dir"), redis_conf.value(conf, "cluster-config-file", "nodes.conf"))
+    path = os.path.join(
+        redis_conf.get_value(conf, "dir"), redis_conf.get_value(conf, "cluster-config-file", "nodes.conf")
+    )
     found, data = files.observe([path])[path], have["data"]
     lines = (found["text"] or "").splitlines() if found else []
     return {

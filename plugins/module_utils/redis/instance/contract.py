@@ -50,7 +50,7 @@ class Want(typing.TypedDict):
     phase: str
     restart: bool
     force_restart: bool
-    patience: int
+    timeout: int
     playing: list[str]
 
 

@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication_risks
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 
-FILES_AND_UNITS = {
+FILE_AND_UNIT_MESSAGES = {
     "write": "[FILE_WRITE] write {path}",
     "remove": "[FILE_REMOVE] remove {path}",
     "rewrite aof": "[REDIS_REWRITE_AOF] rewrite the AOF so that the new configuration can load it",
@@ -14,12 +14,12 @@ FILES_AND_UNITS = {
     "enable": "[UNIT_ENABLE] enable {unit}",
     "start": "[UNIT_START] start {unit}",
 }
-DOORS = {
+TLS_MESSAGES = {
     "read certificates": "[TLS_RELOAD_CERTIFICATES] reload the TLS certificates",
     "leave alone": "[SENTINEL_SUSPEND_RECONFIGURATION] stop the Sentinels from reconfiguring the replicas of "
     "{name} while they switch ports",
 }
-USERS = {
+USER_MESSAGES = {
     "make password": "[ACL_GENERATE_PASSWORD] generate a password for the user {name}",
     "user": "[ACL_SET_USER] create or update the user {name}",
     "remove user": "[ACL_REMOVE_USER] remove the user {name}",
@@ -36,7 +36,7 @@ def describe(step: Step) -> str:
     do = step["do"]
     if do == "set":
         pairs = [
-            f"{name} {secrets.shown(name, step['have'][name])} -> {secrets.shown(name, value)}"
+            f"{name} {secrets.mask_setting(name, step['have'][name])} -> {secrets.mask_setting(name, value)}"
             for name, value in step["want"].items()
         ]
         return "[REDIS_SET_CONFIG] set at runtime: " + ", ".join(pairs)
@@ -51,8 +51,8 @@ def describe(step: Step) -> str:
         return f"[REDIS_RECONNECT_REPLICA] reconnect to {step['of']} to announce the new address"
     if do == "switch over":
         return "[REDIS_SWITCH_OVER] switch over to a replica"
-    if do in (*DOORS, *USERS):
-        return {**DOORS, **USERS}[do].format(**step)
+    if do in (*TLS_MESSAGES, *USER_MESSAGES):
+        return {**TLS_MESSAGES, **USER_MESSAGES}[do].format(**step)
     if do == "certificate":
         return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {text_of(step['why'][0])}"
     if do == "client certificate":
@@ -68,10 +68,10 @@ def describe(step: Step) -> str:
         return f"[FILE_WRITE] write {step['path']} with replicaof {step['replicaof']}"
     if do == "write" and "appendonly" in step:
         return f"[FILE_WRITE] write {step['path']}, temporarily keeping appendonly {step['appendonly']}"
-    return FILES_AND_UNITS[do].format(**step)
+    return FILE_AND_UNIT_MESSAGES[do].format(**step)
 
 
-def notes(want: Want, have: Have) -> list[str]:
+def list_notices(want: Want, have: Have) -> list[str]:
     """Return notices about ACL file permissions, data recovery, and kernel settings that a container cannot change."""
     found = have["risks"] + replication_risks.describe_recovery(want, have)
     if not have["container"]:
@@ -80,21 +80,21 @@ def notes(want: Want, have: Have) -> list[str]:
         f"[HOST_KERNEL_PARAMETER_UNMANAGED] {name} is {have['kernel'].get(name, 'not readable')} and should be "
         f"{value}: set it on the container's host"
         for name, value in want["kernel"].items()
-        if not kernel.enough(name, have["kernel"].get(name, "0"), value)
+        if not kernel.is_sufficient(name, have["kernel"].get(name, "0"), value)
     ]
 
 
-def diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
+def build_diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
     """Return the --diff entries for files and runtime settings."""
     wanted = {file["path"]: file for file in [want["conf"], *want["files"]]}
     found = [
-        files.diff(wanted[path], have["files"][path], redis_conf.masked)
+        files.diff(wanted[path], have["files"][path], redis_conf.mask_secrets)
         for path in dict.fromkeys(step["path"] for step in steps if step["do"] in ("write", "remove"))
     ]
     for step in steps:
         if step["do"] == "set":
             shown = [
-                redis_conf.masked("".join(f"{name} {text}\n" for name, text in step[side].items()))
+                redis_conf.mask_secrets("".join(f"{name} {text}\n" for name, text in step[side].items()))
                 for side in ("have", "want")
             ]
             found.append(

@@ -3,7 +3,7 @@
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused, Unusable
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
@@ -16,84 +16,90 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance import
     endpoint_change,
     replication_risks,
 )
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import StillInUse
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import DefaultUserInUse
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import notes
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.doors import closed_to
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import list_notices
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import immutable, observe, unreachable
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import (
+    check_path_access,
+    get_immutable_directives,
+    observe,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.required_commands import Unmanageable
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.tls_ports import check_tls_ports
 
 # Errors that only the operator can fix.
-UNUSABLE = (redis_acl_file.Unusable, redis_include.Unreadable, LosesData, StillInUse, Unmanageable)
-FAILURES = (Refused, Unusable, redis_server.WrongPassword, redis_server.RedisError, Failed, OSError, RuntimeError)
+UNUSABLE = (redis_acl_file.Unusable, redis_include.Unreadable, LosesData, DefaultUserInUse, Unmanageable)
+FAILURES = (Refused, ConfigRejected, redis_server.WrongPassword, redis_server.RedisError, Failed, OSError, RuntimeError)
 
 
-def drift(want: Want) -> dict:
+def detect_instance_drift(want: Want) -> dict:
     """Return {differs, notes, health, role, paths, wrong, ...}. Other planning errors are left to the phase `change`.
 
     `paths` are the paths that the server writes. `wrong` lists the errors that must stop the run.
     """
-    errors = want["template_errors"] + unreachable(want)
-    found = {"differs": True, "notes": [], "paths": redis_conf.paths(want["conf"]["content"])}
+    errors = want["template_errors"] + check_path_access(want)
+    found = {"differs": True, "notes": [], "paths": redis_conf.resolve_written_paths(want["conf"]["content"])}
     if overrides := baseline.find_overrides(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
         found["baseline_overrides"] = overrides
     try:
         have = observe(want, redis_server.Link())
         found |= replication_risks.describe_stopped(want, have)
         steps = _plan_safely(want, have)
-        client_renewal = "" if have["unread"] else certificate.client_moves(want["certificate"])
-        errors += closed_to(want, have) + cluster_node.check_bus(want, have)
+        client_renewal = "" if have["unread"] else certificate.find_client_ca_change(want["certificate"])
+        errors += check_tls_ports(want, have) + cluster_node.check_bus(want, have)
         errors += replication_risks.check_primary_is_visible(want, have)
-        health = redis_health.of_instance(want, have)
+        health = redis_health.check_instance(want, have)
         # If there are steps, the connections are tested after the change instead.
-        health["instance"] += [] if steps else redis_prove.closed_now(want, have)
+        health["instance"] += [] if steps else redis_prove.check_new_connections(want, have)
         found |= {
             "differs": bool(steps or client_renewal),
-            "notes": notes(want, have),
+            "notes": list_notices(want, have),
             "health": health,
             "may_recover": any(map(redis_health.may_restore_availability, steps)),
-            "tls": redis_tls.level(have["running"] or _left_by_a_run(want, have)),
+            "tls": redis_tls.detect_level(have["running"] or _get_managed_settings(want, have)),
             "certificate": have["certificate"],
             "client_certificate": have["client_certificate"] or client_renewal,
             "demands": (have["running"] or {}).get("tls-auth-clients") == "yes",
             "plain": have["plain"],
-            "rollout": endpoint_change.summarize(have, steps, immutable(want["immutable"], have["running_version"])),
-            **role(have),
-            **cluster_node.report(want, have),
+            "rollout": endpoint_change.summarize(
+                have, steps, get_immutable_directives(want["immutable"], have["running_version"])
+            ),
+            **summarize_role(have),
+            **cluster_node.build_report(want, have),
         }
     except LosesData as error:
         errors += error.args
     except UNUSABLE as error:
         errors.append(str(error))
     except FAILURES:
-        found |= certificate.without_connection(want["certificate"])
+        found |= certificate.observe_offline(want["certificate"])
     return {**found, "wrong": errors}
 
 
-def planned(want: Want, link: Link) -> tuple[Have, list[Step]]:
+def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
     """Return the observed state and the plan. Raises LosesData if the plan has an unconfirmed risk."""
     have = observe(want, link)
     return have, _plan_safely(want, have)
 
 
 def _plan_safely(want: Want, have: Have) -> list[Step]:
-    known = immutable(want["immutable"], have["running_version"] or have["version"])
+    known = get_immutable_directives(want["immutable"], have["running_version"] or have["version"])
     steps = plan({**want, "immutable": known}, have)
     have["confirmed"] = safety.guard(steps, STEP_HAZARDS, want, have)
     return steps
 
 
-def _left_by_a_run(want: Want, have: Have):
+def _get_managed_settings(want: Want, have: Have):
     """Return the settings in redis.conf if Cistern wrote it, otherwise None. The package's defaults are irrelevant."""
     found = have["files"].get(want["conf"]["path"])
-    return have["on_disk"] if found and redis_conf.MARK in (found["text"] or "") else None
+    return have["on_disk"] if found and redis_conf.HEADER_MARKER in (found["text"] or "") else None
 
 
-def role(have: Have) -> dict[str, typing.Any]:
+def summarize_role(have: Have) -> dict[str, typing.Any]:
     """Return {role, follows}, or {} without a replication state. `follows` is false for a disconnected replica."""
     state = have["state"]
     return {"role": state["role"], "follows": state["role"] == "primary" or state["link"]} if state else {}

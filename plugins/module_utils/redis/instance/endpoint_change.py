@@ -35,7 +35,7 @@ def _listens_after_restart(immutable, have: Have) -> bool:
 def reconnect(step: Step, want: Want, have: Have, client):
     """Close the replication link and wait until the primary lists this replica. Raises TimeoutError."""
     nodes, me = want["deployment"]["nodes"], want["deployment"]["me"]
-    primary = next(node for node in nodes if topology.endpoint_of(node) == step["of"])
+    primary = next(node for node in nodes if topology.get_endpoint(node) == step["of"])
     client.execute_command("CLIENT", "KILL", "TYPE", "master")
     deadline = time.monotonic() + RECONNECT_TIMEOUT_SECONDS
     while me not in topology.observe_node(primary, have["passwords"]).get("replicas", []):

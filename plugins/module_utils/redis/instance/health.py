@@ -10,9 +10,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 
 # The fields of INFO persistence that report the result of the last write to disk.
-SAVED = ("rdb_last_bgsave_status", "aof_last_bgrewrite_status", "aof_last_write_status")
+PERSISTENCE_STATUS_FIELDS = ("rdb_last_bgsave_status", "aof_last_bgrewrite_status", "aof_last_write_status")
 # The flags in SENTINEL MASTER that indicate an unusable primary.
-LOST = ("s_down", "o_down", "disconnected")
+DOWN_FLAGS = ("s_down", "o_down", "disconnected")
 # Directives that decide whether a server is reachable, replicates and accepts writes.
 AVAILABILITY_SETTINGS = re.compile(
     r"maxmemory(-policy)?$|min-|save|stop-writes|append|dir|dbfilename|bind|port|tls-|protected-mode|requirepass|user "
@@ -27,7 +27,7 @@ def may_restore_availability(step: Step) -> bool:
     return step["do"] != "write" or not step["path"].endswith(".conf")
 
 
-def of_instance(want: Want, have: Have) -> dict[str, list[str]]:
+def check_instance(want: Want, have: Have) -> dict[str, list[str]]:
     """Return {instance: [message], deployment: [message]}, as seen from this instance."""
     own = []
     if have["version"] and have["running"] is None:
@@ -45,17 +45,19 @@ def of_instance(want: Want, have: Have) -> dict[str, list[str]]:
 def _check_deployment(deployment: Deployment, have: Have) -> list[str]:
     if deployment and have["node"]:
         seen_here: redis_cluster.Have = {"nodes": {str(deployment["me"]): have["node"]}}
-        return redis_gate.problems(seen_here, redis_topology.names(deployment), deployment["replicas"])
+        return redis_gate.find_health_problems(
+            seen_here, redis_topology.map_endpoints_to_hosts(deployment), deployment["replicas"]
+        )
     decision, seen = have["decision"], have["seen"]
     if not deployment or not decision or seen is None or have["running"] is None:
         return []
     if not decision.settled or decision.primary is None:
         return [with_default("[REDIS_PRIMARY_UNKNOWN]", decision.why)]
     # Temporary replication lag is not a problem.
-    return redis_topology.out_of_sync(deployment, seen, decision.primary, behind=float("inf"))
+    return redis_topology.find_sync_problems(deployment, seen, decision.primary, behind=float("inf"))
 
 
-def of_sentinel(want, have):
+def check_sentinel(want, have):
     """Return {monitor name: [message]} for the monitors with problems, as seen from this Sentinel."""
     if have["version"] and have["running_version"] is None:
         return {each["name"]: [f"[UNIT_NOT_RUNNING] {want['unit']} is not running"] for each in want["deployments"]}
@@ -64,7 +66,7 @@ def of_sentinel(want, have):
         name = each["name"]
         if name not in have["monitors"] or have["running_version"] is None:
             continue
-        lost = [flag for flag in have["flags"].get(name, []) if flag in LOST]
+        lost = [flag for flag in have["flags"].get(name, []) if flag in DOWN_FLAGS]
         problems = [
             f"[SENTINEL_AUTH_DISABLED] the Sentinel accepts commands at {address} without a password"
             for address in have["open"]

@@ -2,14 +2,14 @@
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, folders, kernel, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused, Unusable
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, directories, files, kernel, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import client_list, data_files, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import connected, data_files, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
-from ansible_collections.cistern.core.plugins.module_utils.redis import shadow as redis_shadow
+from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
@@ -39,7 +39,7 @@ def observe(want: Want, link: Link) -> Have:
         "files": found,
         "unit": _observe_unit(want["unit"]),
         "kernel": kernel.observe(want["kernel"]),
-        "container": kernel.in_container(),
+        "container": kernel.is_container(),
         "version": "",
         "wanted": {},
         "on_disk": None,
@@ -63,7 +63,7 @@ def observe(want: Want, link: Link) -> Have:
         "seen": None,
         "decision": None,
         "node": None,
-        "no_password": redis_users.missing(want["users"]),
+        "no_password": redis_users.list_missing_passwords(want["users"]),
         "acl_file": "",
         "acl_default": None,
         "forgotten": False,
@@ -74,8 +74,8 @@ def observe(want: Want, link: Link) -> Have:
         "by_default": [],
         "plain": [],
         "risks": [],
-        "certificate": certificate.due(want["certificate"]) if want["certificate"] else "",
-        "client_certificate": certificate.client_needed(want["certificate"]),
+        "certificate": certificate.find_renewal_reason(want["certificate"]) if want["certificate"] else "",
+        "client_certificate": certificate.find_urgent_client_renewal_reason(want["certificate"]),
         "unread": False,
         "open": [],
         "confirmed": [],
@@ -83,18 +83,18 @@ def observe(want: Want, link: Link) -> Have:
     if not redis_server.is_installed():
         _validate_files(want)
         return have
-    rules = {user["name"]: redis_users.rules(user) for user in want["users"]}
-    have["version"], have["wanted"] = redis_shadow.reported(want["conf"]["content"], rules)
-    redis_acl_file.refuse_wrong_rules(have["wanted"], have["version"])
+    rules = {user["name"]: redis_users.build_rules(user) for user in want["users"]}
+    have["version"], have["wanted"] = redis_shadow.query_version_and_settings(want["conf"]["content"], rules)
+    redis_acl_file.validate_rules(have["wanted"], have["version"])
     text = found[path]["text"] if found[path] else None
-    have["passwords"] = [want["password"], redis_conf.value(text or "", "requirepass")]
+    have["passwords"] = [want["password"], redis_conf.get_value(text or "", "requirepass")]
     renamed = required_commands.find_renamed(path, text or "")
     if text is not None:
         have["on_disk"] = None if renamed else _parse_existing_config(text, want["conf"]["content"], have["wanted"])
-        have["replicaof"] = redis_conf.replicaof(text) if redis_conf.MARK in text else None
+        have["replicaof"] = redis_conf.get_replicaof(text) if redis_conf.HEADER_MARKER in text else None
     _observe_acl(want, have, text or "")
     if have["unit"]["active"] in ("active", "reloading"):
-        with required_commands.verified(want["unit"], renamed, link):
+        with required_commands.requiring_commands(want["unit"], renamed, link):
             _observe_server(want, have, text or "", link)
     _observe_users(want, have, text or "", link)
     have["current"] = have["running"] or persistence.find_stored_settings(have, text)
@@ -102,17 +102,17 @@ def observe(want: Want, link: Link) -> Have:
     data = have["data"] = data_files.observe(have["current"], count_keys=have["running"] is None)
     have["stored"] = bool(data["files"])
     have["data_origin"] = start_guard.find_origin(want["unit"], have["current"])
-    if want["deployment"] and modes.of_deployment(want["deployment"]).has_slots:
+    if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
         if link.client:
             info = link.client.info()
             if not info["cluster_enabled"]:
                 _refuse_standalone(want, have)
-            view = redis_cluster.view(link.client, info)
-            have["state"] = redis_topology.node_state(info)
-            have["node"] = redis_tls.node_by_one_door(view, want["deployment"]["nodes"])
+            view = redis_cluster.observe_view(link.client, info)
+            have["state"] = redis_topology.parse_node_state(info)
+            have["node"] = redis_tls.normalize_node_endpoints(view, want["deployment"]["nodes"])
     elif want["deployment"]:
-        have["seen"], have["decision"] = redis_topology.settle(
-            lambda: look(want, have, link), want["deployment"], want["patience"]
+        have["seen"], have["decision"] = redis_topology.wait_for_primary(
+            lambda: observe_members(want, have, link), want["deployment"], want["timeout"]
         )
     return have
 
@@ -144,68 +144,70 @@ def describe_stuck_shutdown(unit, pid):
 
 def _validate_files(want: Want):
     """Validate the included files and the ACL file, as far as possible before Redis is installed."""
-    path = redis_conf.value(redis_include.expanded(want["conf"]["content"]), "aclfile")
+    path = redis_conf.get_value(redis_include.expand_includes(want["conf"]["content"]), "aclfile")
     if path:
-        state = redis_acl_file.of_default(redis_acl_file.read(path))
-        redis_acl_file.judge(path, state, (want["deployment"] or {}).get("mode", ""))
-        redis_acl_file.refuse_other_password(path, state, want["password"])
+        state = redis_acl_file.parse_default_user(redis_acl_file.read(path))
+        redis_acl_file.validate_default_user(path, state, (want["deployment"] or {}).get("mode", ""))
+        redis_acl_file.validate_password(path, state, want["password"])
 
 
 def _observe_acl(want: Want, have: Have, text):
     """Add the state of `default` from the ACL file or redis.conf to `have`. Raises redis_acl_file.Unusable."""
     path = have["acl_file"] = have["wanted"]["aclfile"]
-    users = redis_users.in_file(text)
+    users = redis_users.parse_users(text)
     if not path:
-        have["wrong_default"] = redis_acl_file.contradicts(text, want["password"], want["default_user"])
+        have["wrong_default"] = redis_acl_file.has_conflicting_default_user(
+            text, want["password"], want["default_user"]
+        )
         return
     # Before Redis 6.2, channels cannot be restricted.
     channels = have["wanted"].get("acl-pubsub-default", "allchannels") == "allchannels"
     acl_text = redis_acl_file.read(path)
     have["files"] |= files.observe([path])
-    have["acl_default"] = redis_acl_file.of_default(acl_text, channels)
-    wanted = redis_acl_file.with_ours(acl_text, want["users"], want["former_users"])
-    have["acl_users"] = redis_conf.lines_of(wanted) == redis_conf.lines_of(acl_text)
-    redis_acl_file.judge(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
-    unmanaged = set(users) - set(redis_users.ours(users, want["users"], want["former_users"]))
-    redis_acl_file.refuse_lost_users(want["conf"]["path"], unmanaged, path)
+    have["acl_default"] = redis_acl_file.parse_default_user(acl_text, channels)
+    wanted = redis_acl_file.replace_managed_users(acl_text, want["users"], want["former_users"])
+    have["acl_users"] = redis_conf.split_lines(wanted) == redis_conf.split_lines(acl_text)
+    redis_acl_file.validate_default_user(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
+    unmanaged = set(users) - set(redis_users.list_managed(users, want["users"], want["former_users"]))
+    redis_acl_file.validate_no_users_lost(want["conf"]["path"], unmanaged, path)
     have["wrong_default"] = bool(users)
-    have["risks"] = redis_acl_file.risks(path)
+    have["risks"] = redis_acl_file.check_file_mode(path)
 
 
-def unreachable(want: Want) -> list[str]:
+def check_path_access(want: Want) -> list[str]:
     """Return an error for each data, log or socket path whose parent directories the server cannot traverse."""
-    found = {variable: redis_conf.value(want["conf"]["content"], name) for name, variable in VARIABLES.items()}
+    found = {variable: redis_conf.get_value(want["conf"]["content"], name) for name, variable in VARIABLES.items()}
     return [
         f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; allow access (chmod o+x), or choose another path"
         for variable, path in found.items()
-        if path and (text := folders.closed_to(path, redis_server.USER))
+        if path and (text := directories.explain_inaccessible_parent(path, redis_server.USER))
     ]
 
 
-def look(want: Want, have: Have, link: Link) -> View:
+def observe_members(want: Want, have: Have, link: Link) -> View:
     """Query all members of the deployment, using the existing connection for the local instance."""
-    own = redis_topology.node_state(link.client.info()) if link.client else None
+    own = redis_topology.parse_node_state(link.client.info()) if link.client else None
     have["state"] = own
-    return redis_topology.view(want["deployment"], have["passwords"], want["sentinel_password"], own)
+    return redis_topology.observe_deployment(want["deployment"], have["passwords"], want["sentinel_password"], own)
 
 
 def _parse_existing_config(text, content, wanted):
     if text == content:
         return {name: value for name, value in wanted.items() if not name.startswith(redis_users.KEY)}
     try:
-        return redis_shadow.meaning(text, redis_users.in_file(text))
-    except (Unusable, redis_include.Unreadable, redis_acl_file.Unusable):
+        return redis_shadow.parse_settings(text, redis_users.parse_users(text))
+    except (ConfigRejected, redis_include.Unreadable, redis_acl_file.Unusable):
         # An invalid file is simply replaced.
         return None
 
 
 def _observe_server(want: Want, have: Have, text, link: Link):
-    bound = redis_conf.value(text, "bind", "").split()
+    bound = redis_conf.get_value(text, "bind", "").split()
     client = redis_server.connect(
         want["addresses"][:1] + bound[:1],
         # Try the configured ports first: another process may listen on the new port and never reply. Port 0 is
         # disabled.
-        [*filter(int, [*(redis_conf.value(text, name, 0) for name in ("port", "tls-port")), want["port"]])],
+        [*filter(int, [*(redis_conf.get_value(text, name, 0) for name in ("port", "tls-port")), want["port"]])],
         # A server whose password was removed rejects AUTH, so also try without a password.
         [*have["passwords"], ""],
     )
@@ -220,27 +222,29 @@ def _observe_server(want: Want, have: Have, text, link: Link):
         int(name[2:]): value["keys"] for name, value in info.items() if name.startswith("db") and name[2:].isdigit()
     }
     link.client = client
-    have["descriptors"] = systemd.descriptors(have["unit"]["pid"])
-    have["running"] = redis_server.running(client)
+    have["descriptors"] = systemd.read_open_files_limit(have["unit"]["pid"])
+    have["running"] = redis_server.read_running_settings(client)
     have["running_version"] = info["redis_version"]
     have["keys"] = sum(databases.values())
     have["databases"] = list(databases)
     have["memory_bytes"] = info["used_memory"] - info.get("mem_not_counted_for_evict", 0)
     have["clients"] = info["connected_clients"]
     if info["role"] == "master":
-        have["online_replicas"] = len(redis_topology.node_state(info)["replicas"])
-    read = max(have["unit"]["started"], systemd.last_read(want["unit"]))
-    have["unread"] = certificate.unread(want["certificate"], read)
-    have["open"] = redis_server.open_to_everybody(want["addresses"], redis_server.ports(have["running"]))
+        have["online_replicas"] = len(redis_topology.parse_node_state(info)["replicas"])
+    read = max(have["unit"]["started"], systemd.read_reload_time(want["unit"]))
+    have["unread"] = certificate.has_unloaded_changes(want["certificate"], read)
+    have["open"] = redis_server.find_unprotected_addresses(want["addresses"], redis_server.list_ports(have["running"]))
     have["plain"] = _list_plaintext_clients(client, have["running"])
-    have["unsaved"] = {name: info[name] for name in redis_health.SAVED if info.get(name, "ok") != "ok"}
+    have["unsaved"] = {
+        name: info[name] for name in redis_health.PERSISTENCE_STATUS_FIELDS if info.get(name, "ok") != "ok"
+    }
 
 
 def _list_plaintext_clients(client, running):
     """Return the addresses of plaintext clients. Cistern's own services are excluded: their playbooks migrate them."""
-    if redis_tls.level(running) not in ("both", redis_tls.LINKED):
+    if redis_tls.detect_level(running) not in ("both", redis_tls.LINKED):
         return []
-    found = connected.by_user(client, running["port"])
+    found = client_list.list_addresses_by_user(client, running["port"])
     return sorted(
         {each for user, addresses in found.items() if not user.startswith(redis_users.PREFIX) for each in addresses}
     )
@@ -252,20 +256,22 @@ def _observe_users(want: Want, have: Have, text, link: Link):
     If the running version differs from the installed one, it normalizes rules differently, so only the file is
     compared.
     """
-    running = redis_users.of_server(link.client) if link.client else {}
+    running = redis_users.read_users(link.client) if link.client else {}
     if running:
         words = running[redis_users.DEFAULT].split()
         have["default_on"] = "on" in words
         digests = {word[1:] for word in words if word[:1] == "#"}
-        has_only_new_password = digests == {redis_acl_file.digest(want["password"])}
+        has_only_new_password = digests == {redis_acl_file.hash_password(want["password"])}
         have["former"] = want["default_user"] and len(digests) > 1 and not have["acl_file"]
         have["forgotten"] = has_only_new_password and len((have["acl_default"] or {"digests": ()})["digests"]) > 1
         is_disabling = have["default_on"] and not want["default_user"]
-        have["by_default"] = connected.working_as(link.client, redis_users.DEFAULT) if is_disabling else []
-    names = redis_users.ours([*running, *redis_users.in_file(text)], want["users"], want["former_users"])
+        have["by_default"] = client_list.list_active_addresses(link.client, redis_users.DEFAULT) if is_disabling else []
+    names = redis_users.list_managed([*running, *redis_users.parse_users(text)], want["users"], want["former_users"])
     for name in names:
         key = redis_users.KEY + name
-        have["wanted"][key] = have["wanted"].get(key, "") + (redis_users.NOBODY if name in have["no_password"] else "")
+        have["wanted"][key] = have["wanted"].get(key, "") + (
+            redis_users.NO_PASSWORD_SUFFIX if name in have["no_password"] else ""
+        )
         wanted = have["wanted"][key]
         if have["on_disk"] is not None:
             # With an ACL file, redis.conf contains no users.
@@ -275,7 +281,11 @@ def _observe_users(want: Want, have: Have, text, link: Link):
             have["running"][key] = running.get(name, "") if is_comparable else wanted
 
 
-def immutable(by_series, version):
+def get_immutable_directives(by_series, version):
     """Return the directives that require a restart in this version, or in the closest older series."""
-    known = [series for series in by_series if version and redis_server.series(series) <= redis_server.series(version)]
-    return by_series[max(known, key=redis_server.series)] if known else []
+    known = [
+        series
+        for series in by_series
+        if version and redis_server.parse_series(series) <= redis_server.parse_series(version)
+    ]
+    return by_series[max(known, key=redis_server.parse_series)] if known else []

@@ -34,33 +34,35 @@ INSTANCE = {
 }
 
 
-def wanted(params, phase) -> Want:
+def build_want(params, phase) -> Want:
     """Return the desired state of the instance for a phase."""
     text = _remove_unsupported(params["conf"]["secret_content"], params["since"])
     found = {
         "force_restart": False,
         "default_returns": False,
         **params,
-        "users": redis_users.of_version(params["users"], redis_server.installed_version()),
+        "users": redis_users.adapt_to_version(params["users"], redis_server.installed_version()),
         "conf": {**params["conf"], "content": baseline.apply_includes(text, params["baseline"], params["aliases"])},
-        "baseline": redis_conf.lines_of(_remove_unsupported("\n".join(params["baseline"]), params["since"])),
+        "baseline": redis_conf.split_lines(_remove_unsupported("\n".join(params["baseline"]), params["since"])),
         "files": [
-            {**file, "absent": file["absent"] or (file["unless_container"] and kernel.in_container())}
+            {**file, "absent": file["absent"] or (file["unless_container"] and kernel.is_container())}
             for file in params["files"]
         ],
-        "certificate": certificate.of_phase(params["certificate"], phase in ("observe", "change")),
+        "certificate": certificate.restrict_to_phase(params["certificate"], phase in ("observe", "change")),
         "phase": phase,
         "restart": phase == "restart",
         # Only phases that make changes wait for a failover to finish.
-        "patience": 0 if phase == "observe" else 30,
+        "timeout": 0 if phase == "observe" else 30,
     }
     return typing.cast("Want", found)
 
 
 def _remove_unsupported(text, since):
     """Return the configuration without directives that the installed version does not support."""
-    names = [name for name in since if redis_conf.value(text, name) is not None]
+    names = [name for name in since if redis_conf.get_value(text, name) is not None]
     if not names or not redis_server.is_installed():
         return text
-    installed = redis_server.series(redis_server.version_of(redis_server.BINARY))
-    return redis_conf.without(text, [name for name in names if installed < redis_server.series(since[name])])
+    installed = redis_server.parse_series(redis_server.read_version(redis_server.BINARY))
+    return redis_conf.remove_directives(
+        text, [name for name in names if installed < redis_server.parse_series(since[name])]
+    )

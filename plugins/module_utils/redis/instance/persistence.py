@@ -5,12 +5,12 @@ import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
-from ansible_collections.cistern.core.plugins.module_utils.redis import shadow as redis_shadow
+from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings
 
 # Makes a server without persistence save at shutdown. The unusual value identifies it after an interrupted run.
@@ -56,9 +56,9 @@ def _select_format(settings):
 def _read_data_directives(text):
     """Return the data-related settings of a configuration that is unusable as a whole, or None."""
     text = "\n".join(line for _path, _number, line in redis_include.locate_lines("", text or ""))
-    lines = redis_conf.only(text, DATA_DIRECTIVES)
-    with contextlib.suppress(Unusable):
-        return redis_shadow.meaning(lines) if lines else None
+    lines = redis_conf.select_directives(text, DATA_DIRECTIVES)
+    with contextlib.suppress(ConfigRejected):
+        return redis_shadow.parse_settings(lines) if lines else None
     return None
 
 
@@ -96,14 +96,14 @@ def verify_save(client, unit, old: Settings, new: Settings, carry):
         if needs_aof_rewrite(old, new):
             rewrite_aof(client, old, new)
         if old["appendonly"] == "yes":
-            redis_server.let_stop(client)
+            redis_server.wait_until_stoppable(client)
             if client.info("persistence")["aof_last_write_status"] != "ok":
                 raise RuntimeError("aof_last_write_status is not ok")
         if old["save"] or carry:
             with discarding_snapshot(old):
                 redis_server.save(client)
     except RuntimeError as error:
-        log = logs.last(logs.tail(old["logfile"]) or systemd.last_words(unit))
+        log = logs.extract_last_lines(logs.tail(old["logfile"]) or systemd.read_journal_tail(unit))
         raise RuntimeError(
             f"[REDIS_RESTART_UNSAFE] The server was not restarted: {text_of(error)}. It may reject writes until a save "
             "succeeds. Fix the cause and rerun. Server log:\n" + "\n".join(log)

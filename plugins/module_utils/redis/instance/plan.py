@@ -14,14 +14,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persis
 # Always changed at runtime. After a change in the file and a restart, the server would load an empty AOF.
 APPEND_ONLY = "appendonly"
 # Startup-only directives that CONFIG GET does not report. They are observed through their effects.
-AT_START = ("rename-command", "loadmodule")
+STARTUP_DIRECTIVES = ("rename-command", "loadmodule")
 # Steps that briefly interrupt service.
 RESTART = ("switch over", "restart")
 # File descriptors that the server reserves (CONFIG_MIN_RESERVED_FDS in src/server.h).
-OWN_DESCRIPTORS = 32
+RESERVED_DESCRIPTORS = 32
 
 
-def differences(want: Settings, have: Settings, aliases):
+def diff_settings(want: Settings, have: Settings, aliases):
     """Return {directive: (current, wanted)} for the settings that differ, ignoring aliases."""
     old = {other for other, name in aliases.items() if name in want}
     return {
@@ -34,7 +34,7 @@ def differences(want: Settings, have: Settings, aliases):
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps in order, or [] if the instance matches the inventory."""
     steps = _plan_kernel(want, have) + [{"do": "make password", "name": name} for name in have["no_password"]]
-    changed = [file for file in want["files"] if files.differs(file, have["files"].get(file["path"]))]
+    changed = [file for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
     steps += [
         {"do": "remove" if file.get("absent") else "write", "path": file["path"], **_preserve_mtime(file, have)}
         for file in changed
@@ -47,7 +47,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         steps.append({"do": "client certificate", "why": [have["client_certificate"]]})
     conf = _plan_config_file(want, have)
     running = have["running"]
-    return steps + (_start(want, have, conf) if running is None else _plan_live_changes(want, have, running, conf))
+    return steps + (_plan_start(want, have, conf) if running is None else _plan_live_changes(want, have, running, conf))
 
 
 def _preserve_mtime(file: WantedFile, have: Have):
@@ -55,7 +55,7 @@ def _preserve_mtime(file: WantedFile, have: Have):
     found = have["files"].get(file["path"])
     if not found or not file.get("unit") or file.get("absent"):
         return {}
-    same = files.meaning(file.get("content")) == files.meaning(found["text"])
+    same = files.strip_comments(file.get("content")) == files.strip_comments(found["text"])
     return {"modified": found["mtime"]} if same else {}
 
 
@@ -65,15 +65,15 @@ def _plan_kernel(want: Want, have: Have) -> list[Step]:
     return [
         {"do": "kernel", "name": name, "have": have["kernel"][name], "want": value}
         for name, value in want["kernel"].items()
-        if name in have["kernel"] and not kernel.enough(name, have["kernel"][name], value)
+        if name in have["kernel"] and not kernel.is_sufficient(name, have["kernel"][name], value)
     ]
 
 
 def _plan_config_file(want: Want, have: Have) -> list[Step]:
     """Return the step that writes redis.conf, or []. Files are compared by their parsed settings."""
-    attributes = files.differs({**want["conf"], "content": None}, have["files"].get(want["conf"]["path"]))
-    same = have["on_disk"] is not None and not differences(have["wanted"], have["on_disk"], want["aliases"])
-    primary = redis_roles.follow(want, have)
+    attributes = files.list_differences({**want["conf"], "content": None}, have["files"].get(want["conf"]["path"]))
+    same = have["on_disk"] is not None and not diff_settings(have["wanted"], have["on_disk"], want["aliases"])
+    primary = redis_roles.select_upstream(want, have)
     if have["wrong_default"] or (primary is not None and primary != have["replicaof"]):
         same = False
     step: Step = {"do": "write", "path": want["conf"]["path"]}
@@ -82,17 +82,17 @@ def _plan_config_file(want: Want, have: Have) -> list[Step]:
     return [] if same and not attributes else [step]
 
 
-def _start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
+def _plan_start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
     steps = list(conf)
     enable: list[Step] = [] if have["unit"]["enabled"] == "enabled" else [{"do": "enable", "unit": want["unit"]}]
     start: list[Step] = [{"do": "start", "unit": want["unit"]}]
     if not have["version"]:
         return steps + start + enable
     if have["acl_default"]:
-        redis_acl_file.refuse_other_password(have["acl_file"], have["acl_default"], want["password"])
+        redis_acl_file.validate_password(have["acl_file"], have["acl_default"], want["password"])
     before = have["current"][APPEND_ONLY]
     after = have["wanted"][APPEND_ONLY]
-    users = redis_access.users_of_the_file(have) if have["acl_file"] else []
+    users = redis_access.plan_acl_file(have) if have["acl_file"] else []
     if have["stored"] and before != after:
         # The data is in the old persistence format. Start with the old value, then switch at runtime.
         write: Step = conf[0] if conf else {"do": "write", "path": want["conf"]["path"]}
@@ -101,8 +101,8 @@ def _start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
 
 
 def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Step]) -> list[Step]:
-    drift = differences(have["wanted"], running, want["aliases"])
-    steps = redis_access.doors(want, have, running, drift)
+    drift = diff_settings(have["wanted"], running, want["aliases"])
+    steps = redis_access.plan_tls_preparation(want, have, running, drift)
     live = {
         name: pair
         for name, pair in drift.items()
@@ -121,7 +121,7 @@ def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Ste
     elif conf and _may_not_replay_aof(want, have, running):
         # Once the file is written, a crash or reboot would replay the AOF with it.
         steps.append({"do": "rewrite aof"})
-    steps += redis_access.steps(want, have, running, drift) + redis_roles.steps(want, have) + conf
+    steps += redis_access.plan_access(want, have, running, drift) + redis_roles.plan_attach(want, have) + conf
     steps += endpoint_change.plan_reconnect(want, have)
     if have["unit"]["enabled"] != "enabled":
         steps.append({"do": "enable", "unit": want["unit"]})
@@ -131,7 +131,10 @@ def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Ste
 def _may_not_replay_aof(want: Want, have: Have, running: Settings):
     """Since Redis 7.0, COMMAND LIST shows a renamed command under its original name, so also compare the files."""
     found = have["files"].get(want["conf"]["path"])
-    old, new = (redis_conf.only(text or "", AT_START) for text in (found and found["text"], want["conf"]["content"]))
+    old, new = (
+        redis_conf.select_directives(text or "", STARTUP_DIRECTIVES)
+        for text in (found and found["text"], want["conf"]["content"])
+    )
     return running[APPEND_ONLY] == "yes" and (old != new or needs_aof_rewrite(running, have["wanted"]))
 
 
@@ -143,15 +146,17 @@ def _needs_restart(name, pair, want: Want, have: Have):
     """Whether a change requires a restart. This includes raising maxclients above the process's descriptor limit."""
     return (
         name in want["immutable"]
-        or name in AT_START
-        or (name == "maxclients" and int(pair[1]) + OWN_DESCRIPTORS > have["descriptors"])
+        or name in STARTUP_DIRECTIVES
+        or (name == "maxclients" and int(pair[1]) + RESERVED_DESCRIPTORS > have["descriptors"])
     )
 
 
 def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the restart step with its reasons. Outside the restart phase, return a step that only reports it."""
     why = [
-        name if name in AT_START else f"{name}: {secrets.shown(name, pair[0])} -> {secrets.shown(name, pair[1])}"
+        name
+        if name in STARTUP_DIRECTIVES
+        else f"{name}: {secrets.mask_setting(name, pair[0])} -> {secrets.mask_setting(name, pair[1])}"
         for name, pair in drift.items()
         if name in running and _needs_restart(name, pair, want, have)
     ]
@@ -161,7 +166,7 @@ def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step
         why.append(f"{have['unit']['replaced']} was replaced by an upgrade")
     for file in want["files"]:
         found = have["files"].get(file["path"])
-        changed = files.differs(file, found) and not _preserve_mtime(file, have)
+        changed = files.list_differences(file, found) and not _preserve_mtime(file, have)
         if file.get("unit") and (changed or (found and found["mtime"] > have["unit"]["started"])):
             why.append(file["path"])
     if want["force_restart"]:
@@ -171,7 +176,7 @@ def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step
     if not want["restart"]:
         return [{"do": "report", "unit": want["unit"], "why": why}]
     restart: Step = {"do": "restart", "unit": want["unit"], "why": why}
-    if redis_roles.switches(want, have):
+    if redis_roles.needs_switchover(want, have):
         return [{"do": "switch over"}, restart]
     is_primary = not have["state"] or have["state"]["role"] == "primary"
     if is_primary and have["keys"] and running["save"] == "" and running[APPEND_ONLY] == "no":
@@ -179,7 +184,7 @@ def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step
     return [restart]
 
 
-def restarts(steps: list[Step], want: Want, with_file=True) -> list[Step]:
+def select_restart_steps(steps: list[Step], want: Want, with_file=True) -> list[Step]:
     """Return the steps that belong to a restart, or [] if there is no restart.
 
     They include writing redis.conf, because the CONFIG REWRITE of a switchover restores the running values. A forced

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 
 
-def follow(want: Want, have: Have) -> str | None:
+def select_upstream(want: Want, have: Have) -> str | None:
     """Return the endpoint that the instance must replicate, "" if it is the primary, or None to leave it unchanged.
 
     Raises Refused during a failover, or if a new instance has no known primary.
@@ -23,7 +23,7 @@ def follow(want: Want, have: Have) -> str | None:
             # No failover has happened, and the Sentinels are waiting for this instance. Start it as configured.
             return None
         raise Refused(f"{decision.why}. Nothing was changed on this host; rerun once this is resolved.")
-    if not is_running and decision.why == redis_topology.FIRST_DAY and have["replicaof"] is not None:
+    if not is_running and decision.why == redis_topology.NEW_DEPLOYMENT and have["replicaof"] is not None:
         # The configuration files record the previous roles. Do not start a second primary, though.
         initial = have["seen"]["nodes"].get(str(decision.primary)) if have["seen"] else None
         return decision.primary if initial and initial["answers"] and not have["replicaof"] else None
@@ -36,20 +36,20 @@ def follow(want: Want, have: Have) -> str | None:
     return "" if decision.primary == me else decision.primary
 
 
-def steps(want: Want, have: Have) -> list[Step]:
+def plan_attach(want: Want, have: Have) -> list[Step]:
     """Return the step that attaches a running instance to its primary, or []."""
-    primary, state = follow(want, have), have["state"]
+    primary, state = select_upstream(want, have), have["state"]
     if not primary or state is None or state["of"] == primary:
         return []
     return [{"do": "replicate", "of": primary, "have": state["of"] or "primary"}]
 
 
-def switches(want: Want, have: Have) -> bool:
+def needs_switchover(want: Want, have: Have) -> bool:
     """Whether the instance is a primary that must be switched over before a restart."""
     deployment, state = want["deployment"], have["state"]
     if not deployment or not state or state["role"] != "primary":
         return False
-    mode = modes.of_deployment(deployment)
+    mode = modes.get_deployment_mode(deployment)
     # In a cluster, some primaries may have no replica.
     return mode.switches_over_for_restart and (
         bool(state["replicas"]) if mode.has_slots else len(deployment["nodes"]) > 1

@@ -122,7 +122,11 @@ def describe_stopped(want: Want, have: Have) -> dict:
 
     `primary` is the host that this member would replicate from, or its own name. `data` is what it would start with.
     """
-    if have["running"] is not None or not want["deployment"] or not modes.of_deployment(want["deployment"]).replicated:
+    if (
+        have["running"] is not None
+        or not want["deployment"]
+        or not modes.get_deployment_mode(want["deployment"]).replicated
+    ):
         return {}
     primary = _get_host(want, _find_primary(want, have)) if have["decision"] else None
     data = _find_recovery_source(want, have)[1]._asdict()
@@ -160,11 +164,11 @@ def _find_recovery_source(want: Want, have: Have) -> tuple[str | None, DataSet]:
 def _find_primary(want: Want, have: Have):
     """Return the endpoint of the member that would be this member's primary after a start."""
     try:
-        primary = replication.follow(want, have)
+        primary = replication.select_upstream(want, have)
     except Refused:
         return have["decision"] and have["decision"].named
     primary = (have["replicaof"] if primary is None else primary) or want["deployment"]["me"]
-    return tls.doors_of(want["deployment"]["nodes"]).get(str(primary), primary)
+    return tls.map_alternative_endpoints(want["deployment"]["nodes"]).get(str(primary), primary)
 
 
 def _get_own_data(have: Have) -> DataSet:
@@ -188,7 +192,7 @@ def _get_server_data(have: Have, endpoint) -> DataSet | None:
 def _find_followers(want: Want, have: Have) -> dict[str, DataSet]:
     return {
         host: data
-        for endpoint, host in topology.names(want["deployment"]).items()
+        for endpoint, host in topology.map_endpoints_to_hosts(want["deployment"]).items()
         if (data := _get_server_data(have, endpoint)) and _get_state(have, endpoint)["of"] == want["deployment"]["me"]
     }
 
@@ -200,7 +204,7 @@ def _is_managed_by_sentinels(want: Want, have: Have) -> bool:
 
 
 def _get_host(want: Want, endpoint):
-    return topology.names(want["deployment"]).get(endpoint, endpoint)
+    return topology.map_endpoints_to_hosts(want["deployment"]).get(endpoint, endpoint)
 
 
 def _is_confirmed(want: Want) -> bool:

@@ -20,13 +20,13 @@ def find_renamed(path, text) -> dict[str, str]:
         arguments[0].upper(): f"{file} line {number}"
         for file, number, line in redis_include.locate_lines(path, text)
         if "rename-command" in line.lower()
-        for name, arguments, _line in redis_conf.directives(line)
-        if name == "rename-command" and arguments and arguments[0].lower() in commands.TOOLKIT
+        for name, arguments, _line in redis_conf.parse_directives(line)
+        if name == "rename-command" and arguments and arguments[0].lower() in commands.MANAGEMENT
     }
 
 
 @contextlib.contextmanager
-def verified(unit, renamed, link):
+def requiring_commands(unit, renamed, link):
     """Raise Unmanageable if the server that the block connects `link` to lacks a required command."""
     try:
         yield

@@ -8,13 +8,13 @@ import contextlib
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic, files, folders, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories, files, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import AT_START, differences
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import STARTUP_DIRECTIVES, diff_settings
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_next_settings
 
 # CONFIG GET joins the arguments of these directives with spaces.
@@ -31,17 +31,17 @@ def record_running(want: Want, have: Have, client) -> dict:
 
     The first call for a process stores them in /run, because its restart may be left to a later run.
     """
-    path, run_id = os.path.join(systemd.STAMPS, f"{want['unit']}.rollback"), client.info("server")["run_id"]
+    path, run_id = os.path.join(systemd.RUNTIME_DIRECTORY, f"{want['unit']}.rollback"), client.info("server")["run_id"]
     with contextlib.suppress(FileNotFoundError, ValueError), open(path, encoding="utf-8") as file:
         if (record := json.load(file))["run_id"] == run_id:
             return record
     lines = [
         f"{line}\n"
-        for name, arguments, line in redis_conf.directives(_get_observed_text(want, have))
-        if name in AT_START and arguments and _is_in_effect(client, name, arguments)
+        for name, arguments, line in redis_conf.parse_directives(_get_observed_text(want, have))
+        if name in STARTUP_DIRECTIVES and arguments and _is_in_effect(client, name, arguments)
     ]
     record = {"run_id": run_id, "files": _get_drop_ins(want, have), "lines": "".join(lines)}
-    folders.make(systemd.STAMPS)
+    directories.make(systemd.RUNTIME_DIRECTORY)
     atomic.write(path, json.dumps(record), mode=0o600)
     return record
 
@@ -68,16 +68,16 @@ def prepare_restart(want: Want, have: Have, client) -> dict:
     conf = files.observe([path])[path]
     names = [
         name
-        for name in differences(get_next_settings(want, have), running, want["aliases"])
-        if name in running and name not in AT_START and not name.startswith(redis_users.KEY)
+        for name in diff_settings(get_next_settings(want, have), running, want["aliases"])
+        if name in running and name not in STARTUP_DIRECTIVES and not name.startswith(redis_users.KEY)
     ]
     text = conf["text"]
-    if names or redis_conf.only(text, AT_START) != record["lines"]:
-        text = redis_conf.without(text, [*names, *AT_START]) + record["lines"]
+    if names or redis_conf.select_directives(text, STARTUP_DIRECTIVES) != record["lines"]:
+        text = redis_conf.remove_directives(text, [*names, *STARTUP_DIRECTIVES]) + record["lines"]
         text += "".join(_format_line(name, running[name]) for name in names)
     if "aclfile" in names:
         users = [] if running["aclfile"] else client.execute_command("ACL", "LIST")
-        text = redis_conf.without(text, ["user"]) + "".join(f"{user}\n" for user in users)
+        text = redis_conf.remove_directives(text, ["user"]) + "".join(f"{user}\n" for user in users)
     return {**record["files"], path: {**conf, "text": text}}
 
 
@@ -95,11 +95,13 @@ def prepare_start(want: Want, have: Have) -> dict:
     identity = (*data_files.DEFAULTS, "cluster-enabled")
     if not previous or any(previous.get(name) != have["wanted"].get(name) for name in identity):
         return {}
-    if redis_conf.MARK not in text and files.as_packaged(path, text):
+    if redis_conf.HEADER_MARKER not in text and files.is_package_default(path, text):
         return {}
     conf = files.observe([path])[path]
     if conf["text"] != text:
-        text = redis_conf.without(text, GUARDED_DIRECTIVES) + redis_conf.only(conf["text"], GUARDED_DIRECTIVES)
+        text = redis_conf.remove_directives(text, GUARDED_DIRECTIVES) + redis_conf.select_directives(
+            conf["text"], GUARDED_DIRECTIVES
+        )
     acl_file = {os.path.realpath(have["acl_file"]): have["files"][have["acl_file"]]} if have["acl_file"] else {}
     return {**_get_drop_ins(want, have), **acl_file, path: {**conf, "text": text}}
 
@@ -114,11 +116,11 @@ def roll_back(unit, previous, start, error) -> RuntimeError:
     if not paths:
         raise error
     try:
-        systemd.do("stop", unit)
+        systemd.run_systemctl("stop", unit)
         for path in paths:
             file = previous[path]
             files.write({**file, "path": path, "content": file["text"]} if file else {"path": path, "absent": True})
-        systemd.do("daemon-reload")
+        systemd.run_systemctl("daemon-reload")
         start()
     except (RuntimeError, OSError) as second_error:
         raise RuntimeError(

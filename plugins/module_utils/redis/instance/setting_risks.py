@@ -1,6 +1,6 @@
 """Assessors for settings and restarts that endanger an instance's current data. All functions are pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
@@ -92,7 +92,7 @@ def _assess_memory(subject, old, new, want, have):
     is_stricter = (
         is_lowered or scope != _get_eviction_scope(old) or _changes_to(old, new, "replica-ignore-maxmemory", "no")
     )
-    setting = f"maxmemory {size(limit)} with maxmemory-policy {new['maxmemory-policy']}"
+    setting = f"maxmemory {format_size(limit)} with maxmemory-policy {new['maxmemory-policy']}"
     if have["running"]:
         used, is_oversized = have["memory_bytes"], False
     else:
@@ -100,8 +100,8 @@ def _assess_memory(subject, old, new, want, have):
         # The limit may have been raised with CONFIG SET, or the files may come from another server.
         is_oversized = scope > 0 and used > limit * STORED_MEMORY_TOLERANCE + int(old["repl-backlog-size"])
     if is_oversized or (is_stricter and used >= limit * FULL_RATIO):
-        excess = f"{size(used - limit)} above" if used > limit else f"only {size(limit - used)} below"
-        usage = f"{subject} uses {size(used)}, which is {excess} {setting}."
+        excess = f"{format_size(used - limit)} above" if used > limit else f"only {format_size(limit - used)} below"
+        usage = f"{subject} uses {format_size(used)}, which is {excess} {setting}."
         loss = (
             f"[REDIS_SETTING_BLOCKS_WRITES] {usage} Writes would fail.",
             f"[REDIS_SETTING_EVICTS_KEYS] {usage} Keys with a TTL would be evicted, and then writes would fail.",
@@ -165,7 +165,7 @@ def _count_available_replicas(want, have):
     deployment, online = want["deployment"], have["online_replicas"]
     if not deployment:
         return online or 0
-    mode = modes.of_deployment(deployment)
+    mode = modes.get_deployment_mode(deployment)
     if online is None:
         return deployment["replicas"] if mode.has_slots else len(deployment["nodes"]) - 1
     # Sentinel mode requires one replica by default, and the run that introduces the mode also adds the replicas.
@@ -210,7 +210,7 @@ def assess_disk_space(_step: Step, want: Want, have: Have):
     if data["free_bytes"] < needed:
         yield Risk(
             f"[REDIS_DISK_SPACE_LOW] {want['host']} must save its {have['keys']} keys for this change, which needs up "
-            f"to {size(needed)}, but {have['running']['dir']} has {size(data['free_bytes'])} free.",
+            f"to {format_size(needed)}, but {have['running']['dir']} has {format_size(data['free_bytes'])} free.",
             "Free disk space and rerun.",
         )
 

@@ -23,9 +23,9 @@ def apply(want: Want, step: Step) -> None:
 def _apply(step: Step) -> None:
     do, target = step["do"], step["what"]
     if do in ("stop", "disable"):
-        systemd.do(do, target)
+        systemd.run_systemctl(do, target)
     elif do == "reload units":
-        systemd.do("daemon-reload")
+        systemd.run_systemctl("daemon-reload")
     elif do == "set aside":
         if os.path.lexists(target) and os.path.lexists(target + ".removed"):
             os.rename(target + ".removed", f"{target}.removed-before-{time.time_ns()}")

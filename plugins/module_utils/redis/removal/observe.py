@@ -13,8 +13,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, Node, NodeState
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
@@ -32,29 +32,29 @@ def observe(want: Want) -> Have:
     have: Have = {
         "unit": unit,
         "files": [path for path in [want["conf"], *want["files"]] if os.path.lexists(path)],
-        "data": data(want["data_dir"], conf, unit["active"] == "active") if want["data_dir"] else [],
+        "data": list_data_files(want["data_dir"], conf, unit["active"] == "active") if want["data_dir"] else [],
         "decision": None,
         "serves": [],
         "membership": [],
-        "monitors": list(sentinel_conf.read(conf)["monitors"]),
+        "monitors": list(sentinel_conf.parse_config(conf)["monitors"]),
         "state": state,
         "stored": None,
         "primary": None,
     }
     if want["deployment"] and want["data_dir"] and not state:
-        settings = {name: redis_conf.value(conf, name) for name in (*data_files.DEFAULTS, "appendonly")}
+        settings = {name: redis_conf.get_value(conf, name) for name in (*data_files.DEFAULTS, "appendonly")}
         have["stored"] = data_files.observe({**settings, "dir": want["data_dir"]}, count_keys=True)
-    passwords = [want["password"], redis_conf.value(conf, "requirepass")]
-    if want["deployment"] and modes.of_deployment(want["deployment"]).has_slots:
+    passwords = [want["password"], redis_conf.get_value(conf, "requirepass")]
+    if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
         view = Nodes([_build_own_node(want["deployment"])], passwords).view(want["deployment"]["me"])
         have["serves"] = view["knows"][view["id"]]["slots"] if view["answers"] else None
-        path = os.path.join(want["data_dir"], redis_conf.value(conf, "cluster-config-file", "nodes.conf"))
+        path = os.path.join(want["data_dir"], redis_conf.get_value(conf, "cluster-config-file", "nodes.conf"))
         have["membership"] = [path] if os.path.exists(path) else []
         have["data"] = [each for each in have["data"] if each != path]
         have["primary"] = _observe_shard_primary(want["deployment"], passwords, view.get("id"))
     elif want["deployment"]:
-        seen, decision = redis_topology.settle(
-            lambda: _look(want["deployment"], passwords, want["sentinel_password"]), want["deployment"]
+        seen, decision = redis_topology.wait_for_primary(
+            lambda: _observe_members(want["deployment"], passwords, want["sentinel_password"]), want["deployment"]
         )
         have["decision"] = decision
         primary = seen["nodes"].get(decision.primary or "", NO_PRIMARY)
@@ -71,16 +71,16 @@ def _read_conf(want: Want) -> str:
 def connect(want: Want):
     """Return a client of the local instance. Raises ERRORS."""
     conf = _read_conf(want)
-    addresses = [address.lstrip("-") for address in redis_conf.value(conf, "bind", "127.0.0.1").split()]
-    ports = redis_server.ports(
-        {"port": redis_conf.value(conf, "port", "6379"), "tls-port": redis_conf.value(conf, "tls-port", "0")}
+    addresses = [address.lstrip("-") for address in redis_conf.get_value(conf, "bind", "127.0.0.1").split()]
+    ports = redis_server.list_ports(
+        {"port": redis_conf.get_value(conf, "port", "6379"), "tls-port": redis_conf.get_value(conf, "tls-port", "0")}
     )
-    return redis_server.connect(addresses, ports, [want["password"], redis_conf.value(conf, "requirepass")], 0)
+    return redis_server.connect(addresses, ports, [want["password"], redis_conf.get_value(conf, "requirepass")], 0)
 
 
 def _observe_state(want: Want) -> NodeState | None:
     try:
-        return redis_topology.node_state(connect(want).info())
+        return redis_topology.parse_node_state(connect(want).info())
     except ERRORS:
         return None
 
@@ -88,7 +88,7 @@ def _observe_state(want: Want) -> NodeState | None:
 def _observe_shard_primary(deployment, passwords, own_id) -> NodeState | None:
     """Return the state of the primary of this node's shard, or None if the node belongs to no shard with slots."""
     nodes = Nodes([*deployment["nodes"], *deployment.get("leaving", [])], passwords)
-    views = answering(nodes.observe())
+    views = select_reachable(nodes.observe())
     if not views:
         return NO_PRIMARY
     knows = max((view["knows"] for view in views.values()), key=len)
@@ -96,14 +96,14 @@ def _observe_shard_primary(deployment, passwords, own_id) -> NodeState | None:
     primaries = {knows[name]["of"] or name for name in own} & {name for name, each in knows.items() if each["slots"]}
     for endpoint, view in views.items():
         if view["id"] in primaries:
-            return redis_topology.node_state(nodes.client(endpoint).info())
+            return redis_topology.parse_node_state(nodes.client(endpoint).info())
     return NO_PRIMARY if primaries else None
 
 
 def _refuse_during_tls_migration(deployment: Deployment, conf):
     """Raise Refused during a TLS migration, when the inventory's ports may not reach the other members."""
     names = ("port", "tls-port", "tls-cert-file", "tls-replication", "tls-cluster")
-    present = redis_tls.level({name: redis_conf.value(conf, name, "0") for name in names} if conf else {})
+    present = redis_tls.detect_level({name: redis_conf.get_value(conf, name, "0") for name in names} if conf else {})
     if present and present != deployment.get("tls", present):
         raise Refused(
             f"[TLS_MIGRATION_IN_PROGRESS] redis_tls: {deployment['name']} is migrating from {present} to "
@@ -112,17 +112,17 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
         )
 
 
-def _look(deployment: Deployment, passwords, sentinel_password):
+def _observe_members(deployment: Deployment, passwords, sentinel_password):
     """Query the deployment including the leaving instance, which may still be the primary."""
     whole: Deployment = {**deployment, "me": None, "nodes": [*deployment["nodes"], _build_own_node(deployment)]}
-    return redis_topology.view(whole, passwords, sentinel_password)
+    return redis_topology.observe_deployment(whole, passwords, sentinel_password)
 
 
-def let_stop(want: Want) -> None:
+def wait_until_stoppable(want: Want) -> None:
     """Wait until a reachable instance of a remaining deployment can be stopped."""
     if want["deployment"]:
         with contextlib.suppress(*ERRORS):
-            redis_server.let_stop(connect(want))
+            redis_server.wait_until_stoppable(connect(want))
 
 
 def _build_own_node(deployment: Deployment) -> Node:
@@ -130,7 +130,7 @@ def _build_own_node(deployment: Deployment) -> Node:
     return {"host": "this instance", "address": address, "port": int(port)}
 
 
-def data(folder, text, runs):
+def list_data_files(directory, text, runs):
     """Return the paths of an instance's data files. Other instances may use subdirectories of the same directory.
 
     For a running instance, the snapshot is always included, because the shutdown or the removal may still write it.
@@ -141,8 +141,8 @@ def data(folder, text, runs):
         "appendfilename": "appendonly.aof",
         "cluster-config-file": "nodes.conf",
     }
-    names = {name: redis_conf.value(text, name, default) for name, default in default_names.items()}
-    found = {path for pattern in names.values() for path in glob.glob(os.path.join(folder, pattern))}
+    names = {name: redis_conf.get_value(text, name, default) for name, default in default_names.items()}
+    found = {path for pattern in names.values() for path in glob.glob(os.path.join(directory, pattern))}
     if runs:
-        found.add(os.path.join(folder, names["dbfilename"]))
+        found.add(os.path.join(directory, names["dbfilename"]))
     return sorted(found)

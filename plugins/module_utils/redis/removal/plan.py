@@ -34,7 +34,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         )
     if have["serves"]:
         raise Refused(
-            f"[CLUSTER_NODE_HAS_SLOTS] This node still serves {redis_slots.shown(have['serves'])} of "
+            f"[CLUSTER_NODE_HAS_SLOTS] This node still serves {redis_slots.format_ranges(have['serves'])} of "
             f"{want['deployment']['name']}. Nothing was removed; rerun to migrate the slots first."
         )
     steps: list[Step] = []

@@ -16,27 +16,27 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import value
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
+    DOWN_AFTER_OFFSET_MS,
     LAG,
-    MARK,
-    PATIENCE,
+    MIN_REPLICAS_OFFSET,
     REPLICAS,
     describe,
-    fits,
+    validate_capacity,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import (
     ADDRESS,
     DUMP,
-    Source,
+    TemporaryServer,
+    count_keys_by_database,
     has_data,
-    keyspace,
     persist,
 )
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 # Timeouts in seconds: for a transfer without progress, for the whole transfer, and for a single command.
-STALLED, ALL, PATIENT = 120, 6 * 3600, 120
+STALL_TIMEOUT_SECONDS, TOTAL_TIMEOUT_SECONDS, COMMAND_TIMEOUT_SECONDS = 120, 6 * 3600, 120
 # The number of values to compare, and their maximum size in bytes. Reading a larger value would block the server.
-SAMPLES, LARGEST = 200, 1 << 20
+SAMPLES, MAX_SAMPLE_BYTES = 200, 1 << 20
 
 
 class Restore:
@@ -51,7 +51,7 @@ class Restore:
         self._loaded = have["journal"] is not None
         self._undo: list = []
         self._clients: dict = {}
-        self._had: dict = {}
+        self._backup_keyspace: dict = {}
 
     def take(self, steps, check_keys=None):
         """Apply all steps. On an error, raises Failed with a description of the resulting state.
@@ -77,11 +77,13 @@ class Restore:
     def _register_leftovers(self):
         """Register undo actions for the settings that an interrupted run has left behind."""
         min_replicas = int(self.have["settings"][REPLICAS])
-        if min_replicas >= MARK:
-            self._undo.append(lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, min_replicas % MARK))
-        for endpoint, patience in self.have["patience"].items():
-            if patience and patience >= PATIENCE:
-                self._undo.append(functools.partial(self._set_patience, endpoint, patience % PATIENCE))
+        if min_replicas >= MIN_REPLICAS_OFFSET:
+            self._undo.append(
+                lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, min_replicas % MIN_REPLICAS_OFFSET)
+            )
+        for endpoint, timeout in self.have["timeout"].items():
+            if timeout and timeout >= DOWN_AFTER_OFFSET_MS:
+                self._undo.append(functools.partial(self._set_timeout, endpoint, timeout % DOWN_AFTER_OFFSET_MS))
 
     def _handle_failure(self, error):
         host = self.servers.hosts[self.me]
@@ -112,13 +114,13 @@ class Restore:
             except ERRORS as error:
                 failures.append(str(error))
         if not failures:
-            restore_observe.forget(self.programs.state)
+            restore_observe.delete_journal(self.programs.state)
         return failures
 
     def _client(self, endpoint):
         """Return a connection with a long timeout. A server is unresponsive while it flushes a large data set."""
         if endpoint not in self._clients:
-            self._clients[endpoint] = self.servers.connect(endpoint, PATIENT)
+            self._clients[endpoint] = self.servers.connect(endpoint, COMMAND_TIMEOUT_SECONDS)
         return self._clients[endpoint]
 
     # -- Preparation
@@ -127,20 +129,22 @@ class Restore:
         path = self.want["snapshot"].get("path")
         if not path:
             found = self.programs.run("fetch", {**self._build_selector(), "source": self.want["source"]})
-            path = os.path.join(found["folder"], DUMP)
-        folder = f"{self.programs.state}.restore"
-        shutil.rmtree(folder, ignore_errors=True)
-        os.makedirs(folder, mode=0o700)
-        os.rename(path, os.path.join(folder, DUMP))
+            path = os.path.join(found["directory"], DUMP)
+        directory = f"{self.programs.state}.restore"
+        shutil.rmtree(directory, ignore_errors=True)
+        os.makedirs(directory, mode=0o700)
+        os.rename(path, os.path.join(directory, DUMP))
         settings = self.have["settings"]
         login = (settings.get("masteruser", ""), settings.get("masterauth", ""))
-        self.source = Source(folder, login, settings).__enter__()
+        self.source = TemporaryServer(directory, login, settings).__enter__()
         if self._check_keys:
-            self._check_keys(sum(keyspace(self.source.client).values()))
-        self.source.leave_out(self.want["only"], self.want["without"])
-        self._had = self.source.client.info("keyspace")
+            self._check_keys(sum(count_keys_by_database(self.source.client).values()))
+        self.source.filter_keys(self.want["only"], self.want["without"])
+        self._backup_keyspace = self.source.client.info("keyspace")
         memory = int(self.source.client.info("memory")["used_memory_dataset"])
-        fits(self.have, {"memory": memory, "databases": max(keyspace(self.source.client), default=0) + 1})
+        validate_capacity(
+            self.have, {"memory": memory, "databases": max(count_keys_by_database(self.source.client), default=0) + 1}
+        )
 
     def _build_selector(self):
         snapshot = self.want["snapshot"]
@@ -153,17 +157,17 @@ class Restore:
     # -- Suspending failover and writes
 
     def hold(self, step):
-        original = self.have["patience"][step["endpoint"]] or 0
-        self._undo.append(lambda: self._set_patience(step["endpoint"], original))
-        self._set_patience(step["endpoint"], original + PATIENCE)
+        original = self.have["timeout"][step["endpoint"]] or 0
+        self._undo.append(lambda: self._set_timeout(step["endpoint"], original))
+        self._set_timeout(step["endpoint"], original + DOWN_AFTER_OFFSET_MS)
 
     def release(self, step):
-        self._set_patience(step["endpoint"], step["to"])
+        self._set_timeout(step["endpoint"], step["to"])
 
-    def _set_patience(self, endpoint, value):
-        name = redis_topology.monitor_name(self.servers.deployment)
-        if value < PATIENCE:
-            restore_observe.wait_seen(self.servers, endpoint)
+    def _set_timeout(self, endpoint, value):
+        name = redis_topology.get_monitor_name(self.servers.deployment)
+        if value < DOWN_AFTER_OFFSET_MS:
+            restore_observe.wait_for_primary_role(self.servers, endpoint)
         self.servers.sentinel(endpoint, "SET", name, "down-after-milliseconds", value)
 
     def close(self, step):
@@ -177,7 +181,7 @@ class Restore:
 
     def open(self, step):
         # New writes follow, so a later restore must take its own rollback backup.
-        restore_observe.forget(self.programs.state)
+        restore_observe.delete_journal(self.programs.state)
         # A role change may have written the temporary value to redis.conf.
         self.servers.together(self.me, ["CONFIG", "SET", REPLICAS, step["to"]], ["CONFIG", "REWRITE"])
 
@@ -188,8 +192,10 @@ class Restore:
         if has_data(client):
             saved = self._back_up_current_data(client)
             self.way_back = self.way_back or saved
-            self.report(f"[RESTORE_ROLLBACK_POINT] to undo this restore, use -e redis_restore_from={saved}")
-        restore_observe.write(self.programs.state, {"snapshot": self.want["snapshot"]["id"], "way_back": self.way_back})
+            self.report(f"[RESTORE_ROLLBACK_POINT] to undo this restore, use -e redis_restore_to={saved}")
+        restore_observe.write_journal(
+            self.programs.state, {"snapshot": self.want["snapshot"]["id"], "way_back": self.way_back}
+        )
 
     def _back_up_current_data(self, client):
         """Back up the server's current data to the repository, and return the backup ID."""
@@ -208,7 +214,7 @@ class Restore:
         # Register the undo action first, in case the command succeeds but its reply is lost.
         self._undo.append(lambda: self.servers.command(self.me, "REPLICAOF", "NO", "ONE"))
         client.execute_command("REPLICAOF", ADDRESS, self.source.link)
-        last_progress_time, last_progress, deadline = time.monotonic(), None, time.monotonic() + ALL
+        last_progress_time, last_progress, deadline = time.monotonic(), None, time.monotonic() + TOTAL_TIMEOUT_SECONDS
         while True:
             state = client.info()
             if state["role"] != "slave" or state.get("master_port") != self.source.link:
@@ -229,7 +235,7 @@ class Restore:
             last_progress_time, last_progress = (
                 (time.monotonic(), progress) if progress != last_progress else (last_progress_time, last_progress)
             )
-            if time.monotonic() - last_progress_time > STALLED or time.monotonic() > deadline:
+            if time.monotonic() - last_progress_time > STALL_TIMEOUT_SECONDS or time.monotonic() > deadline:
                 raise Failed(
                     f"[RESTORE_LOAD_STALLED] {self.servers.hosts[self.me]} is making no progress loading the backup; "
                     "see its log"
@@ -240,15 +246,15 @@ class Restore:
 
     def follow(self, _step):
         deployment = self.servers.deployment
-        redis_topology.wait_in_sync(self.servers.look, {**deployment, "me": None}, self.me, ALL)
+        redis_topology.wait_in_sync(self.servers.look, {**deployment, "me": None}, self.me, TOTAL_TIMEOUT_SECONDS)
         for endpoint in self.servers.hosts:
             persist(self._client(endpoint))
 
     def compare(self, _step):
         for endpoint, host in self.servers.hosts.items():
-            key_counts = keyspace(self._client(endpoint))
-            for name in {*(f"db{number}" for number in key_counts), *self._had}:
-                expected, number = self._had.get(name, {"keys": 0, "expires": 0}), int(name[2:])
+            key_counts = count_keys_by_database(self._client(endpoint))
+            for name in {*(f"db{number}" for number in key_counts), *self._backup_keyspace}:
+                expected, number = self._backup_keyspace.get(name, {"keys": 0, "expires": 0}), int(name[2:])
                 # Keys with a TTL may have expired, at different times on each server.
                 missing = expected["keys"] - key_counts.get(number, 0)
                 if not 0 <= missing <= expected["expires"]:
@@ -260,17 +266,17 @@ class Restore:
 
     def _compare_values(self):
         client, source = self._client(self.me), self.source.client
-        for number, keys in keyspace(source).items():
+        for number, keys in count_keys_by_database(source).items():
             for each in (client, source):
                 each.execute_command("SELECT", number)
             for _each in range(min(SAMPLES, keys)):
                 key = source.execute_command("RANDOMKEY")
                 if key is None:
                     break
-                if int(source.execute_command("MEMORY", "USAGE", key) or 0) > LARGEST:
+                if int(source.execute_command("MEMORY", "USAGE", key) or 0) > MAX_SAMPLE_BYTES:
                     continue
-                one, other = (value.digest(each.execute_command, key) for each in (source, client))
-                if one != other and one and value.digest(source.execute_command, key) == one:
+                one, other = (value.hash_value(each.execute_command, key) for each in (source, client))
+                if one != other and one and value.hash_value(source.execute_command, key) == one:
                     raise Failed(
                         f"[RESTORE_VALUE_MISMATCH] the value of {key} in database {number} differs from the backup"
                     )

@@ -34,7 +34,7 @@ class Have(View):
     # settings of the instance on this machine
     settings: dict[str, str]
     # {Sentinel endpoint: down-after-milliseconds}, None if it does not monitor the deployment
-    patience: dict[str, int | None]
+    timeout: dict[str, int | None]
     # None unless a restore is in progress
     journal: Journal | None
 

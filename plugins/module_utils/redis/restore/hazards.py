@@ -14,7 +14,7 @@ def assess_replacement(deployment, snapshot, journal):
         yield Risk(
             f"[RESTORE_BACKUP_SHRUNK] Backup {snapshot['id']} has {drop['after']} {drop['measure']}{when}, down from "
             f"{drop['before']}.",
-            f"Restore the last backup before the drop with -e redis_restore_from={drop['from']} instead.",
+            f"Restore the last backup before the drop with -e redis_restore_to={drop['from']} instead.",
             deployment,
         )
 

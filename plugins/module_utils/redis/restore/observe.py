@@ -7,46 +7,48 @@ import time
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Have, Journal
 
 JOURNAL = "journal.json"
 # Sentinel refreshes a primary's role every 10 s.
-SEEN_SECONDS = 30
+ROLE_REFRESH_TIMEOUT_SECONDS = 30
 
 
 def observe(servers, me, state, seconds=30) -> Have:
     """Return the current state. `servers` is a switchover Servers object, and `state` is the backup state directory."""
-    seen, decision = redis_topology.settle(servers.look, servers.deployment, seconds)
+    seen, decision = redis_topology.wait_for_primary(servers.look, servers.deployment, seconds)
     local = seen["nodes"][me]
     return {
         **seen,
         "primary": decision.primary,
         "settled": decision.settled,
         "why": decision.why,
-        "settings": redis_server.running(servers.connect(me, redis_topology.TIMEOUT)) if local["answers"] else {},
-        "patience": {endpoint: _patience(servers, endpoint) for endpoint in seen["sentinels"]},
-        "journal": read(state),
+        "settings": redis_server.read_running_settings(servers.connect(me, redis_topology.TIMEOUT))
+        if local["answers"]
+        else {},
+        "timeout": {endpoint: _read_down_after(servers, endpoint) for endpoint in seen["sentinels"]},
+        "journal": read_journal(state),
     }
 
 
-def _patience(servers, endpoint):
+def _read_down_after(servers, endpoint):
     try:
-        master = pairs(servers.sentinel(endpoint, "MASTER", redis_topology.monitor_name(servers.deployment)))
+        master = parse_pairs(servers.sentinel(endpoint, "MASTER", redis_topology.get_monitor_name(servers.deployment)))
     except (redis_server.RedisError, redis_server.WrongPassword, OSError):
         return None
     return int(master["down-after-milliseconds"])
 
 
-def wait_seen(servers, endpoint):
+def wait_for_primary_role(servers, endpoint):
     """Wait until a Sentinel sees the primary role again.
 
     Sentinel fails over a primary that reports the replica role for too long, counted from when it first saw that role
     (sentinelCheckSubjectivelyDown in src/sentinel.c).
     """
-    until = time.monotonic() + SEEN_SECONDS
+    until = time.monotonic() + ROLE_REFRESH_TIMEOUT_SECONDS
     while (
-        pairs(servers.sentinel(endpoint, "MASTER", redis_topology.monitor_name(servers.deployment))).get(
+        parse_pairs(servers.sentinel(endpoint, "MASTER", redis_topology.get_monitor_name(servers.deployment))).get(
             "role-reported"
         )
         == "slave"
@@ -56,7 +58,7 @@ def wait_seen(servers, endpoint):
         time.sleep(0.2)
 
 
-def read(state) -> "Journal | None":
+def read_journal(state) -> "Journal | None":
     try:
         with open(os.path.join(state, JOURNAL), encoding="utf-8") as file:
             return json.load(file)
@@ -64,11 +66,11 @@ def read(state) -> "Journal | None":
         return None
 
 
-def write(state, journal: Journal):
+def write_journal(state, journal: Journal):
     """Write the journal durably, so that it survives a power failure."""
     atomic.write(os.path.join(state, JOURNAL), json.dumps(journal), 0o600, durable=True)
 
 
-def forget(state):
+def delete_journal(state):
     if os.path.exists(os.path.join(state, JOURNAL)):
         os.unlink(os.path.join(state, JOURNAL))

@@ -24,14 +24,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.hazards
 
 REPLICAS, LAG = "min-replicas-to-write", "min-replicas-max-lag"
 # Offsets for min-replicas-to-write and down-after-milliseconds, larger than any real value.
-MARK = 1_000_000
-PATIENCE = 1_000_000_000
+MIN_REPLICAS_OFFSET = 1_000_000
+DOWN_AFTER_OFFSET_MS = 1_000_000_000
 
 
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps for the local instance, or [] if another instance is the primary. Raises Refused."""
     me = want["deployment"]["me"] or ""
-    if not acts(me, have):
+    if not is_restore_target(me, have):
         return []
     if not have["settings"]:
         raise Refused(
@@ -42,23 +42,32 @@ def plan(want: Want, have: Have) -> list[Step]:
         _require_healthy(want, have, me)
     steps: list[Step] = [{"do": "fetch"}]
     steps += [
-        {"do": "hold", "endpoint": each} for each, value in have["patience"].items() if value and value < PATIENCE
+        {"do": "hold", "endpoint": each}
+        for each, value in have["timeout"].items()
+        if value and value < DOWN_AFTER_OFFSET_MS
     ]
     min_replicas = int(have["settings"][REPLICAS])
-    if min_replicas < MARK:
-        steps.append({"do": "close", "to": min_replicas + MARK})
+    if min_replicas < MIN_REPLICAS_OFFSET:
+        steps.append({"do": "close", "to": min_replicas + MIN_REPLICAS_OFFSET})
     # A restart ends the write block of an interrupted restore, so the server may have new data.
-    if min_replicas < MARK or not (have["journal"] or {}).get("snapshot"):
+    if min_replicas < MIN_REPLICAS_OFFSET or not (have["journal"] or {}).get("snapshot"):
         steps.append({"do": "save"})
-    steps += [{"do": "load"}, {"do": "follow"}, {"do": "compare"}, {"do": "open", "to": min_replicas % MARK}]
     steps += [
-        {"do": "release", "endpoint": each, "to": value % PATIENCE} for each, value in have["patience"].items() if value
+        {"do": "load"},
+        {"do": "follow"},
+        {"do": "compare"},
+        {"do": "open", "to": min_replicas % MIN_REPLICAS_OFFSET},
+    ]
+    steps += [
+        {"do": "release", "endpoint": each, "to": value % DOWN_AFTER_OFFSET_MS}
+        for each, value in have["timeout"].items()
+        if value
     ]
     safety.guard(steps, STEP_HAZARDS, want, have)
     return steps
 
 
-def acts(me, have: Have) -> bool:
+def is_restore_target(me, have: Have) -> bool:
     """Whether the local instance is the restore target: it is the primary, or has an unfinished restore."""
     return have["journal"] is not None or have["primary"] == me
 
@@ -67,23 +76,23 @@ def _require_healthy(want: Want, have: Have, me):
     deployment = want["deployment"]
     if not have["settled"]:
         raise Refused(have["why"])
-    problems = redis_topology.out_of_sync(deployment, have, me)
+    problems = redis_topology.find_sync_problems(deployment, have, me)
     if problems:
         raise Refused("; ".join(problems))
     for endpoint, state in have["sentinels"].items():
-        host = next(each["host"] for each in deployment["sentinels"] if redis_topology.endpoint_of(each) == endpoint)
+        host = next(each["host"] for each in deployment["sentinels"] if redis_topology.get_endpoint(each) == endpoint)
         if not state["answers"]:
             raise Refused(
                 f"[RESTORE_SENTINEL_UNREACHABLE] the Sentinel on {host} is unreachable ({state['why']}) and could "
                 "start a failover during the restore"
             )
-        if have["patience"].get(endpoint) is None:
+        if have["timeout"].get(endpoint) is None:
             raise Refused(
                 f"[RESTORE_SENTINEL_NOT_MONITORING] the Sentinel on {host} does not monitor {deployment['name']}"
             )
 
 
-def fits(have: Have, found) -> None:
+def validate_capacity(have: Have, found) -> None:
     """Raise Refused if the backup does not fit the server. `found` is {memory: bytes, databases: count}."""
     limit = int(have["settings"].get("maxmemory", 0))
     if limit and found["memory"] > limit:

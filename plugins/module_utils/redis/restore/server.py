@@ -18,19 +18,19 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import client a
 DUMP = "dump.rdb"
 ADDRESS = "127.0.0.1"
 LOAD_SECONDS = 3600
-PAGE = 1000
+SCAN_COUNT = 1000
 CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file", "tls-ca-cert-dir")
 
 
-class Source:
+class TemporaryServer:
     """A context manager that runs a temporary server, as the Redis OS user, on the RDB file in a directory.
 
     `login` is the (user, password) that the primary uses for replication. `settings` are those of the target server. If
     it replicates over TLS, the temporary server uses the same certificate. `link` is the port to replicate from.
     """
 
-    def __init__(self, folder, login, settings=None):
-        self.folder, (self._user, self._password) = folder, login
+    def __init__(self, directory, login, settings=None):
+        self.directory, (self._user, self._password) = directory, login
         target_settings = settings or {}
         uses_tls = "yes" in (target_settings.get("tls-replication"), target_settings.get("tls-cluster"))
         self._certificates = (
@@ -42,7 +42,7 @@ class Source:
 
     def __enter__(self):
         account = pwd.getpwnam(redis_server.USER)
-        for path in (self.folder, *glob.glob(f"{self.folder}/*")):
+        for path in (self.directory, *glob.glob(f"{self.directory}/*")):
             os.chown(path, account.pw_uid, account.pw_gid)
         self._server: typing.Any = subprocess.Popen(
             # Terminate the server if the module is killed.
@@ -50,7 +50,7 @@ class Source:
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
-            cwd=self.folder,
+            cwd=self.directory,
             user=account.pw_uid,
             group=account.pw_gid,
             extra_groups=[] if os.geteuid() == 0 else None,  # only root may call setgroups()
@@ -72,29 +72,29 @@ class Source:
         self._server.kill()
         self._server.wait()
         self._server.stdout.close()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        shutil.rmtree(self.directory, ignore_errors=True)
 
     def _generate_config(self):
         """Yield the configuration lines, which are passed on standard input."""
-        yield from (f"port {self.port}", f"bind {ADDRESS}", f"dir {self.folder}", f"dbfilename {DUMP}", 'logfile ""')
+        yield from (f"port {self.port}", f"bind {ADDRESS}", f"dir {self.directory}", f"dbfilename {DUMP}", 'logfile ""')
         yield from ('save ""', "appendonly no", "databases 16384", "maxmemory 0", "timeout 0")
         yield from ("repl-diskless-sync yes", "repl-diskless-sync-delay 0", "repl-timeout 3600")
         yield "client-output-buffer-limit replica 0 0 0"
         if self._certificates:
             yield from (f"tls-port {self.link}", "tls-auth-clients no", "tls-cluster yes")
-            yield from (f"{name} {_quoted(path)}" for name, path in self._certificates.items())
+            yield from (f"{name} {_quote(path)}" for name, path in self._certificates.items())
         if self._password:
-            yield f"requirepass {_quoted(self._password)}"
+            yield f"requirepass {_quote(self._password)}"
         if self._user:
             # Redis 6.0 has no channel rules.
-            yield f"user {_quoted(self._user)} on {_quoted('>' + self._password)} ~* +@all"
+            yield f"user {_quote(self._user)} on {_quote('>' + self._password)} ~* +@all"
 
     def _wait(self):
         until = time.monotonic() + LOAD_SECONDS
         while time.monotonic() < until:
             if self._server.poll() is not None:
                 # The output quotes the rejected line, which may contain a password.
-                output = " ".join(map(secrets.masked, self._server.stdout.read().splitlines()[-3:]))
+                output = " ".join(map(secrets.mask_log_line, self._server.stdout.read().splitlines()[-3:]))
                 raise Failed(
                     f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary server for the backup exited: {output[:300]}"
                 )
@@ -108,12 +108,12 @@ class Source:
             f"[RESTORE_TEMPORARY_SERVER_TIMEOUT] the temporary server did not load the backup within {LOAD_SECONDS} s"
         )
 
-    def leave_out(self, only, without):
+    def filter_keys(self, only, without):
         """Delete the keys that match a regex in `without` or, if `only` is not empty, no regex in `only`."""
         includes, excludes = ([re.compile(text.encode(), re.DOTALL) for text in texts] for texts in (only, without))
-        for number in keyspace(self.client) if includes or excludes else ():
+        for number in count_keys_by_database(self.client) if includes or excludes else ():
             self.client.execute_command("SELECT", number)
-            for page in pages(self.client):
+            for page in scan_batches(self.client):
                 excluded = [
                     key for key in page if _is_excluded(key.encode("utf-8", "surrogateescape"), includes, excludes)
                 ]
@@ -122,14 +122,14 @@ class Source:
         self.client.execute_command("SELECT", 0)
 
 
-def keyspace(client):
+def count_keys_by_database(client):
     """Return {database number: key count} for the non-empty databases."""
     return {int(name[2:]): stats["keys"] for name, stats in client.info("keyspace").items() if name.startswith("db")}
 
 
 def has_data(client):
     """Whether a server has keys or function libraries."""
-    return bool(keyspace(client) or client.info("memory").get("number_of_libraries"))
+    return bool(count_keys_by_database(client) or client.info("memory").get("number_of_libraries"))
 
 
 def persist(client):
@@ -153,11 +153,11 @@ def _is_excluded(key, includes, excludes):
     )
 
 
-def pages(client):
+def scan_batches(client):
     """Yield the keys of the selected database in SCAN batches."""
     cursor = "0"
     while True:
-        cursor, keys = client.execute_command("SCAN", cursor, "COUNT", PAGE)
+        cursor, keys = client.execute_command("SCAN", cursor, "COUNT", SCAN_COUNT)
         yield keys
         if str(cursor) == "0":
             return
@@ -169,7 +169,7 @@ def _find_free_port():
         return listener.getsockname()[1]
 
 
-def _quoted(text):
+def _quote(text):
     escaped = "".join(
         each
         if each not in '"\\' and each.isprintable() and each.isascii()

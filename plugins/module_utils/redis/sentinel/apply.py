@@ -15,8 +15,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import users as
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.forget import forget
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import observe_members, quorum, reach
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.forget import reset_monitor
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import (
+    check_quorum,
+    connect_local,
+    observe_members,
+)
 
 # Suffix of the copy of a drop-in that a rollback restores. systemd reads only *.conf.
 PREVIOUS = ".previous"
@@ -30,7 +34,12 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         files.write(next(file for file in want["files"] if file["path"] == step["path"]), step.get("modified"))
     elif do == "write":
         files.write(
-            {**want["conf"], "content": conf.first(_get_supported_content(want, have), step["monitors"], want["hooks"])}
+            {
+                **want["conf"],
+                "content": conf.build_initial_config(
+                    _get_supported_content(want, have), step["monitors"], want["hooks"]
+                ),
+            }
         )
     elif do == "edit":
         _edit(want, have)
@@ -39,9 +48,9 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         os.chown(file["path"], pwd.getpwnam(file["owner"]).pw_uid, grp.getgrnam(file["group"]).gr_gid)
         os.chmod(file["path"], int(file["mode"], 8))
     elif do == "reload units":
-        systemd.do("daemon-reload")
+        systemd.run_systemctl("daemon-reload")
     elif do == "enable":
-        systemd.do("enable", step["unit"])
+        systemd.run_systemctl("enable", step["unit"])
     elif do == "start":
         _start(want, have, link, None if have["first"] else have["text"])
     elif do == "restart":
@@ -65,10 +74,10 @@ def apply(step: Step, want: Want, have: Have, link: Link):
             _apply_live(step, want, link.client)
         finally:
             # The password is logged even if a later argument of the command is rejected.
-            hide(log, before, step.get("set", step.get("want", {})).get("auth-pass"))
+            mask_logged_password(log, before, step.get("set", step.get("want", {})).get("auth-pass"))
 
 
-def hide(log, before, password):
+def mask_logged_password(log, before, password):
     """Mask a password in the log after byte offset `before`. Edits in place, because Sentinel keeps the file open."""
     if not (log and password):
         return
@@ -88,7 +97,7 @@ def _forget(step: Step, want: Want, have: Have, link: Link):
     replicas = {*seen["nodes"][have["primaries"][step["name"]]].get("replicas", [])} & {*seen["nodes"]}
     own = redis_topology.endpoint_key(have["own"]["announce-ip"], have["own"]["announce-port"])
     peers = {endpoint for endpoint, state in seen["sentinels"].items() if state["primary"]} - {want["me"], own}
-    forget(link.client, step["name"], replicas, peers, step["endpoints"])
+    reset_monitor(link.client, step["name"], replicas, peers, step["endpoints"])
 
 
 def _apply_live(step: Step, want: Want, client):
@@ -117,11 +126,11 @@ def _flatten(pairs):
 
 
 def _log(want: Want):
-    return conf.log_file(want["conf"]["content"])
+    return conf.get_log_file(want["conf"]["content"])
 
 
 def _get_supported_content(want: Want, have: Have):
-    return conf.known_to(want["conf"]["content"], have["version"])
+    return conf.adapt_to_version(want["conf"]["content"], have["version"])
 
 
 def _edit(want: Want, have: Have):
@@ -130,16 +139,16 @@ def _edit(want: Want, have: Have):
     on_disk = files.observe([path])[path]
     text = on_disk["text"] if on_disk else ""
     original = path + ".before-cistern"
-    if on_disk and redis_conf.MARK not in text and not os.path.exists(original):
+    if on_disk and redis_conf.HEADER_MARKER not in text and not os.path.exists(original):
         files.write({**want["conf"], "path": original, "content": text})
-    content = conf.edited(text, _get_supported_content(want, have), want["deployments"], want["hooks"])
+    content = conf.update_config(text, _get_supported_content(want, have), want["deployments"], want["hooks"])
     files.write({**want["conf"], "content": content})
     return text
 
 
 def _reconnect(want: Want):
     with open(want["conf"]["path"], encoding="utf-8", errors="surrogateescape") as file:
-        return reach(want, conf.read(file.read()))
+        return connect_local(want, conf.parse_config(file.read()))
 
 
 def _list_drop_ins(want: Want) -> list[str]:
@@ -172,12 +181,12 @@ def _start(want: Want, have: Have, link: Link, previous):
 def _roll_back(want: Want, previous, drop_ins) -> str:
     """Restore the previous files, start the Sentinel, and return a message with the outcome."""
     try:
-        systemd.do("stop", want["unit"])
+        systemd.run_systemctl("stop", want["unit"])
         files.write({**want["conf"], "content": previous})
         for path in drop_ins:
             os.replace(path + PREVIOUS, path)
-        systemd.do("daemon-reload")
-        unit_start.run("start", want["unit"], conf.log_file(previous))
+        systemd.run_systemctl("daemon-reload")
+        unit_start.run("start", want["unit"], conf.get_log_file(previous))
     except (RuntimeError, OSError) as error:
         return f"[SENTINEL_ROLLBACK_FAILED] The Sentinel does not start on its previous configuration either: {error}"
     return "[SENTINEL_ROLLED_BACK] The Sentinel is running on its previous configuration."
@@ -186,17 +195,17 @@ def _roll_back(want: Want, previous, drop_ins) -> str:
 def _restart(step: Step, want: Want, have: Have, link: Link):
     """Stop the Sentinel, edit its file, start it, and wait for its quorum. Roll back if it does not start."""
     client, unit = link.client, step["unit"]
-    quorate = [name for name in have["monitors"] if not quorum(client, name)]
+    quorate = [name for name in have["monitors"] if not check_quorum(client, name)]
     client.execute_command("SENTINEL", "FLUSHCONFIG")
-    systemd.do("stop", unit)
+    systemd.run_systemctl("stop", unit)
     try:
         previous = _edit(want, have)
     except OSError:
-        systemd.do("start", unit)
+        systemd.run_systemctl("start", unit)
         raise
     _start(want, have, link, previous)
     until = time.monotonic() + 20
-    while any(quorum(link.client, name) for name in quorate):
+    while any(check_quorum(link.client, name) for name in quorate):
         if time.monotonic() > until:
             raise RuntimeError(
                 "[SENTINEL_QUORUM_TIMEOUT] the Sentinel cannot reach enough peers for a failover 20 s after its restart"

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 
 # Global options, written as `sentinel NAME VALUE`. All other `sentinel` lines belong to a monitor.
-OWN = (
+GLOBAL_OPTIONS = (
     "myid",
     "current-epoch",
     "announce-ip",
@@ -22,8 +22,8 @@ OWN = (
     "loglevel",
 )
 # State that Sentinel discovers and maintains.
-SERVERS = ("known-replica", "known-slave", "known-sentinel")
-FOUND = (*SERVERS, "config-epoch", "leader-epoch", "rename-command")
+MEMBER_OPTIONS = ("known-replica", "known-slave", "known-sentinel")
+STATE_OPTIONS = (*MEMBER_OPTIONS, "config-epoch", "leader-epoch", "rename-command")
 # Directives that must be present with TLS and absent without it.
 TLS = (
     *("tls-port", "tls-replication", "tls-auth-clients", "tls-protocols", "tls-ciphers", "tls-ciphersuites"),
@@ -43,7 +43,7 @@ DEFAULTS = {
     "notification-script": "",
     "client-reconfig-script": "",
 }
-OWN_DEFAULTS = {
+GLOBAL_DEFAULTS = {
     "announce-ip": "",
     "announce-port": "0",
     "announce-hostnames": "no",
@@ -53,12 +53,12 @@ OWN_DEFAULTS = {
 }
 
 
-def live(version):
+def supports_live_config(version):
     """Whether this version can change its global options and passwords at runtime."""
     return _is_at_least(version, [6, 2])
 
 
-def calls_from_bind(version):
+def connects_from_bind_address(version):
     """Whether this version uses its first bind address as the source address of outgoing connections."""
     return not _is_at_least(version, [7, 0])
 
@@ -72,19 +72,19 @@ def _is_at_least(version, first_version):
     return not version or [int(part) for part in version.split(".")[:2]] >= first_version
 
 
-def digest(password):
+def hash_password(password):
     """Return the SHA-256 hash of a password, as ACLs store it."""
     return hashlib.sha256(password.encode(errors="surrogateescape")).hexdigest()
 
 
-def unquoted(password):
+def is_safe_unquoted(password):
     """Whether a password survives a rewrite of sentinel.conf, in which Sentinel does not quote it."""
     return bool(password) and not re.search(r"[\s\0\"']", password)
 
 
 def _parse_lines(text):
     """Yield (name, arguments, line). The name of a Sentinel directive is `sentinel OPTION`."""
-    for name, args, line in redis_conf.directives(text):
+    for name, args, line in redis_conf.parse_directives(text):
         args = line.split()[1:] if args is None else args
         if name == "sentinel" and args:
             yield f"sentinel {args[0].lower()}", args[1:], line
@@ -92,7 +92,7 @@ def _parse_lines(text):
             yield name, args, line
 
 
-def read(text):
+def parse_config(text):
     """Return {settings, own, monitors, passwords}: server directives, global options, monitors and password hashes."""
     found: dict = {"settings": {}, "own": {}, "monitors": {}, "passwords": []}
     users = None
@@ -102,15 +102,15 @@ def read(text):
             found["settings"][name] = args
             if name == "user" and args[:1] == ["default"]:
                 users = _extract_password_hashes(args[1:])
-        elif option in OWN:
+        elif option in GLOBAL_OPTIONS:
             found["own"][option] = " ".join(args)
         elif option == "monitor" and len(args) == 4:
             monitor = found["monitors"].setdefault(args[0], dict(DEFAULTS))
             monitor.update(address=args[1], port=args[2], quorum=args[3])
-        elif option not in FOUND and len(args) > 1:
+        elif option not in STATE_OPTIONS and len(args) > 1:
             found["monitors"].setdefault(args[0], dict(DEFAULTS))[option] = " ".join(args[1:])
     required = " ".join(found["settings"].get("requirepass", []))
-    found["passwords"] = ([digest(required)] if required else []) if users is None else users
+    found["passwords"] = ([hash_password(required)] if required else []) if users is None else users
     return found
 
 
@@ -121,27 +121,27 @@ def get_primary(monitor):
 
 
 def _extract_password_hashes(rules):
-    return [rule[1:] if rule[0] == "#" else digest(rule[1:]) for rule in rules if rule[:1] in ("#", ">")]
+    return [rule[1:] if rule[0] == "#" else hash_password(rule[1:]) for rule in rules if rule[:1] in ("#", ">")]
 
 
-def known_to(text, version):
+def adapt_to_version(text, version):
     """Return the text without options that this version does not support, and with bind ordered as it requires."""
-    refused = [] if live(version) else [f"sentinel {option}" for option in SINCE_6_2]
+    refused = [] if supports_live_config(version) else [f"sentinel {option}" for option in SINCE_6_2]
     drop = {line for name, _args, line in _parse_lines(text) if name in refused}
     ordered = {}
-    if calls_from_bind(version):
+    if connects_from_bind_address(version):
         announced = [args for name, args, _line in _parse_lines(text) if name == "sentinel announce-ip"]
         ordered = {
             line: " ".join([name, *_sort_bind_addresses(args, announced)])
             for name, args, line in _parse_lines(text)
             if name == "bind"
         }
-    return "".join(ordered.get(line, line) + "\n" for line in redis_conf.lines_of(text) if line not in drop)
+    return "".join(ordered.get(line, line) + "\n" for line in redis_conf.split_lines(text) if line not in drop)
 
 
-def same(name, args, found, version):
+def is_same_setting(name, args, found, version):
     """Whether a setting has the wanted arguments. The order of bind addresses matters only before Redis 7.0."""
-    if name == "bind" and found and not calls_from_bind(version):
+    if name == "bind" and found and not connects_from_bind_address(version):
         return sorted(found) == sorted(args)
     return found == args
 
@@ -151,7 +151,7 @@ def _sort_bind_addresses(addresses, announced):
     return sorted(addresses, key=lambda address: (is_loopback(address), [address] not in announced))
 
 
-def monitor_lines(monitor, hooks):
+def format_monitor(monitor, hooks):
     """Return the sentinel.conf lines for a new monitor, {name, address, port, quorum, set}."""
     name = monitor["name"]
     lines = [f"sentinel monitor {name} {monitor['address']} {monitor['port']} {monitor['quorum']}"]
@@ -159,25 +159,25 @@ def monitor_lines(monitor, hooks):
     return lines + [f"sentinel {option} {name} {path}" for option, path in hooks.items() if path]
 
 
-def log_file(content):
+def get_log_file(content):
     """Return the path of the log file, or "" if Sentinel logs to the journal."""
-    return "".join(read(content)["settings"].get("logfile", []))
+    return "".join(parse_config(content)["settings"].get("logfile", []))
 
 
-def first(content, monitors, hooks):
+def build_initial_config(content, monitors, hooks):
     """Return the complete sentinel.conf for a Sentinel that has never run."""
-    lines = [line for monitor in monitors for line in monitor_lines(monitor, hooks)]
+    lines = [line for monitor in monitors for line in format_monitor(monitor, hooks)]
     return content + "".join(line + "\n" for line in lines)
 
 
-def edited(text, content, deployments, hooks):
+def update_config(text, content, deployments, hooks):
     """Return the existing `text` with the managed settings replaced by `content`, keeping Sentinel's state.
 
     The monitors of `deployments` get the `hooks`, and their members get their current plaintext or TLS port. Write the
     result only while Sentinel is stopped, or Sentinel overwrites it.
     """
     names = {each["name"]: each["settings"] for each in deployments}
-    current_endpoints = redis_tls.doors_of(
+    current_endpoints = redis_tls.map_alternative_endpoints(
         [server for each in deployments for server in each["nodes"] + each["sentinels"]]
     )
     managed = {name for name, _args, _line in _parse_lines(content)} | {"requirepass", *TLS}
@@ -185,12 +185,12 @@ def edited(text, content, deployments, hooks):
     for name, args, line in _parse_lines(text):
         hook = name[len("sentinel ") :] in HOOKS and args[:1] and args[0] in names
         user = name == "user" and args[:1] == ["default"]
-        if name.partition(" ")[2] in ("monitor", *SERVERS):
+        if name.partition(" ")[2] in ("monitor", *MEMBER_OPTIONS):
             line = _update_endpoint(name, args, line, current_endpoints)
             if line in servers:  # The member was listed under both of its ports.
                 continue
             servers.add(line)
-        option, value = redis_tls.PATIENT
+        option, value = redis_tls.MIGRATION_FAILOVER_TIMEOUT
         if name == f"sentinel {option}" and args[1] == value and args[0] in names:
             line = f"{name} {args[0]} {names[args[0]].get(option, DEFAULTS[option])}"
         if name not in managed and not hook and not user:
@@ -213,10 +213,10 @@ def _update_endpoint(name, args, line, current_endpoints):
     return " ".join([name, args[0], *endpoint.split(), *args[3:]]) if endpoint else line
 
 
-def masked(text):
+def mask_secrets(text):
     """Return the text with passwords hidden."""
     lines = []
-    for line in redis_conf.lines_of(redis_conf.masked(text)):
+    for line in redis_conf.split_lines(redis_conf.mask_secrets(text)):
         words = line.split()
         if len(words) > 2 and words[0].lower() == "sentinel" and words[1].lower() in secrets.SENTINEL:
             line = " ".join([*words[: 3 if words[1].lower() == "auth-pass" else 2], secrets.HIDDEN])

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.contract import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Node, User
 
 
-class Watched(typing.TypedDict):
+class MonitoredDeployment(typing.TypedDict):
     """A deployment that the Sentinel must monitor."""
 
     # The monitor name, which is the key of all observations.
@@ -35,7 +35,7 @@ class Want(typing.TypedDict):
     # {option: path or ''}
     hooks: dict[str, str]
     me: str
-    deployments: list[Watched]
+    deployments: list[MonitoredDeployment]
     users: list[User]
     # empty without TLS
     certificate: Certificate | None

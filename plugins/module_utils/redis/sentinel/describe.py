@@ -1,13 +1,13 @@
 """Messages and diffs for the steps of a Sentinel, with secrets masked."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, secrets
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import USERS
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import USER_MESSAGES
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Reason, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
     PASSWORD,
+    find_unknown_members,
     list_unmanaged,
-    strangers,
 )
 
 UNKNOWN_MEMBER = {
@@ -16,10 +16,11 @@ UNKNOWN_MEMBER = {
 }
 
 
-def because(why: list[Reason]) -> str:
+def format_reasons(why: list[Reason]) -> str:
     """Format the reasons for a step, with secrets masked."""
     return ", ".join(
-        f"{each['name']}: {secrets.shown(each['name'], each['have'])} -> {secrets.shown(each['name'], each['want'])}"
+        f"{each['name']}: {secrets.mask_setting(each['name'], each['have'])} -> "
+        f"{secrets.mask_setting(each['name'], each['want'])}"
         if "want" in each
         else each["name"]
         for each in why
@@ -36,17 +37,18 @@ def describe(step: Step) -> str:
     if do in ("set", "set own"):
         prefix = f"{step['name']} " if do == "set" else ""
         pairs = [
-            f"{prefix}{name} {secrets.shown(name, step['have'][name])} -> {secrets.shown(name, value)}"
+            f"{prefix}{name} {secrets.mask_setting(name, step['have'][name])} -> {secrets.mask_setting(name, value)}"
             for name, value in step["want"].items()
         ]
         return "[SENTINEL_SET_CONFIG] set at runtime: " + ", ".join(pairs)
-    if do in USERS:
-        return USERS[do].format(**step)
+    if do in USER_MESSAGES:
+        return USER_MESSAGES[do].format(**step)
     if do == "certificate":
-        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {because(step['why'])}"
+        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {format_reasons(step['why'])}"
     if do == "client certificate":
         return (
-            f"[TLS_INSTALL_CLIENT_CERTIFICATE] install a client certificate for local services: {because(step['why'])}"
+            "[TLS_INSTALL_CLIENT_CERTIFICATE] install a client certificate for local services: "
+            f"{format_reasons(step['why'])}"
         )
     if do == "monitor":
         return f"[SENTINEL_ADD_MONITOR] {_format_monitor(step)}"
@@ -55,9 +57,9 @@ def describe(step: Step) -> str:
     if do == "unmonitor":
         return f"[SENTINEL_REMOVE_MONITOR] remove the monitor {step['name']}"
     if do == "restart":
-        return f"[UNIT_RESTART] restart {step['unit']}: {because(step['why'])}"
+        return f"[UNIT_RESTART] restart {step['unit']}: {format_reasons(step['why'])}"
     if do == "edit":
-        return f"[SENTINEL_EDIT_CONFIG] edit {step['path']}: {because(step['why'])}"
+        return f"[SENTINEL_EDIT_CONFIG] edit {step['path']}: {format_reasons(step['why'])}"
     if do == "write" and "monitors" in step:
         monitors = "; ".join(map(_format_monitor, step["monitors"]))
         return f"[FILE_WRITE] write {step['path']}: {monitors}".removesuffix(": ")
@@ -75,32 +77,32 @@ def describe(step: Step) -> str:
     return messages[do]
 
 
-def waiting(step: Step) -> str:
+def describe_pending_restart(step: Step) -> str:
     """Return the message for a restart that is left to a later phase."""
-    return f"[SENTINEL_RESTART_PENDING] pending restart of {step['unit']}: {because(step['why'])}"
+    return f"[SENTINEL_RESTART_PENDING] pending restart of {step['unit']}: {format_reasons(step['why'])}"
 
 
-def forgets(steps: list[Step]) -> bool:
+def revokes_password(steps: list[Step]) -> bool:
     """Whether the steps revoke a password that the Sentinel accepts now. Before Redis 6.2, a restart does that."""
     reasons = [reason["name"] for step in steps if step["do"] == "restart" for reason in step["why"]]
     return PASSWORD in reasons or any(step["do"] == "accept only" for step in steps)
 
 
-def notes(want: Want, have: Have) -> list[str]:
+def list_notices(want: Want, have: Have) -> list[str]:
     """Return notices about monitors and members that are not in the inventory, and about unsupported users."""
     found = [
         f"[SENTINEL_UNMANAGED_MONITOR] the monitor {name} is not in the inventory and is left unchanged"
         for name in list_unmanaged(want, have)
     ]
     version = have["running_version"] or have["version"]
-    if not conf.live(version):
+    if not conf.supports_live_config(version):
         found += [
             f"[SENTINEL_ACL_UNSUPPORTED] Sentinel {version} does not support ACLs, so the user {user['name']} is not "
             "created"
             for user in want["users"]
         ]
     for each in want["deployments"]:
-        for kind, endpoints in strangers(each, have).items():
+        for kind, endpoints in find_unknown_members(each, have).items():
             found += [
                 f"{UNKNOWN_MEMBER[kind]} {endpoint} for {each['name']}, which is not in the inventory"
                 for endpoint in endpoints
@@ -108,7 +110,7 @@ def notes(want: Want, have: Have) -> list[str]:
     return found
 
 
-def diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
+def build_diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
     """Return the --diff entries for files and runtime settings."""
     wanted = {file["path"]: file for file in want["files"]}
     found = []
@@ -120,7 +122,7 @@ def diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
         elif step["do"] in ("set", "set own"):
             header = f"sentinel {step['name']}" if step["do"] == "set" else "sentinel"
             sides = [
-                "".join(f"{name} {secrets.shown(name, value)}\n" for name, value in step[side].items())
+                "".join(f"{name} {secrets.mask_setting(name, value)}\n" for name, value in step[side].items())
                 for side in ("have", "want")
             ]
             found.append({"before_header": header, "after_header": header, "before": sides[0], "after": sides[1]})
@@ -128,11 +130,11 @@ def diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
 
 
 def _diff_config_file(step: Step, want: Want, have: Have):
-    content = conf.known_to(want["conf"]["content"], have["version"])
+    content = conf.adapt_to_version(want["conf"]["content"], have["version"])
     if "monitors" in step:
-        text = conf.first(content, step["monitors"], want["hooks"])
+        text = conf.build_initial_config(content, step["monitors"], want["hooks"])
     else:
-        text = conf.edited(have["text"] or "", content, want["deployments"], want["hooks"])
+        text = conf.update_config(have["text"] or "", content, want["deployments"], want["hooks"])
     if text == have["text"]:
         return []
-    return [files.diff({**want["conf"], "content": text}, have["files"][want["conf"]["path"]], conf.masked)]
+    return [files.diff({**want["conf"], "content": text}, have["files"][want["conf"]["path"]], conf.mask_secrets)]

@@ -8,26 +8,31 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want, Watched
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import notes
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import (
+    Have,
+    MonitoredDeployment,
+    Step,
+    Want,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import list_notices
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import needed, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import list_monitors_to_query, plan
 
 FAILURES = (Refused, redis_server.WrongPassword, redis_server.RedisError, OSError, RuntimeError)
 
 
-def drift(want: Want) -> dict:
+def detect_sentinel_drift(want: Want) -> dict:
     """Return {differs, notes, health, ...}, with refusals in `wrong`. Phase `change` reports connection errors."""
     try:
         have = redis_sentinel_state.observe(want, redis_server.Link())
-        client_renewal = "" if have["unread"] else certificate.client_moves(want["certificate"])
+        client_renewal = "" if have["unread"] else certificate.find_client_ca_change(want["certificate"])
         monitored = [each for each in want["deployments"] if each["name"] in have["monitors"]]
         may_reset = any(_has_moving_replica(have, each) for each in monitored)
         differs = bool(_plan_guarded(want, have) or have["blocked"] or client_renewal or may_reset)
-        health = key_by_deployment(want, redis_health.of_sentinel(want, have))
+        health = key_by_deployment(want, redis_health.check_sentinel(want, have))
         return {
             "differs": differs,
-            "notes": notes(want, have),
+            "notes": list_notices(want, have),
             "health": health,
             "certificate": have["certificate"],
             "client_certificate": have["client_certificate"] or client_renewal,
@@ -36,21 +41,21 @@ def drift(want: Want) -> dict:
             "running": have["running_version"] is not None,
             "tls_port": "".join(have["settings"].get("tls-port", [])),
             "announced": [have["own"]["announce-ip"], have["own"]["announce-port"]],
-            "accepts_login": conf.digest(want["password"]) in have["passwords"],
+            "accepts_login": conf.hash_password(want["password"]) in have["passwords"],
             "monitors": {each["deployment"]: _summarize_monitor(have, each) for each in monitored},
         }
     except FAILURES as error:
         errors = list(error.args) if isinstance(error, Refused) else []
-        return {"differs": True, "notes": [], "wrong": errors, **certificate.without_connection(want["certificate"])}
+        return {"differs": True, "notes": [], "wrong": errors, **certificate.observe_offline(want["certificate"])}
 
 
-def planned(want: Want, link: Link) -> tuple[Have, list[Step]]:
+def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
     """Return the observed state and the plan. Primaries are queried only for the monitors that need it."""
     have = redis_sentinel_state.observe(want, link)
-    names = sorted({*needed(want, have), *have["blocked"]})
+    names = sorted({*list_monitors_to_query(want, have), *have["blocked"]})
     if names:
         try:
-            redis_sentinel_state.settle(want, have, names)
+            redis_sentinel_state.resolve_primaries(want, have, names)
         except LibraryMissing:
             # In check mode, a new host does not have its packages yet. The plan then assumes the initial primaries.
             if not want["check"]:
@@ -65,7 +70,7 @@ def _plan_guarded(want: Want, have: Have) -> list[Step]:
     return steps
 
 
-def _has_moving_replica(have: Have, each: Watched) -> bool:
+def _has_moving_replica(have: Have, each: MonitoredDeployment) -> bool:
     """Whether the Sentinel lists an unknown replica in place of a declared one, and so may need a reset in this run."""
     unknown = redis_sentinel_state.list_unknown_replicas(have, each)
     return bool(unknown) and len(have["knows"][each["name"]]["replica"]) - len(unknown) < len(each["nodes"]) - 1
@@ -76,7 +81,7 @@ def key_by_deployment(want: Want, by_monitor: dict) -> dict:
     return {each["deployment"]: by_monitor[each["name"]] for each in want["deployments"] if each["name"] in by_monitor}
 
 
-def _summarize_monitor(have: Have, each: Watched) -> dict:
+def _summarize_monitor(have: Have, each: MonitoredDeployment) -> dict:
     """Return the state from which the controller predicts whether this Sentinel can perform a switchover."""
     name, monitor = each["name"], have["monitors"][each["name"]]
     lost = have["lost"].get(name, {}).get("replica", [])

@@ -2,11 +2,11 @@
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
 
 
-def forget(client, name, expected_replicas, expected_sentinels, unwanted, seconds=30):
+def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted, seconds=30):
     """Reset a monitor, then wait until it reaches the expected members and lists no `unwanted` endpoint.
 
     `expected_replicas` and `expected_sentinels` are endpoints, the latter without this Sentinel. Reset one Sentinel at
@@ -22,7 +22,7 @@ def forget(client, name, expected_replicas, expected_sentinels, unwanted, second
     client.execute_command("SENTINEL", "RESET", name)
     deadline = time.monotonic() + seconds
     while True:
-        problems = _wrong(client, name, before["endpoint"], expected_replicas, expected_sentinels, unwanted)
+        problems = _find_problems(client, name, before["endpoint"], expected_replicas, expected_sentinels, unwanted)
         if not problems:
             return
         if time.monotonic() > deadline:
@@ -33,12 +33,12 @@ def forget(client, name, expected_replicas, expected_sentinels, unwanted, second
 
 
 def _read_primary(client, name):
-    reported = pairs(client.execute_command("SENTINEL", "MASTER", name))
+    reported = parse_pairs(client.execute_command("SENTINEL", "MASTER", name))
     trouble = sorted(set(reported["flags"].split(",")) - {"master"})
-    return {"endpoint": redis_sentinel_state.endpoint_of_reply(reported), "trouble": trouble}
+    return {"endpoint": redis_sentinel_state.parse_endpoint(reported), "trouble": trouble}
 
 
-def _wrong(client, name, primary, replicas, sentinels, unwanted):
+def _find_problems(client, name, primary, replicas, sentinels, unwanted):
     reported = _read_primary(client, name)
     problems = [f"flags the primary as {', '.join(reported['trouble'])}"] if reported["trouble"] else []
     if reported["endpoint"] != primary:
@@ -46,10 +46,10 @@ def _wrong(client, name, primary, replicas, sentinels, unwanted):
     for kind, command, expected in (("replica", "REPLICAS", replicas), ("Sentinel", "SENTINELS", sentinels)):
         found, usable = set(), set()
         for entry in client.execute_command("SENTINEL", command, name):
-            each = pairs(entry)
-            found.add(redis_sentinel_state.endpoint_of_reply(each))
+            each = parse_pairs(entry)
+            found.add(redis_sentinel_state.parse_endpoint(each))
             if not {"s_down", "o_down", "disconnected"} & set(each["flags"].split(",")):
-                usable.add(redis_sentinel_state.endpoint_of_reply(each))
+                usable.add(redis_sentinel_state.parse_endpoint(each))
         problems += [f"cannot reach the {kind} {endpoint}" for endpoint in sorted(set(expected) - usable)]
         problems += [f"still lists the {kind} {endpoint}" for endpoint in sorted(found & set(unwanted))]
     return problems

@@ -7,20 +7,24 @@ from ansible_collections.cistern.core.plugins.module_utils.host import names as 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import shadow as redis_shadow
+from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, View
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Want, Watched
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import (
+    Have,
+    MonitoredDeployment,
+    Want,
+)
 
 
 def installed_version():
     """Return the installed Sentinel version, or "" if it is not installed."""
-    return redis_server.version_of(redis_server.SENTINEL) if os.path.exists(redis_server.SENTINEL) else ""
+    return redis_server.read_version(redis_server.SENTINEL) if os.path.exists(redis_server.SENTINEL) else ""
 
 
 def observe(want: Want, link: Link) -> Have:
@@ -32,17 +36,17 @@ def observe(want: Want, link: Link) -> Have:
     path = want["conf"]["path"]
     found = files.observe([path, *[file["path"] for file in want["files"]]])
     text = found[path]["text"] if found[path] else None
-    reported = conf.read(text)
+    reported = conf.parse_config(text)
     have: Have = {
         "files": found,
         "unit": systemd.observe(want["unit"]),
         "text": text,
-        "ours": text is not None and redis_conf.MARK in text,
-        "first": text is None or files.as_packaged(path, text),
+        "ours": text is not None and redis_conf.HEADER_MARKER in text,
+        "first": text is None or files.is_package_default(path, text),
         "version": installed_version(),
         "running_version": None,
         "settings": reported["settings"],
-        "own": {**conf.OWN_DEFAULTS, **reported["own"]},
+        "own": {**conf.GLOBAL_DEFAULTS, **reported["own"]},
         "monitors": reported["monitors"],
         "passwords": reported["passwords"],
         "passwords_on_disk": reported["passwords"],
@@ -58,7 +62,7 @@ def observe(want: Want, link: Link) -> Have:
         "unknown": {},
         "stale": {},
         "uninspected": [],
-        "no_password": redis_users.missing(want["users"]),
+        "no_password": redis_users.list_missing_passwords(want["users"]),
         "users": {},
         "users_running": {},
         "users_on_disk": True,
@@ -67,27 +71,27 @@ def observe(want: Want, link: Link) -> Have:
         "unread": False,
     }
     if want["certificate"]:
-        have["certificate"] = certificate.due(want["certificate"])
-        have["client_certificate"] = certificate.client_needed(want["certificate"])
-        have["unread"] = certificate.unread(want["certificate"], have["unit"]["started"])
+        have["certificate"] = certificate.find_renewal_reason(want["certificate"])
+        have["client_certificate"] = certificate.find_urgent_client_renewal_reason(want["certificate"])
+        have["unread"] = certificate.has_unloaded_changes(want["certificate"], have["unit"]["started"])
     if have["unit"]["active"] in ("active", "reloading") and have["version"]:
         _observe_sentinel(want, have, reported, link)
         have["stale"] = {each["name"]: _find_stale_replicas(want, have, each) for each in want["deployments"]}
     elif have["first"]:
         # The package's example monitor is replaced with its file.
         have["monitors"] = {}
-    if have["version"] and conf.live(have["running_version"] or have["version"]):
+    if have["version"] and conf.supports_live_config(have["running_version"] or have["version"]):
         _observe_users(want, have, link)
     return have
 
 
-def list_unknown_replicas(have: Have, each: Watched) -> list[str]:
+def list_unknown_replicas(have: Have, each: MonitoredDeployment) -> list[str]:
     """Return the replicas that the Sentinel lists under an endpoint that no instance is configured to announce."""
-    declared = {*map(redis_topology.endpoint_of, each["nodes"]), *redis_tls.doors_of(each["nodes"])}
+    declared = {*map(redis_topology.get_endpoint, each["nodes"]), *redis_tls.map_alternative_endpoints(each["nodes"])}
     return sorted({*have["knows"].get(each["name"], {}).get("replica", [])} - declared)
 
 
-def _find_stale_replicas(want: Want, have: Have, each: Watched) -> list[str]:
+def _find_stale_replicas(want: Want, have: Have, each: MonitoredDeployment) -> list[str]:
     """Return the unknown replicas that a reset would remove, unless a reset would lose track of a member."""
     name, unknown = each["name"], list_unknown_replicas(have, each)
     if not unknown or have["flags"][name] != ["master"] or have["quorum"][name]:
@@ -103,27 +107,31 @@ def _find_stale_replicas(want: Want, have: Have, each: Watched) -> list[str]:
     return stale if is_complete or {*stale} - {*have["lost"][name]["replica"]} else []
 
 
-def observe_members(want: Want, each: Watched) -> View:
+def observe_members(want: Want, each: MonitoredDeployment) -> View:
     """Query all instances and Sentinels of a monitored deployment."""
     deployment: Deployment = {"name": each["name"], "me": None, "nodes": each["nodes"], "sentinels": each["sentinels"]}
-    return redis_topology.view(deployment, [each["password"]], want["password"])
+    return redis_topology.observe_deployment(deployment, [each["password"]], want["password"])
 
 
 def _observe_users(want: Want, have: Have, link: Link):
     """Add the normalized wanted and running rules of the managed users to `have`. "" means that a user is absent."""
-    in_file = redis_users.in_file(have["text"] or "")
-    running = redis_users.of_server(link.client) if link.client else {}
-    names = redis_users.ours([*running, *in_file], want["users"])
+    in_file = redis_users.parse_users(have["text"] or "")
+    running = redis_users.read_users(link.client) if link.client else {}
+    names = redis_users.list_managed([*running, *in_file], want["users"])
     if not names:
         return
-    rules = {("wanted", user["name"]): redis_users.rules(user) for user in want["users"]}
-    normalized = redis_shadow.of_a_sentinel({**rules, **{("file", name): words for name, words in in_file.items()}})
+    rules = {("wanted", user["name"]): redis_users.build_rules(user) for user in want["users"]}
+    normalized = redis_shadow.normalize_sentinel_rules(
+        {**rules, **{("file", name): words for name, words in in_file.items()}}
+    )
     if not link.client:
         running = {name: normalized["file", name] for name in in_file}
     # If the running version differs from the installed one, it normalizes rules differently.
     is_comparable = not link.client or have["running_version"] == have["version"]
     for name in names:
-        wanted = normalized.get(("wanted", name), "") + (redis_users.NOBODY if name in have["no_password"] else "")
+        wanted = normalized.get(("wanted", name), "") + (
+            redis_users.NO_PASSWORD_SUFFIX if name in have["no_password"] else ""
+        )
         have["users"][redis_users.KEY + name] = wanted
         have["users_running"][redis_users.KEY + name] = (
             running.get(name, "") if is_comparable or name not in running else wanted
@@ -131,9 +139,9 @@ def _observe_users(want: Want, have: Have, link: Link):
         have["users_on_disk"] &= normalized.get(("file", name), "") == wanted
 
 
-def reach(want: Want, reported, seconds=10):
+def connect_local(want: Want, reported, seconds=10):
     """Connect to the local Sentinel, trying the addresses and passwords of its parsed file and of the inventory."""
-    wanted = conf.read(want["conf"]["content"])["settings"]
+    wanted = conf.parse_config(want["conf"]["content"])["settings"]
     current = reported["settings"]
     old = [reported["own"].get("sentinel-pass"), " ".join(current.get("requirepass", [])), ""]
     ports = [port for each in (current, wanted) for name in ("port", "tls-port") for port in each.get(name, [])]
@@ -148,7 +156,7 @@ def reach(want: Want, reported, seconds=10):
 
 
 def _observe_sentinel(want: Want, have: Have, reported, link: Link):
-    client = reach(want, reported)
+    client = connect_local(want, reported)
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
@@ -157,24 +165,27 @@ def _observe_sentinel(want: Want, have: Have, reported, link: Link):
         )
     link.client = client
     have["running_version"] = info["redis_version"]
-    addresses = conf.read(want["conf"]["content"])["settings"]["bind"]
-    own_ports = redis_server.ports({name: words[0] for name, words in reported["settings"].items() if words})
-    have["open"] = redis_server.open_to_everybody(addresses, own_ports)
-    if conf.live(have["running_version"]):
-        own = pairs(client.execute_command("SENTINEL", "CONFIG", "GET", "*"))
+    addresses = conf.parse_config(want["conf"]["content"])["settings"]["bind"]
+    own_ports = redis_server.list_ports({name: words[0] for name, words in reported["settings"].items() if words})
+    have["open"] = redis_server.find_unprotected_addresses(addresses, own_ports)
+    if conf.supports_live_config(have["running_version"]):
+        own = parse_pairs(client.execute_command("SENTINEL", "CONFIG", "GET", "*"))
         have["own"] = {**have["own"], **{name: str(value) for name, value in own.items()}}
-        user = pairs(client.execute_command("ACL", "GETUSER", "default"))
+        user = parse_pairs(client.execute_command("ACL", "GETUSER", "default"))
         have["passwords"] = list(user["passwords"])
     have["monitors"] = {}
     for entry in client.execute_command("SENTINEL", "MASTERS"):
-        master = pairs(entry)
+        master = parse_pairs(entry)
         name = master["name"]
         in_file = reported["monitors"].get(name, conf.DEFAULTS)
         hooks = dict.fromkeys(conf.HOOKS, "")
         # SENTINEL MASTER omits the password, but Sentinel saves every change of it to the file.
         have["monitors"][name] = {**in_file, **hooks, **{key: str(value) for key, value in master.items()}}
-        have["flags"][name], have["quorum"][name] = master["flags"].split(","), quorum(client, name)
-        others = {"replica": known(client, "REPLICAS", name), "sentinel": known(client, "SENTINELS", name)}
+        have["flags"][name], have["quorum"][name] = master["flags"].split(","), check_quorum(client, name)
+        others = {
+            "replica": list_members(client, "REPLICAS", name),
+            "sentinel": list_members(client, "SENTINELS", name),
+        }
         have["knows"][name] = {kind: list(endpoints) for kind, endpoints in others.items()}
         have["lost"][name] = {
             kind: [endpoint for endpoint, each in endpoints.items() if {"s_down", "disconnected"} & set(each)]
@@ -184,7 +195,7 @@ def _observe_sentinel(want: Want, have: Have, reported, link: Link):
             have["blocked"][name] = f"[SENTINEL_FAILOVER_IN_PROGRESS] a failover of {name} is in progress"
 
 
-def quorum(client, name):
+def check_quorum(client, name):
     """Return the error of SENTINEL CKQUORUM, or "" if a failover is possible."""
     try:
         client.execute_command("SENTINEL", "CKQUORUM", name)
@@ -193,13 +204,13 @@ def quorum(client, name):
         return str(error)
 
 
-def known(client, kind, name):
+def list_members(client, kind, name):
     """Return {endpoint: flags} from SENTINEL REPLICAS or SENTINEL SENTINELS, as selected by `kind`."""
-    found = map(pairs, client.execute_command("SENTINEL", kind, name))
-    return {endpoint_of_reply(each): each["flags"].split(",") for each in found}
+    found = map(parse_pairs, client.execute_command("SENTINEL", kind, name))
+    return {parse_endpoint(each): each["flags"].split(",") for each in found}
 
 
-def endpoint_of_reply(reported):
+def parse_endpoint(reported):
     return redis_topology.endpoint_key(reported["ip"], reported["port"])
 
 
@@ -207,11 +218,11 @@ def _list_expected_endpoints(deployment):
     found = {}
     for kind, members in (("replica", deployment["nodes"]), ("sentinel", deployment["sentinels"])):
         # During a TLS migration, the Sentinel may still list a member's other port.
-        found[kind] = spellings(members) | {each["other"] for each in members if "other" in each}
+        found[kind] = resolve_endpoints(members) | {each["other"] for each in members if "other" in each}
     return found
 
 
-def spellings(endpoints):
+def resolve_endpoints(endpoints):
     """Return the endpoints under which Sentinel may list [{address, port}], including resolved host names."""
     found, answers = set(), host_names.resolve([each["address"] for each in endpoints])
     for each in endpoints:
@@ -220,7 +231,7 @@ def spellings(endpoints):
     return found
 
 
-def settle(want: Want, have: Have, names, seconds=30):
+def resolve_primaries(want: Want, have: Have, names, seconds=30):
     """Add the current primaries of the named monitors to `have`. Wait up to `seconds` for a failover to finish."""
     for each in want["deployments"]:
         if each["name"] not in names:
@@ -237,9 +248,9 @@ def settle(want: Want, have: Have, names, seconds=30):
         nodes = list(dict.fromkeys([each["password"], each["auth_pass"], old_password]))
 
         def observe_view(deployment=deployment, nodes=nodes):
-            return redis_topology.view(deployment, nodes, want["password"])
+            return redis_topology.observe_deployment(deployment, nodes, want["password"])
 
-        seen, decision = redis_topology.settle(observe_view, deployment, seconds)
+        seen, decision = redis_topology.wait_for_primary(observe_view, deployment, seconds)
         all_flags = [state["flags"] for state in seen["sentinels"].values()]
         if any("failover_in_progress" in each for each in all_flags):
             have["blocked"][each["name"]] = (
@@ -269,7 +280,7 @@ def settle(want: Want, have: Have, names, seconds=30):
             )
 
 
-def _accepts_credentials(each: Watched, monitor):
+def _accepts_credentials(each: MonitoredDeployment, monitor):
     """Whether the primary accepts a monitor's new credentials. Unchanged credentials are not tested."""
     user, password = each["settings"].get("auth-user", ""), each["auth_pass"]
     if (monitor.get("auth-user", ""), monitor.get("auth-pass")) == (user, password):
@@ -278,7 +289,7 @@ def _accepts_credentials(each: Watched, monitor):
     try:
         client.execute_command("PING")
     except redis_server.RedisError as error:
-        return redis_server.serves(error)
+        return redis_server.is_logged_in_error(error)
     except OSError:
         return True
     finally:

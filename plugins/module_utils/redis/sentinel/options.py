@@ -38,14 +38,14 @@ SENTINEL = {
 }
 
 
-def wanted(params, phase, check=False) -> Want:
+def build_want(params, phase, check=False) -> Want:
     """Return the desired state of the Sentinel for a phase."""
     conf = {**params["conf"], "content": params["conf"]["secret_content"]}
     found = {
         "failed_hosts": [],
         **params,
         "conf": conf,
-        "certificate": certificate.of_phase(params["certificate"], phase in ("observe", "change")),
+        "certificate": certificate.restrict_to_phase(params["certificate"], phase in ("observe", "change")),
         "phase": phase,
         "check": check,
         "forget": phase == "forget",

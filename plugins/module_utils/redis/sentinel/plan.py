@@ -14,12 +14,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import (
     Have,
     Monitor,
+    MonitoredDeployment,
     Reason,
     Step,
     Want,
-    Watched,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.refused import refuse
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.validation import validate_settings
 
 # The `move` phase enables or disables TLS on one Sentinel at a time, so that clients can always reach one.
 PHASES = ("change", "rotate", "move", "restart", "reset", "finish", "forget")
@@ -28,7 +28,7 @@ PASSWORD = "requirepass"
 
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps in order, or [] if the Sentinel matches the inventory."""
-    refuse(want, have)
+    validate_settings(want, have)
     steps = _plan_steps(want, have)
     if not has_failed_member(want):
         return steps
@@ -56,26 +56,26 @@ def _list_unaffected(want: Want) -> list[str]:
 
 def _plan_steps(want: Want, have: Have) -> list[Step]:
     text = want["conf"]["content"]
-    wanted = conf.read(conf.known_to(text, have["running_version"] or have["version"]))
-    steps = [_step("make password", name=name) for name in have["no_password"]] + _plan_files(want, have)
+    wanted = conf.parse_config(conf.adapt_to_version(text, have["running_version"] or have["version"]))
+    steps = [_build_step("make password", name=name) for name in have["no_password"]] + _plan_files(want, have)
     renewals = {"certificate": have["certificate"], "client certificate": have["client_certificate"]}
-    steps += [_step(do, why=[{"name": reason}]) for do, reason in renewals.items() if reason]
+    steps += [_build_step(do, why=[{"name": reason}]) for do, reason in renewals.items() if reason]
     why = _find_restart_reasons(want, have, wanted)
     at_start = [reason["name"] for reason in why]
     changes = _plan_live_changes(want, have, wanted, at_start)
-    enable = [] if have["unit"]["enabled"] == "enabled" else [_step("enable", unit=want["unit"])]
+    enable = [] if have["unit"]["enabled"] == "enabled" else [_build_step("enable", unit=want["unit"])]
     if have["running_version"] is None:
-        start = [_step("start", unit=want["unit"])]
+        start = [_build_step("start", unit=want["unit"])]
         if have["first"]:
             names = [name for name in _list_unaffected(want) if _may_add(name, have)]
             monitors = [_build_monitor(each, have) for each in want["deployments"] if each["name"] in names]
-            steps.append(_step("write", path=want["conf"]["path"], monitors=monitors))
+            steps.append(_build_step("write", path=want["conf"]["path"], monitors=monitors))
             return steps + start + enable + _plan_users(want, have)
-        edit = [_step("edit", path=want["conf"]["path"], why=why)] if why else _plan_permissions(want, have)
+        edit = [_build_step("edit", path=want["conf"]["path"], why=why)] if why else _plan_permissions(want, have)
         return steps + edit + start + enable + changes + _plan_users(want, have)
     if why and not have["blocked"]:
         phase = "move" if "tls-replication" in at_start else "restart"
-        steps.append(_step("restart", phase, unit=want["unit"], why=why))
+        steps.append(_build_step("restart", phase, unit=want["unit"], why=why))
     steps += (
         _plan_permissions(want, have)
         + changes
@@ -87,7 +87,7 @@ def _plan_steps(want: Want, have: Have) -> list[Step]:
     return sorted(steps, key=lambda step: PHASES.index(step["phase"]))
 
 
-def needed(want: Want, have: Have) -> list[str]:
+def list_monitors_to_query(want: Want, have: Have) -> list[str]:
     """Return the monitors whose current primary must be queried before the steps are applied."""
     names = _list_unaffected(want)
     steps = plan(want, have)
@@ -96,7 +96,7 @@ def needed(want: Want, have: Have) -> list[str]:
     return sorted({step["name"] for step in steps if "name" in step and step["name"] in names})
 
 
-def _step(do, phase="change", **more) -> Step:
+def _build_step(do, phase="change", **more) -> Step:
     return typing.cast("Step", {"do": do, "phase": phase, **more})
 
 
@@ -104,12 +104,14 @@ def _step(do, phase="change", **more) -> Step:
 
 
 def _plan_files(want: Want, have: Have) -> list[Step]:
-    changed = [file for file in want["files"] if files.differs(file, have["files"].get(file["path"]))]
+    changed = [file for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
     steps = [
-        _step("write", path=file["path"], **_preserve_mtime(file, have)) for file in changed if not file.get("absent")
+        _build_step("write", path=file["path"], **_preserve_mtime(file, have))
+        for file in changed
+        if not file.get("absent")
     ]
     if have["unit"]["reload"] or any(file.get("unit") or file.get("manager") for file in changed):
-        steps.append(_step("reload units"))
+        steps.append(_build_step("reload units"))
     return steps
 
 
@@ -118,20 +120,20 @@ def _preserve_mtime(file: WantedFile, have: Have):
     found = have["files"].get(file["path"])
     if not found or not file.get("unit"):
         return {}
-    same = files.meaning(file["content"]) == files.meaning(found["text"])
+    same = files.strip_comments(file["content"]) == files.strip_comments(found["text"])
     return {"modified": found["mtime"]} if same else {}
 
 
 def _plan_file_removal(want: Want, have: Have) -> list[Step]:
     """Return the steps that remove files. They run last, because Sentinel does not start if a hook is missing."""
     return [
-        _step("remove", phase="finish", path=file["path"])
+        _build_step("remove", phase="finish", path=file["path"])
         for file in want["files"]
         if file.get("absent") and have["files"].get(file["path"])
     ]
 
 
-def strangers(each: Watched, have: Have) -> dict[str, list[str]]:
+def find_unknown_members(each: MonitoredDeployment, have: Have) -> dict[str, list[str]]:
     """Return {kind: endpoints} for the members that the Sentinel lists but that are not in the inventory."""
     knows, expected = have["knows"].get(each["name"], {}), have["expected"][each["name"]]
     return {kind: [endpoint for endpoint in knows.get(kind, []) if endpoint not in expected[kind]] for kind in expected}
@@ -139,9 +141,13 @@ def strangers(each: Watched, have: Have) -> dict[str, list[str]]:
 
 def _plan_forget(want: Want, have: Have) -> list[Step]:
     """Return the steps that remove unknown members. Sentinel would otherwise count them indefinitely."""
-    found = {each["name"]: strangers(each, have) for each in want["deployments"] if each["name"] not in have["blocked"]}
+    found = {
+        each["name"]: find_unknown_members(each, have)
+        for each in want["deployments"]
+        if each["name"] not in have["blocked"]
+    }
     return [
-        _step("forget", phase="forget", name=name, endpoints=sorted(unknown["replica"] + unknown["sentinel"]))
+        _build_step("forget", phase="forget", name=name, endpoints=sorted(unknown["replica"] + unknown["sentinel"]))
         for name, unknown in found.items()
         if any(unknown.values())
     ]
@@ -150,7 +156,7 @@ def _plan_forget(want: Want, have: Have) -> list[Step]:
 def _plan_resets(have: Have) -> list[Step]:
     """Remove the previous endpoints of replicas. Promoting a replica that is listed twice breaks the failover."""
     return [
-        _step("forget", "reset", name=name, endpoints=endpoints)
+        _build_step("forget", "reset", name=name, endpoints=endpoints)
         for name, endpoints in have["stale"].items()
         if endpoints and name not in have["blocked"]
     ]
@@ -168,8 +174,8 @@ def list_unmanaged(want: Want, have: Have) -> list[str]:
 
 def _plan_permissions(want: Want, have: Have) -> list[Step]:
     found = have["files"].get(want["conf"]["path"])
-    differs = found and files.differs({**want["conf"], "content": None}, found)
-    return [_step("attributes", path=want["conf"]["path"])] if differs else []
+    differs = found and files.list_differences({**want["conf"], "content": None}, found)
+    return [_build_step("attributes", path=want["conf"]["path"])] if differs else []
 
 
 # -- Changes that require a restart
@@ -179,15 +185,15 @@ def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
     """Return the differences that require a restart."""
     if have["first"] and have["running_version"] is None:
         return []
-    is_live_configurable = have["running_version"] is not None and conf.live(have["running_version"])
+    is_live_configurable = have["running_version"] is not None and conf.supports_live_config(have["running_version"])
     why: list[Reason] = [] if have["ours"] else [{"name": f"{want['conf']['path']} was not written by Cistern"}]
     why += [
-        _reason(name, have["settings"].get(name), args)
+        _build_reason(name, have["settings"].get(name), args)
         for name, args in wanted["settings"].items()
-        if name != PASSWORD and not conf.same(name, args, have["settings"].get(name), have["version"])
+        if name != PASSWORD and not conf.is_same_setting(name, args, have["settings"].get(name), have["version"])
     ]
     surplus = [name for name in conf.TLS if name in have["settings"] and name not in wanted["settings"]]
-    why += [_reason(name, have["settings"][name], []) for name in surplus]
+    why += [_build_reason(name, have["settings"][name], []) for name in surplus]
     moved = any(reason["name"] in ("port", "tls-port", "bind") for reason in why)
     why += [
         {"name": option, "have": have["own"].get(option), "want": value}
@@ -195,7 +201,7 @@ def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
         if have["own"].get(option) != value
         and (not is_live_configurable or (moved and option.startswith("announce-") and option != "announce-hostnames"))
     ]
-    if not is_live_configurable and have["passwords"] != [conf.digest(want["password"])]:
+    if not is_live_configurable and have["passwords"] != [conf.hash_password(want["password"])]:
         why.append({"name": PASSWORD, "have": "", "want": ""})
     for each in want["deployments"]:
         monitor = have["monitors"].get(each["name"], {})
@@ -207,7 +213,7 @@ def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
     return why + _find_unit_restart_reasons(want, have)
 
 
-def _reason(name, before, after) -> Reason:
+def _build_reason(name, before, after) -> Reason:
     return {"name": name, "have": None if before is None else " ".join(before), "want": " ".join(after)}
 
 
@@ -223,7 +229,7 @@ def _find_unit_restart_reasons(want: Want, have: Have) -> list[Reason]:
         why.append({"name": "Sentinel loads its certificate only at startup"})
     for file in want["files"]:
         found = have["files"].get(file["path"])
-        changed = files.differs(file, found) and not _preserve_mtime(file, have)
+        changed = files.list_differences(file, found) and not _preserve_mtime(file, have)
         if file.get("unit") and (changed or (found and found["mtime"] > have["unit"]["started"])):
             why.append({"name": file["path"]})
     return why
@@ -236,72 +242,80 @@ def _may_add(name, have: Have) -> bool:
     return name not in have["blocked"] and name not in have["unknown"]
 
 
-def _build_monitor(each: Watched, have: Have) -> Monitor:
+def _build_monitor(each: MonitoredDeployment, have: Have) -> Monitor:
     address, port = have["primaries"][each["name"]].rsplit(" ", 1)
-    return {"name": each["name"], "address": address, "port": port, "quorum": each["quorum"], "set": _settings(each)}
+    return {
+        "name": each["name"],
+        "address": address,
+        "port": port,
+        "quorum": each["quorum"],
+        "set": _get_monitor_settings(each),
+    }
 
 
-def _settings(each: Watched) -> dict[str, str]:
+def _get_monitor_settings(each: MonitoredDeployment) -> dict[str, str]:
     return {"auth-pass": each["auth_pass"], **{name: str(value) for name, value in each["settings"].items()}}
 
 
 def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
     """Return the SENTINEL REMOVE, CONFIG SET, MONITOR and SET steps. Host name options precede the monitors."""
     kept = {*have["blocked"], *list_unmanaged(want, have), *[each["name"] for each in want["deployments"]]}
-    steps = [_step("unmonitor", name=name) for name in have["monitors"] if name not in kept]
+    steps = [_build_step("unmonitor", name=name) for name in have["monitors"] if name not in kept]
     own = {
         option: value
         for option, value in wanted["own"].items()
         if have["own"].get(option) != value and option != "sentinel-pass" and option not in at_start
     }
     if own:
-        steps.append(_step("set own", have={option: have["own"].get(option) for option in own}, want=own))
+        steps.append(_build_step("set own", have={option: have["own"].get(option) for option in own}, want=own))
     for each in want["deployments"]:
         monitor = have["monitors"].get(each["name"])
-        moved = "tls-replication" not in at_start and conf.get_primary(monitor or {}) in redis_tls.doors_of(
-            each["nodes"]
-        )
+        moved = "tls-replication" not in at_start and conf.get_primary(
+            monitor or {}
+        ) in redis_tls.map_alternative_endpoints(each["nodes"])
         if moved and _may_add(each["name"], have):
-            steps.append(_step("unmonitor", name=each["name"]))
+            steps.append(_build_step("unmonitor", name=each["name"]))
             monitor = None
         if monitor is None:
-            steps += [_step("monitor", **_build_monitor(each, have))] if _may_add(each["name"], have) else []
+            steps += [_build_step("monitor", **_build_monitor(each, have))] if _may_add(each["name"], have) else []
         elif each["name"] not in have["blocked"]:
             steps += _plan_monitor_settings(
-                each, monitor, redis_tls.PATIENT[:1] if "tls-replication" in at_start else ()
+                each, monitor, redis_tls.MIGRATION_FAILOVER_TIMEOUT[:1] if "tls-replication" in at_start else ()
             )
     return steps
 
 
-def _plan_monitor_settings(each: Watched, monitor, deferred) -> list[Step]:
+def _plan_monitor_settings(each: MonitoredDeployment, monitor, deferred) -> list[Step]:
     # Options that were removed from the inventory revert to Sentinel's defaults.
     defaults = {option: conf.DEFAULTS[option] for option in ("auth-user", "master-reboot-down-after-period")}
-    wanted = {**defaults, "quorum": str(each["quorum"]), **_settings(each)}
+    wanted = {**defaults, "quorum": str(each["quorum"]), **_get_monitor_settings(each)}
     found = {**defaults, **monitor, **{option: wanted.get(option) for option in deferred}}
     drift = {option: value for option, value in wanted.items() if found.get(option, "") != value}
     if not drift:
         return []
-    return [_step("set", name=each["name"], have={option: monitor.get(option, "") for option in drift}, want=drift)]
+    return [
+        _build_step("set", name=each["name"], have={option: monitor.get(option, "") for option in drift}, want=drift)
+    ]
 
 
 def _plan_users(want: Want, have: Have) -> list[Step]:
     """Return the steps for the managed users. Each step also saves sentinel.conf."""
-    steps = [_step(**step) for step in redis_users.differ(have["users"], have["users_running"])]
-    return steps if steps or have["users_on_disk"] else [_step("flush", path=want["conf"]["path"])]
+    steps = [_build_step(**step) for step in redis_users.plan_changes(have["users"], have["users_running"])]
+    return steps if steps or have["users_on_disk"] else [_build_step("flush", path=want["conf"]["path"])]
 
 
 def _plan_password_rotation(want: Want, have: Have, wanted) -> list[Step]:
     """Return the steps that rotate the Sentinel's own password, if its version supports that at runtime."""
-    if not conf.live(have["running_version"]):
+    if not conf.supports_live_config(have["running_version"]):
         return []
-    new, steps = conf.digest(want["password"]), []
+    new, steps = conf.hash_password(want["password"]), []
     if new not in have["passwords"]:
-        steps.append(_step("accept"))
+        steps.append(_build_step("accept"))
     elif sorted(have["passwords"]) != sorted(have["passwords_on_disk"]):
-        steps.append(_step("flush", path=want["conf"]["path"]))
+        steps.append(_build_step("flush", path=want["conf"]["path"]))
     if have["own"].get("sentinel-pass") != wanted["own"]["sentinel-pass"]:
         pair = {"sentinel-pass": have["own"].get("sentinel-pass")}
-        steps.append(_step("set own", phase="rotate", have=pair, want={"sentinel-pass": want["password"]}))
+        steps.append(_build_step("set own", phase="rotate", have=pair, want={"sentinel-pass": want["password"]}))
     if [each for each in have["passwords"] if each != new]:
-        steps.append(_step("accept only", phase="finish"))
+        steps.append(_build_step("accept only", phase="finish"))
     return steps

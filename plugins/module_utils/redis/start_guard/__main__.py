@@ -29,9 +29,9 @@ RECOVERY_ATTEMPTS = 3
 
 def read_settings(path):
     with open(path, encoding="utf-8", errors="surrogateescape") as file:
-        text = include.expanded(file.read())
-    settings = {name: " ".join(words) for name, words, _line in conf.directives(text) if words}
-    return settings | {"replicaof": conf.replicaof(text), "appendonly": settings.get("appendonly", "no").lower()}
+        text = include.expand_includes(file.read())
+    settings = {name: " ".join(words) for name, words, _line in conf.parse_directives(text) if words}
+    return settings | {"replicaof": conf.get_replicaof(text), "appendonly": settings.get("appendonly", "no").lower()}
 
 
 class Guard:
@@ -51,7 +51,7 @@ class Guard:
         peers = Peers(self.job["host"], self.job["members"], self.settings)
         files = data_files.observe(self.settings, count_keys=request != state.OVERRIDE)
         own = data_sets.from_files(files, state.find_origin(self.unit, self.settings))
-        kind = (peers.is_replica, files["persistent"], modes.of(self.job["mode"]).has_sentinels, peers.is_cluster)
+        kind = (peers.is_replica, files["persistent"], modes.get_mode(self.job["mode"]).has_sentinels, peers.is_cluster)
         began, attempts, next_attempt = time.monotonic(), 0, 0.0
         while request != state.OVERRIDE:
             found, missing = peers.observe()

@@ -11,13 +11,13 @@ from concurrent.futures import ThreadPoolExecutor
 from ...host.endpoint import Endpoint
 from .. import data_files, data_sets
 from ..cluster import nodes as cluster_nodes
-from ..connection import Client, Connection, RedisError, Refused, pairs
+from ..connection import Client, Connection, ErrorReply, RedisError, parse_pairs
 from .decision import Peer
 
 QUERY_TIMEOUT_SECONDS = 3
 # A server sends a newline every second while it prepares the snapshot.
 TRANSFER_TIMEOUT_SECONDS = 60
-ERRORS = (OSError, RedisError, Refused)
+ERRORS = (OSError, RedisError, ErrorReply)
 
 
 class Peers:
@@ -38,7 +38,9 @@ class Peers:
         path = os.path.join(data_files.get_path(self.settings), self.settings.get("cluster-config-file", "nodes.conf"))
         try:
             with open(path, encoding="utf-8") as file:
-                return cluster_nodes.parsed([line for line in file if line.strip() and line[:5] != "vars "])[:2]
+                return cluster_nodes.parse_cluster_nodes(
+                    [line for line in file if line.strip() and line[:5] != "vars "]
+                )[:2]
         except (FileNotFoundError, ValueError):
             return {}, ""
 
@@ -62,9 +64,9 @@ class Peers:
             with contextlib.suppress(*ERRORS), contextlib.closing(client):
                 info = client.info()
                 if not info["loading"]:
-                    info |= pairs(client.execute_command("CONFIG", "GET", "save"))
+                    info |= parse_pairs(client.execute_command("CONFIG", "GET", "save"))
                     if self.is_cluster:
-                        nodes, own, _open = cluster_nodes.parsed(
+                        nodes, own, _open = cluster_nodes.parse_cluster_nodes(
                             client.execute_command("CLUSTER", "NODES").splitlines()
                         )
                         info["node"] = {**nodes[own], "id": own}

@@ -27,29 +27,34 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.cont
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import ERRORS, Servers
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.pause import (
     LONG_PAUSE,
-    TICK,
+    POLL_SECONDS,
     TemporaryChanges,
-    sets,
+    build_config_commands,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import MARK, PING, REPLICAS, describe
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import (
+    PING,
+    REPLICAS,
+    TEMPORARY_OFFSET,
+    describe,
+)
 
 # Timeouts in seconds: for the Sentinels to agree, and for the replicas to synchronize.
-AGREE, IN_SYNC = 10, 60
+AGREEMENT_TIMEOUT_SECONDS, SYNC_TIMEOUT_SECONDS = 10, 60
 # Limits the wait for Sentinel, whose failover-timeout can be arbitrarily long.
 FAILOVER_TIMEOUT_SECONDS = 300
 
 
-def switch(deployment: Deployment, passwords, sentinel_password, target=None, report=lambda text: None):
+def switch_over(deployment: Deployment, passwords, sentinel_password, target=None, report=lambda text: None):
     """Make `target`, or the best replica, primary. Returns the endpoint of the new primary."""
     servers = Servers(deployment, passwords, sentinel_password)
     try:
         have, steps = servers.wait_for_plan(target)
     except (Refused, *ERRORS) as error:
         raise Failed(with_default("[SWITCHOVER_FAILED]", error)) from error
-    return take(servers, steps, have, report)
+    return apply_steps(servers, steps, have, report)
 
 
-def take(servers, steps: list[Step], have: Have, report):
+def apply_steps(servers, steps: list[Step], have: Have, report):
     """Apply the steps and return the endpoint of the resulting primary. On an error, roll back and raise Failed."""
     run = Run(servers, have)
     try:
@@ -86,20 +91,20 @@ class Run(TemporaryChanges):
 
     def fail_over(self, step):
         self.waiting, self.failover_deadline = step, time.monotonic() + FAILOVER_TIMEOUT_SECONDS
-        self.servers.sentinel(step["by"], "FAILOVER", redis_topology.monitor_name(self.servers.deployment))
-        self._outcome()
+        self.servers.sentinel(step["by"], "FAILOVER", redis_topology.get_monitor_name(self.servers.deployment))
+        self._wait_for_failover()
         if not self.new:
             raise Failed("[SWITCHOVER_ABORTED_BY_SENTINEL] the Sentinel aborted the failover; see its log")
 
-    def _outcome(self):
+    def _wait_for_failover(self):
         """Wait until the failover has completed or been aborted. Keep writes paused while it can still complete."""
         coordinator, began = self.waiting["by"], time.monotonic()
-        limit, renewed, last_reply = AGREE, began, began
+        limit, renewed, last_reply = AGREEMENT_TIMEOUT_SECONDS, began, began
         while time.monotonic() - began < limit:
             self._demote_early()
             try:
                 reported, state = self.servers.reported_primary(coordinator), self.servers.master(coordinator)
-                last_reply, limit = time.monotonic(), state["failover_timeout"] + AGREE
+                last_reply, limit = time.monotonic(), state["failover_timeout"] + AGREEMENT_TIMEOUT_SECONDS
                 if reported == self.old and "failover_in_progress" not in state["flags"]:
                     reported = self.servers.reported_primary(coordinator)
                     if reported == self.old:
@@ -114,7 +119,7 @@ class Run(TemporaryChanges):
                     ),
                     None,
                 )
-                if not reported and time.monotonic() - last_reply > AGREE:
+                if not reported and time.monotonic() - last_reply > AGREEMENT_TIMEOUT_SECONDS:
                     break
             if reported not in (None, self.old) and self._is_primary(reported):
                 self.new, self.waiting = reported, {}
@@ -127,7 +132,7 @@ class Run(TemporaryChanges):
             if self.paused and time.monotonic() - renewed > 20:
                 renewed = time.monotonic()
                 self.servers.command(self.old, "CLIENT", "PAUSE", LONG_PAUSE, "WRITE")
-            time.sleep(TICK)
+            time.sleep(POLL_SECONDS)
         self.waiting = {}
         # Record a replica that was promoted without Sentinel reporting it, so that the rollback demotes it.
         self.promoted = next(
@@ -167,7 +172,7 @@ class Run(TemporaryChanges):
         commands = [["REPLICAOF", *str(self.new or step["of"]).rsplit(" ", 1)]]
         # Redis does not report a pause. Keep pings disabled until it ends, so that a later run can detect it.
         original = {name: value for name, value in self.changed.get(endpoint, {}).items() if name != PING}
-        self.servers.together(endpoint, *commands, *sets(original), ["CONFIG", "REWRITE"])
+        self.servers.together(endpoint, *commands, *build_config_commands(original), ["CONFIG", "REWRITE"])
         for name in original:
             del self.changed[endpoint][name]
         if self.began is None:
@@ -180,7 +185,7 @@ class Run(TemporaryChanges):
         """Release the clients once all Sentinels report the new primary and it has a replica, or after 0.5 s."""
         until = time.monotonic() + 0.5
         while time.monotonic() < until and not self._is_new_primary_ready():
-            time.sleep(TICK)
+            time.sleep(POLL_SECONDS)
         self._release(step["endpoint"])
         self.paused = False
         self.took = time.monotonic() - (self.began or time.monotonic())
@@ -188,7 +193,7 @@ class Run(TemporaryChanges):
             self.restore_settings(endpoint)
 
     def _is_new_primary_ready(self):
-        required = min(1, self.have["nodes"][self.new or self.old]["settings"][REPLICAS] % MARK)
+        required = min(1, self.have["nodes"][self.new or self.old]["settings"][REPLICAS] % TEMPORARY_OFFSET)
         reported = all(self._query_primary(endpoint) == self.new for endpoint in self._list_monitoring_sentinels())
         return reported and len(self.servers.state(self.new)["replicas"]) >= required
 
@@ -207,16 +212,16 @@ class Run(TemporaryChanges):
             return None
 
     def wait_in_sync(self, _step):
-        primary, until = self.new or self.old, time.monotonic() + IN_SYNC
+        primary, until = self.new or self.old, time.monotonic() + SYNC_TIMEOUT_SECONDS
         while True:
             seen = self.servers.look()
-            decision = redis_topology.decide(self.servers.deployment, seen)
-            problems = redis_topology.out_of_sync(self.servers.deployment, seen, primary)
+            decision = redis_topology.determine_primary(self.servers.deployment, seen)
+            problems = redis_topology.find_sync_problems(self.servers.deployment, seen, primary)
             if decision.settled and decision.primary == primary and not problems:
                 return
             if time.monotonic() > until:
                 reasons = "; ".join(problems or [decision.why])
-                raise Failed(with_default("[SWITCHOVER_SYNC_TIMEOUT]", f"{reasons} after {IN_SYNC} s"))
+                raise Failed(with_default("[SWITCHOVER_SYNC_TIMEOUT]", f"{reasons} after {SYNC_TIMEOUT_SECONDS} s"))
             time.sleep(0.1)
 
     # -- Rollback
@@ -234,7 +239,7 @@ class Run(TemporaryChanges):
                 )
 
         if self.waiting:
-            attempt("waiting for the end of the failover", self._outcome)
+            attempt("waiting for the end of the failover", self._wait_for_failover)
         if self.promoted:
             attempt(f"making {self.hosts[self.promoted]} a replica again", self._demote, self.promoted)
         if self.new and self.took is None:

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.cont
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import plan
 
 
-def guarded_plan(want: Want, have: Have) -> list[Step]:
+def plan_guarded(want: Want, have: Have) -> list[Step]:
     """Return the plan, or raise Refused. A switchover never discards writes, so it accepts no confirmation."""
     steps = plan(want, have)
     guard(steps, STEP_HAZARDS, want, have)
@@ -21,9 +21,11 @@ def _assess_follow(step: Step, want: Want, have: Have):
         return
     is_related = set(state["history"]) & set(source["history"]) - {None, "0" * 40}
     # Under Sentinel, hello messages advance the offset of every primary, and Sentinel demotes the instance anyway.
-    has_forked = not modes.of_deployment(want["deployment"]).has_sentinels and _has_writes_after_fork(state, source)
+    has_forked = not modes.get_deployment_mode(want["deployment"]).has_sentinels and _has_writes_after_fork(
+        state, source
+    )
     if not is_related or state["offset"] > source["offset"] or has_forked:
-        hosts = topology.names(want["deployment"])
+        hosts = topology.map_endpoints_to_hosts(want["deployment"])
         yield Risk(
             f"[SWITCHOVER_INSTANCE_DIVERGED] {hosts[endpoint]} is not a replica of {hosts[primary]} and may hold "
             "writes of its own.",

@@ -4,11 +4,16 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, View
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import guarded_plan
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import LAG, PING, REPLICAS, NotYet
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_guarded
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import (
+    LAG,
+    PING,
+    REPLICAS,
+    SentinelsNotReady,
+)
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 
@@ -18,8 +23,8 @@ class Servers:
 
     def __init__(self, deployment: Deployment, passwords, sentinel_password):
         self.deployment: Deployment = {**deployment, "me": None}
-        self.hosts = redis_topology.names(deployment)
-        self.sentinels = {redis_topology.endpoint_of(each): each["host"] for each in deployment["sentinels"]}
+        self.hosts = redis_topology.map_endpoints_to_hosts(deployment)
+        self.sentinels = {redis_topology.get_endpoint(each): each["host"] for each in deployment["sentinels"]}
         self._passwords = passwords
         self._sentinel_password = sentinel_password
         self._clients: dict = {}
@@ -30,8 +35,8 @@ class Servers:
         while True:
             have = self.observe()
             try:
-                return have, guarded_plan({"deployment": self.deployment, "target": target}, have)
-            except NotYet:
+                return have, plan_guarded({"deployment": self.deployment, "target": target}, have)
+            except SentinelsNotReady:
                 if time.monotonic() > until:
                     raise
                 time.sleep(0.5)
@@ -47,7 +52,7 @@ class Servers:
         """Return a new connection with a timeout of `seconds`."""
         passwords = [self._sentinel_password] if sentinel else self._passwords
         address, port = endpoint.rsplit(" ", 1)
-        return redis_server.reach(address, port, passwords, seconds, sentinel)
+        return redis_server.connect_remote(address, port, passwords, seconds, sentinel)
 
     def _call_with_retry(self, endpoint, sentinel, command):
         """Call `command(client)`, and retry once on a new connection. A role change closes client connections."""
@@ -63,14 +68,14 @@ class Servers:
         return self._call_with_retry(endpoint, False, lambda client: client.execute_command(*words))
 
     def state(self, endpoint):
-        return redis_topology.node_state(self._call_with_retry(endpoint, False, lambda client: client.info()))
+        return redis_topology.parse_node_state(self._call_with_retry(endpoint, False, lambda client: client.info()))
 
     def together(self, endpoint, *commands):
         """Run commands in one transaction, so that a killed run applies all or none. Raises the first error reply."""
         self._call_with_retry(endpoint, False, lambda client: client.together(*commands))
 
     def setting(self, endpoint, name):
-        answer = pairs(self.command(endpoint, "CONFIG", "GET", name))
+        answer = parse_pairs(self.command(endpoint, "CONFIG", "GET", name))
         return int(answer[name])
 
     def sentinel(self, endpoint, *words):
@@ -78,17 +83,18 @@ class Servers:
 
     def reported_primary(self, endpoint):
         """Return the primary that this Sentinel reports to clients, which changes as soon as it sees the promotion."""
-        address = self.sentinel(endpoint, "GET-MASTER-ADDR-BY-NAME", redis_topology.monitor_name(self.deployment))
+        address = self.sentinel(endpoint, "GET-MASTER-ADDR-BY-NAME", redis_topology.get_monitor_name(self.deployment))
         return redis_topology.endpoint_key(*address) if address else None
 
     def master(self, endpoint):
-        state = pairs(self.sentinel(endpoint, "MASTER", redis_topology.monitor_name(self.deployment)))
+        state = parse_pairs(self.sentinel(endpoint, "MASTER", redis_topology.get_monitor_name(self.deployment)))
         return {"flags": state["flags"], "failover_timeout": int(state["failover-timeout"]) / 1000}
 
-    def replicas_known_to(self, endpoint):
+    def list_known_replicas(self, endpoint):
         """Return {endpoint: {priority, age, flags}} for a Sentinel's replicas. `age` is the ms since its last INFO."""
         known = [
-            pairs(each) for each in self.sentinel(endpoint, "REPLICAS", redis_topology.monitor_name(self.deployment))
+            parse_pairs(each)
+            for each in self.sentinel(endpoint, "REPLICAS", redis_topology.get_monitor_name(self.deployment))
         ]
         return {
             redis_topology.endpoint_key(each["ip"], each["port"]): {
@@ -102,11 +108,11 @@ class Servers:
     # -- The whole deployment
 
     def look(self) -> View:
-        return redis_topology.view(self.deployment, self._passwords, self._sentinel_password)
+        return redis_topology.observe_deployment(self.deployment, self._passwords, self._sentinel_password)
 
     def observe(self, seconds=30) -> Have:
         """Return the current state, after waiting up to `seconds` for the primary to settle."""
-        seen, decision = redis_topology.settle(self.look, self.deployment, seconds)
+        seen, decision = redis_topology.wait_for_primary(self.look, self.deployment, seconds)
         for endpoint, state in seen["nodes"].items():
             if state["answers"]:
                 # INFO reports the priority only for replicas.
@@ -120,9 +126,9 @@ class Servers:
     def _observe_readiness(self, endpoint):
         """Return a Sentinel's readiness for a failover: {quorum, tilt, knows}. `quorum` is an error message, or ""."""
         try:
-            self.sentinel(endpoint, "CKQUORUM", redis_topology.monitor_name(self.deployment))
+            self.sentinel(endpoint, "CKQUORUM", redis_topology.get_monitor_name(self.deployment))
             quorum = ""
         except redis_server.RedisError as error:
             quorum = str(error)
         info = self._call_with_retry(endpoint, True, lambda client: client.info("sentinel"))
-        return {"quorum": quorum, "tilt": bool(int(info["sentinel_tilt"])), "knows": self.replicas_known_to(endpoint)}
+        return {"quorum": quorum, "tilt": bool(int(info["sentinel_tilt"])), "knows": self.list_known_replicas(endpoint)}

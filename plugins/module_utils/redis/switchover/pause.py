@@ -7,16 +7,16 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import (
     LAG,
-    MARK,
     PING,
     REPLICAS,
+    TEMPORARY_OFFSET,
     can_pause,
 )
 
 # Milliseconds. A pause also blocks Sentinel's messages, so the first one is too short to trigger failure detection.
 SHORT_PAUSE, LONG_PAUSE = 3000, 60000
 # Seconds: the catch-up timeout, the timeout for Sentinel's INFO refresh, and the polling interval.
-CATCH_UP, REFRESH, TICK = 1.0, 30, 0.02
+CATCH_UP_TIMEOUT_SECONDS, REFRESH_TIMEOUT_SECONDS, POLL_SECONDS = 1.0, 30, 0.02
 
 
 class TemporaryChanges:
@@ -31,7 +31,7 @@ class TemporaryChanges:
         self.priorities: dict = {}
 
     def prefer(self, step):
-        self.priorities[step["endpoint"]] = step["to"] % MARK
+        self.priorities[step["endpoint"]] = step["to"] % TEMPORARY_OFFSET
         self.servers.command(step["endpoint"], "CONFIG", "SET", "replica-priority", step["to"])
 
     def lower(self, step):
@@ -45,7 +45,10 @@ class TemporaryChanges:
         """Restore a setting that an interrupted run has left behind, and end its pause."""
         endpoint, setting = step["endpoint"], step["setting"]
         self.servers.together(
-            endpoint, *sets({setting: step["to"]}), ["CONFIG", "REWRITE"], *self.build_unpause_commands(endpoint)
+            endpoint,
+            *build_config_commands({setting: step["to"]}),
+            ["CONFIG", "REWRITE"],
+            *self.build_unpause_commands(endpoint),
         )
         self.have["nodes"][endpoint]["settings"][setting] = step["to"]
 
@@ -53,7 +56,7 @@ class TemporaryChanges:
         return [["CLIENT", "UNPAUSE"]] if can_pause(self.have["nodes"][endpoint]["version"]) else []
 
     def restore_settings(self, endpoint):
-        self.servers.together(endpoint, *sets(self.changed[endpoint]), ["CONFIG", "REWRITE"])
+        self.servers.together(endpoint, *build_config_commands(self.changed[endpoint]), ["CONFIG", "REWRITE"])
         self.changed.pop(endpoint)
 
     def change(self, endpoint, settings):
@@ -62,33 +65,35 @@ class TemporaryChanges:
         changes = {name: value for name, value in settings.items() if value != original[name]}
         if changes:
             self.changed[endpoint] = {
-                **{name: original[name] % MARK for name in changes},
+                **{name: original[name] % TEMPORARY_OFFSET for name in changes},
                 **self.changed.get(endpoint, {}),
             }
-            self.servers.together(endpoint, *sets(changes))
+            self.servers.together(endpoint, *build_config_commands(changes))
 
     def require_replicas(self, endpoint, minimum):
         """Make a server reject writes unless it has `minimum` replicas. A maximum lag of 0 would disable the check."""
         settings = self.have["nodes"][endpoint]["settings"]
-        required = max(minimum, settings[REPLICAS] % MARK)
+        required = max(minimum, settings[REPLICAS] % TEMPORARY_OFFSET)
         self.change(endpoint, {REPLICAS: required, LAG: settings[LAG] or 10})
 
     def stop_pings(self, endpoint):
         """Disable replication pings. A ping that the new primary misses would force a full synchronization."""
-        self.change(endpoint, {PING: MARK + self.have["nodes"][endpoint]["settings"][PING] % MARK})
+        self.change(
+            endpoint, {PING: TEMPORARY_OFFSET + self.have["nodes"][endpoint]["settings"][PING] % TEMPORARY_OFFSET}
+        )
 
     def wait_priorities(self, step):
         """Wait until the Sentinel sees the new priorities, which it refreshes every 10 s."""
-        until = time.monotonic() + REFRESH
+        until = time.monotonic() + REFRESH_TIMEOUT_SECONDS
         while True:
-            known = self.servers.replicas_known_to(step["by"])
+            known = self.servers.list_known_replicas(step["by"])
             if all(known.get(endpoint, {}).get("priority") == value for endpoint, value in step["priorities"].items()):
                 return
             if time.monotonic() > until:
                 name = self.servers.sentinels[step["by"]]
                 raise Failed(
                     f"[SWITCHOVER_PRIORITY_TIMEOUT] the Sentinel on {name} has not seen the new replica priorities "
-                    f"after {REFRESH} s"
+                    f"after {REFRESH_TIMEOUT_SECONDS} s"
                 )
             time.sleep(0.1)
 
@@ -100,12 +105,12 @@ class TemporaryChanges:
         Sentinel polls every 10 s, or 1 s after the previous poll during a failover. It promotes the replica after 0.2
         s.
         """
-        until = time.monotonic() + REFRESH
+        until = time.monotonic() + REFRESH_TIMEOUT_SECONDS
         while moment and time.monotonic() < until:
-            replica = self.servers.replicas_known_to(moment["by"]).get(moment["for"])
+            replica = self.servers.list_known_replicas(moment["by"]).get(moment["for"])
             if not replica or 600 <= replica["age"] <= 680:
                 return
-            time.sleep(TICK)
+            time.sleep(POLL_SECONDS)
 
     def pause(self, step):
         self._align_with_sentinel_poll(step["moment"])
@@ -118,7 +123,8 @@ class TemporaryChanges:
         self.stop_pings(step["endpoint"])
         self.began = time.monotonic()
         self.require_replicas(
-            step["endpoint"], MARK + self.have["nodes"][step["endpoint"]]["settings"][REPLICAS] % MARK
+            step["endpoint"],
+            TEMPORARY_OFFSET + self.have["nodes"][step["endpoint"]]["settings"][REPLICAS] % TEMPORARY_OFFSET,
         )
 
     def catch_up(self, step):
@@ -130,7 +136,7 @@ class TemporaryChanges:
         self._wait_caught_up(step["among"])
 
     def _wait_caught_up(self, replicas):
-        primary_state, until = self.servers.state(self.old), time.monotonic() + CATCH_UP
+        primary_state, until = self.servers.state(self.old), time.monotonic() + CATCH_UP_TIMEOUT_SECONDS
         if primary_state["role"] != "primary":
             raise Failed(f"[SWITCHOVER_PRIMARY_DEMOTED] {self.hosts[self.old]} is no longer primary")
         for endpoint in replicas:
@@ -141,9 +147,11 @@ class TemporaryChanges:
                     break
                 if time.monotonic() > until:
                     lag = f"{self.hosts[endpoint]} is {behind} bytes behind {self.hosts[self.old]}"
-                    raise Failed(f"[SWITCHOVER_CATCH_UP_TIMEOUT] {lag} {CATCH_UP:.0f} s after the pause")
-                time.sleep(TICK)
+                    raise Failed(
+                        f"[SWITCHOVER_CATCH_UP_TIMEOUT] {lag} {CATCH_UP_TIMEOUT_SECONDS:.0f} s after the pause"
+                    )
+                time.sleep(POLL_SECONDS)
 
 
-def sets(settings):
+def build_config_commands(settings):
     return [["CONFIG", "SET", name, value] for name, value in settings.items()]

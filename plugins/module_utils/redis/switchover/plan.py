@@ -9,18 +9,18 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.cont
 
 # A switchover adds this offset to settings, so that a later run can recognize them and recover the original values. It
 # makes a replica the last choice (replica-priority), blocks writes (REPLICAS) and disables pings (PING).
-MARK = 1000000
+TEMPORARY_OFFSET = 1000000
 REPLICAS, LAG, PING = "min-replicas-to-write", "min-replicas-max-lag", "repl-ping-replica-period"
 
 
-class NotYet(Refused):
+class SentinelsNotReady(Refused):
     """No Sentinel is ready for a failover. This is temporary after a restart, until the Sentinels have reconnected."""
 
 
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps in order, or [] if the target is already the primary and no earlier run needs cleanup."""
     deployment, target, primary = want["deployment"], want["target"], have["primary"]
-    hosts = redis_topology.names(deployment)
+    hosts = redis_topology.map_endpoints_to_hosts(deployment)
     if target is not None and target not in hosts:
         raise Refused(
             f"[SWITCHOVER_UNKNOWN_TARGET] {target} is not an instance of {deployment['name']}; choose one of: "
@@ -37,11 +37,13 @@ def plan(want: Want, have: Have) -> list[Step]:
     if target == primary:
         return steps
     others = {endpoint: state for endpoint, state in have["nodes"].items() if endpoint not in recovering}
-    problems = redis_topology.out_of_sync(deployment, {"nodes": others, "sentinels": have["sentinels"]}, primary)
+    problems = redis_topology.find_sync_problems(deployment, {"nodes": others, "sentinels": have["sentinels"]}, primary)
     if problems:
         raise Refused("; ".join(problems))
     priorities = {
-        endpoint: state["priority"] % MARK for endpoint, state in have["nodes"].items() if endpoint != primary
+        endpoint: state["priority"] % TEMPORARY_OFFSET
+        for endpoint, state in have["nodes"].items()
+        if endpoint != primary
     }
     candidates = [endpoint for endpoint in hosts if priorities.get(endpoint)]
     if target and target not in candidates:
@@ -51,7 +53,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         )
     if not candidates:
         raise Refused(f"[SWITCHOVER_NO_CANDIDATE] {deployment['name']} has no replica that may become primary")
-    if modes.of_deployment(deployment).has_sentinels:
+    if modes.get_deployment_mode(deployment).has_sentinels:
         return steps + _plan_with_sentinel(deployment, target, have, primary, candidates, priorities)
     best = target or min(candidates, key=lambda endpoint: _rank(have["nodes"][endpoint]))
     return steps + _plan_without_sentinel(deployment, best, have, primary)
@@ -65,17 +67,17 @@ def _plan_cleanup(have: Have, primary: str) -> list[Step]:
             continue
         if endpoint != primary and have["nodes"][primary]["answers"] and state["of"] != primary:
             steps.append({"do": "follow", "endpoint": endpoint, "of": primary})
-        if state["priority"] >= MARK:
-            steps.append({"do": "lower", "endpoint": endpoint, "to": state["priority"] % MARK})
+        if state["priority"] >= TEMPORARY_OFFSET:
+            steps.append({"do": "lower", "endpoint": endpoint, "to": state["priority"] % TEMPORARY_OFFSET})
         for name, value in state["settings"].items():
-            if value >= MARK:
-                steps.append({"do": "restore", "endpoint": endpoint, "setting": name, "to": value % MARK})
+            if value >= TEMPORARY_OFFSET:
+                steps.append({"do": "restore", "endpoint": endpoint, "setting": name, "to": value % TEMPORARY_OFFSET})
     return steps
 
 
 def _rank(state):
     """Return a sort key that orders replicas as Sentinel does."""
-    return state["priority"] % MARK, -state["offset"], state["run_id"]
+    return state["priority"] % TEMPORARY_OFFSET, -state["offset"], state["run_id"]
 
 
 def _plan_with_sentinel(deployment: Deployment, target, have: Have, primary: str, candidates, priorities) -> list[Step]:
@@ -92,14 +94,15 @@ def _plan_with_sentinel(deployment: Deployment, target, have: Have, primary: str
         if target and endpoint != target and priorities[endpoint] > priorities[target]
     ]
     steps: list[Step] = [
-        {"do": "prefer", "endpoint": endpoint, "to": priorities[endpoint] + MARK, "for": target} for endpoint in rivals
+        {"do": "prefer", "endpoint": endpoint, "to": priorities[endpoint] + TEMPORARY_OFFSET, "for": target}
+        for endpoint in rivals
     ]
     if rivals:
-        seen = {endpoint: priorities[endpoint] + MARK for endpoint in rivals}
+        seen = {endpoint: priorities[endpoint] + TEMPORARY_OFFSET for endpoint in rivals}
         seen.update({endpoint: priorities[endpoint] for endpoint in [target, *lower_ranked]})
         steps.append({"do": "wait_priorities", "by": coordinator, "priorities": seen})
     eligible = [target] if target else sorted(candidates, key=lambda endpoint: _rank(have["nodes"][endpoint]))
-    steps += _stop(have, primary, candidates, {"by": coordinator, "for": eligible[0]})
+    steps += _plan_write_pause(have, primary, candidates, {"by": coordinator, "for": eligible[0]})
     steps += [
         {"do": "fail over", "by": coordinator, "among": eligible},
         {"do": "follow", "endpoint": primary, "of": target},
@@ -110,10 +113,12 @@ def _plan_with_sentinel(deployment: Deployment, target, have: Have, primary: str
 
 
 def _plan_without_sentinel(deployment: Deployment, target, have: Have, primary: str) -> list[Step]:
-    names = [endpoint for endpoint in redis_topology.names(deployment) if endpoint not in (primary, target)]
+    names = [
+        endpoint for endpoint in redis_topology.map_endpoints_to_hosts(deployment) if endpoint not in (primary, target)
+    ]
     others: list[Step] = [{"do": "follow", "endpoint": endpoint, "of": target} for endpoint in names]
     return [
-        *_stop(have, primary, [target]),
+        *_plan_write_pause(have, primary, [target]),
         {"do": "promote", "endpoint": target},
         # Demote the old primary first. Until then there are two primaries, and neither accepts writes.
         {"do": "follow", "endpoint": primary, "of": target},
@@ -123,7 +128,7 @@ def _plan_without_sentinel(deployment: Deployment, target, have: Have, primary: 
     ]
 
 
-def _stop(have: Have, primary: str, candidates, moment=None) -> list[Step]:
+def _plan_write_pause(have: Have, primary: str, candidates, moment=None) -> list[Step]:
     return [
         {
             "do": "pause" if can_pause(have["nodes"][primary]["version"]) else "close",
@@ -145,9 +150,9 @@ def _select_coordinator(deployment: Deployment, have: Have, needed):
     Prefer the last one in the inventory: clients query the first, and the failover leader is the last to report the new
     primary.
     """
-    hosts, problems = redis_topology.names(deployment), []
+    hosts, problems = redis_topology.map_endpoints_to_hosts(deployment), []
     for sentinel in reversed(deployment["sentinels"]):
-        endpoint = redis_topology.endpoint_of(sentinel)
+        endpoint = redis_topology.get_endpoint(sentinel)
         state, name = have["sentinels"][endpoint], f"the Sentinel on {sentinel['host']}"
         unseen = [hosts[each] for each in needed if not _is_healthy(state.get("knows", {}).get(each))]
         if not state["answers"]:
@@ -171,7 +176,9 @@ def _select_coordinator(deployment: Deployment, have: Have, needed):
             )
         else:
             return endpoint
-    raise NotYet("[SWITCHOVER_NO_USABLE_SENTINEL] no Sentinel can perform the switchover: " + "; ".join(problems))
+    raise SentinelsNotReady(
+        "[SWITCHOVER_NO_USABLE_SENTINEL] no Sentinel can perform the switchover: " + "; ".join(problems)
+    )
 
 
 def _is_healthy(seen):

@@ -97,7 +97,7 @@ def _check_pending_restart(case, part, host, want, state):
         # The playbooks save the data before they restart an instance.
         if part != "redis":
             fix = f"systemctl restart {quote_word(want['unit'])}"
-        elif modes.of(want.get("mode")).linked:
+        elif modes.get_mode(want.get("mode")).linked:
             fix = case.format_playbook("redis_restart", f"-e redis_restart={quote_word(want['deployment'])}")
         else:
             fix = case.format_converge(host, "-e redis_restart_policy=rolling")
@@ -113,16 +113,16 @@ def _check_pending_restart(case, part, host, want, state):
 def _check_packages(case):
     """Report known vulnerabilities and available upgrades once per machine, including Sentinel-only machines."""
     hosts, advisory_date = case.want["hosts"], redis_advisories.load()["date"]
-    clusters = [each for each in case.want["deployments"].values() if modes.of_deployment(each).has_slots]
+    clusters = [each for each in case.want["deployments"].values() if modes.get_deployment_mode(each).has_slots]
     open_bus_machines = {node["machine"] for each in clusters for node in each["nodes"] if has_open_bus(case, node)}
     machines = list(case.iter_machines("redis", "sentinel"))
     for host, _machine in machines:
         part = "redis" if case.get_observed(host, "redis") else "sentinel"
         package = (case.get_observed(host, part) or {}).get("package") or {"version": ""}
-        vulnerabilities = redis_advisories.open_in(
+        vulnerabilities = redis_advisories.find_unfixed(
             package["version"], package.get("closed"), hosts[host]["machine"] in open_bus_machines
         )
-        fix = redis_advisories.UPGRADE.format(PACKAGES[part])
+        fix = redis_advisories.UPGRADE_COMMAND.format(PACKAGES[part])
         if vulnerabilities:
             evidence = {"package": package["version"], **{each["id"]: each["what"] for each in vulnerabilities}}
             evidence["advisories as of"] = str(advisory_date)

@@ -1,6 +1,6 @@
 """Check hosts and their machines: reachability, kernel settings, memory, disks and clocks. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_duration,
     format_percent,
@@ -94,7 +94,7 @@ def _check_memory(case, host, machine):
             "machine-memory-low",
             host,
             "The machine is almost out of memory.",
-            {"available": size(memory["available"]), "total": size(memory["total"])},
+            {"available": format_size(memory["available"]), "total": format_size(memory["total"])},
             "ps -eo rss,pid,comm --sort=-rss | head",
         )
     if machine["killed"]:
@@ -112,31 +112,31 @@ def _check_disks(case):
     checked = set()
     for host, state in case.evidence.items():
         machine = case.want["hosts"][host]["machine"]
-        for folder, disk in state.get("machine", {}).get("disks", {}).items():
-            if (machine, folder) not in checked:
-                checked.add((machine, folder))
-                yield from _check_disk(case, host, folder, disk)
+        for directory, disk in state.get("machine", {}).get("disks", {}).items():
+            if (machine, directory) not in checked:
+                checked.add((machine, directory))
+                yield from _check_disk(case, host, directory, disk)
 
 
-def _check_disk(case, host, folder, disk):
+def _check_disk(case, host, directory, disk):
     evidence = {
-        "directory": folder,
-        "free": f"{size(disk['free'])} ({format_percent(disk['free'], disk['total'])})",
-        "size": size(disk["total"]),
+        "directory": directory,
+        "free": f"{format_size(disk['free'])} ({format_percent(disk['free'], disk['total'])})",
+        "size": format_size(disk["total"]),
     }
-    fix = f"du -xh --max-depth=1 {quote_word(folder)} | sort -h | tail"
+    fix = f"du -xh --max-depth=1 {quote_word(directory)} | sort -h | tail"
     if disk["read_only"]:
         yield case.make_finding(
-            "disk-read-only", host, f"The file system of {folder} is read-only.", evidence, "dmesg | tail -n 30"
+            "disk-read-only", host, f"The file system of {directory} is read-only.", evidence, "dmesg | tail -n 30"
         )
     if disk["total"] and disk["free"] <= case.limits["disk_full_share"] * disk["total"]:
-        yield case.make_finding("disk-full", host, f"The file system of {folder} is full.", evidence, fix)
+        yield case.make_finding("disk-full", host, f"The file system of {directory} is full.", evidence, fix)
     elif disk["total"] and disk["free"] < case.limits["disk_low_share"] * disk["total"]:
-        yield case.make_finding("disk-low", host, f"The file system of {folder} is low on space.", evidence, fix)
+        yield case.make_finding("disk-low", host, f"The file system of {directory} is low on space.", evidence, fix)
     if disk["files"] and disk["files_free"] <= case.limits["disk_full_share"] * disk["files"]:
-        inodes = {"directory": folder, "free": f"{disk['files_free']} inodes", "size": f"{disk['files']} inodes"}
+        inodes = {"directory": directory, "free": f"{disk['files_free']} inodes", "size": f"{disk['files']} inodes"}
         yield case.make_finding(
-            "disk-files", host, f"The file system of {folder} is almost out of inodes.", inodes, fix
+            "disk-files", host, f"The file system of {directory} is almost out of inodes.", inodes, fix
         )
 
 

@@ -3,12 +3,12 @@
 import collections
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
+from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import shape
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_port_test,
@@ -32,7 +32,7 @@ class Cluster(typing.NamedTuple):
     want: dict
     views: dict
     hosts: dict
-    now: shape.Shape
+    now: cluster_state.Topology
     lost: set
     foreign: dict
 
@@ -53,7 +53,7 @@ class Cluster(typing.NamedTuple):
 def iter_clusters(case):
     """Yield a Cluster for each cluster deployment in which at least one node responded."""
     for name, deployment in case.want["deployments"].items():
-        if not modes.of_deployment(deployment).has_slots:
+        if not modes.get_deployment_mode(deployment).has_slots:
             continue
         hosts = {node["endpoint"]: node["host"] for node in deployment["nodes"]}
         views: dict[str, typing.Any] = {}
@@ -61,9 +61,9 @@ def iter_clusters(case):
         for endpoint, host in hosts.items():
             state = case.get_observed(host, "redis") or {}
             views[endpoint] = {"answers": bool(state.get("node")), "why": state.get("why", ""), **state.get("node", {})}
-        while answering := shape.answering({"nodes": views}):
+        while answering := cluster_state.select_reachable({"nodes": views}):
             try:
-                now = shape.shape(deployment, {"nodes": views})
+                now = cluster_state.build_topology(deployment, {"nodes": views})
             except Refused as error:
                 # The error starts with the host's name. Exclude that host and evaluate the rest.
                 named = [each for each in answering if text_of(error).startswith(f"{hosts[each]} ")]
@@ -115,14 +115,14 @@ def _check_unknown_nodes(case, cluster):
     """Report members that are not in the inventory, whether they are running or only still listed."""
     first, *_others = cluster.views
     nodes = " ".join(str(Endpoint(*endpoint.rsplit(" ", 1))) for endpoint in cluster.views)
-    for each in shape.strangers(cluster.want, {"nodes": cluster.views}):
+    for each in cluster_state.find_unknown_nodes(cluster.want, {"nodes": cluster.views}):
         if each.id in cluster.now.endpoints or _may_be_declared(cluster, each):
             continue
         follows = cluster.now.of.get(each.id)
         evidence = {
             "node": f"{each.id} at {each.endpoint}",
             "replica of": cluster.host(follows) if follows else "",
-            "slots": redis_slots.shown(each.slots) if each.slots else "",
+            "slots": redis_slots.format_ranges(each.slots) if each.slots else "",
         }
         # All nodes must forget it within a minute, or gossip adds it again. `redis-cli --cluster` would send the
         # password to the unknown node.
@@ -146,7 +146,7 @@ def _check_unknown_nodes(case, cluster):
 def _may_be_declared(cluster, unknown):
     """Whether an unknown node may be an unresponsive inventory node with a DNS name, which peers list by IP address."""
     return any(
-        endpoint not in cluster.now.ids and not literal(address) and unknown.endpoint.endswith(f" {port}")
+        endpoint not in cluster.now.ids and not normalize_ip(address) and unknown.endpoint.endswith(f" {port}")
         for endpoint in cluster.hosts
         for address, _sep, port in [endpoint.rpartition(" ")]
     )
@@ -236,7 +236,7 @@ def _find_wrong_address(cluster, endpoint):
     others = [view["knows"] for other, view in cluster.views.items() if other != endpoint]
     known = collections.Counter(knows[name]["endpoint"] for knows in others if name in knows)
     announced = known.most_common(1)[0][0] if known else endpoint
-    return announced if announced != endpoint and literal(endpoint.rsplit(" ", 1)[0]) else ""
+    return announced if announced != endpoint and normalize_ip(endpoint.rsplit(" ", 1)[0]) else ""
 
 
 def _check_bus_protection(case, cluster):

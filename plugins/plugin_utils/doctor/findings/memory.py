@@ -1,6 +1,6 @@
 """Check a Redis server's memory: maxmemory, eviction, fragmentation and swap. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.module_utils.redis import writes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import FULL_RATIO
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import format_percent, format_redis_cli
@@ -63,8 +63,8 @@ def _check_limit(case, host, want, state):
     used, limit, policy = info["used_memory"], info["maxmemory"], info["maxmemory_policy"]
     keys, expires = count_keys(info)
     evidence = {
-        "used_memory": size(used),
-        "maxmemory": f"{size(limit)} ({format_percent(used, limit)} used)" if limit else "0, no limit",
+        "used_memory": format_size(used),
+        "maxmemory": f"{format_size(limit)} ({format_percent(used, limit)} used)" if limit else "0, no limit",
         "maxmemory-policy": policy,
         "keys": f"{keys}, {expires} with a TTL",
     }
@@ -74,7 +74,7 @@ def _check_limit(case, host, want, state):
         message = "maxmemory is 0, so the server can use all of the machine's memory."
         yield case.make_finding("memory-unlimited", host, message, evidence, fix)
         return
-    is_near_limit = used >= case.limits["memory_share"] * limit
+    is_near_limit = used >= case.limits["memory_ratio"] * limit
     if writes.is_out_of_memory(info, keys, expires):
         message = "The server has reached maxmemory and cannot evict keys, so writes fail (OOM)."
         yield case.make_finding("memory-full", host, message, evidence, fix)
@@ -112,13 +112,13 @@ def _check_fragmentation_and_swap(case, host, want, state):
     ):
         evidence = {
             "mem_fragmentation_ratio": str(info["mem_fragmentation_ratio"]),
-            "used_memory": size(info["used_memory"]),
-            "used_memory_rss": size(info["used_memory_rss"]),
+            "used_memory": format_size(info["used_memory"]),
+            "used_memory_rss": format_size(info["used_memory_rss"]),
         }
         fix = format_redis_cli(want, "memory purge")
         yield case.make_finding("memory-fragmented", host, "Memory fragmentation is high.", evidence, fix)
     if state["swapped"]:
-        evidence = {"in swap": size(state["swapped"]), "used_memory": size(info["used_memory"])}
+        evidence = {"in swap": format_size(state["swapped"]), "used_memory": format_size(info["used_memory"])}
         yield case.make_finding(
             "memory-swapped",
             host,
@@ -135,7 +135,11 @@ def _check_machine_totals(case):
         if sum(limits.values()) > machine["memory"]["total"]:
             largest = max(limits, key=limits.__getitem__)
             advice, fix = suggest_limit(case, largest, may_lower=True)
-            evidence = {"maxmemory": size(sum(limits.values())), "memory": size(machine["memory"]["total"]), **advice}
+            evidence = {
+                "maxmemory": format_size(sum(limits.values())),
+                "memory": format_size(machine["memory"]["total"]),
+                **advice,
+            }
             yield case.make_finding(
                 "memory-over-machine", largest, "maxmemory exceeds the machine's memory.", evidence, fix
             )

@@ -1,6 +1,6 @@
 """Check a Redis server's performance: connections, slow commands, latency, CPU and hit rate. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_duration,
     format_percent,
@@ -79,7 +79,7 @@ def _check_latency_and_load(case, host, want, state):
     mean = state["info"]["total_net_output_bytes"] / commands if commands else 0
     if commands >= limits["hit_rate_lookups"] and mean >= 1024 * limits["reply_kb"]:
         fix = format_redis_cli(want, "--bigkeys")
-        evidence = {"mean reply": size(mean, narrow=True)}
+        evidence = {"mean reply": format_size(mean, narrow=True)}
         yield case.make_finding(
             "replies-large", host, "Replies are large, which costs bandwidth and client time.", evidence, fix
         )

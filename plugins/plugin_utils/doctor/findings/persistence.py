@@ -17,8 +17,8 @@ def check(case):
             yield case.make_finding(
                 "disk-not-writable",
                 host,
-                f"The server has no write permission for {want['folder']}.",
-                {"directory": want["folder"]},
+                f"The server has no write permission for {want['directory']}.",
+                {"directory": want["directory"]},
                 case.format_converge(host),
             )
 
@@ -30,7 +30,7 @@ def _has_persistence(state):
 
 def _check_saves(case, host, want, state, info):
     inspect = f"tail --lines 20 {quote_word(want['log'])}; " if want["log"] else ""
-    inspect += f"df --human-readable {quote_word(want['folder'])}"
+    inspect += f"df --human-readable {quote_word(want['directory'])}"
     if info.get("rdb_last_bgsave_status") != "ok":
         blocks_writes = writes.is_blocked_by_snapshot(info, state.get("config", {}))
         evidence = {

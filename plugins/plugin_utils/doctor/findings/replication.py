@@ -1,6 +1,6 @@
 """Check the replication of a deployment: primaries, links and replication lag. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text, size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count, format_size
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, writes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
@@ -13,14 +13,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.membe
 
 def check(case):
     for name, deployment in case.want["deployments"].items():
-        if modes.of_deployment(deployment).linked:
+        if modes.get_deployment_mode(deployment).linked:
             yield from _check_deployment(case, name, deployment)
     for host, _want, state in case.iter_components("redis"):
         info, config = state.get("later", {}), state.get("config", {})
         if info.get("role") == "master" and writes.has_too_few_replicas(info, config):
             evidence = {
-                "min-replicas-to-write": count_text(int(config["min-replicas-to-write"]), "replica"),
-                "in sync": count_text(info["min_slaves_good_slaves"], "replica"),
+                "min-replicas-to-write": format_count(int(config["min-replicas-to-write"]), "replica"),
+                "in sync": format_count(info["min_slaves_good_slaves"], "replica"),
             }
             message = "The primary rejects writes (NOREPLICAS) because too few replicas are in sync."
             yield case.make_finding("replication-min-replicas", host, message, evidence, case.format_converge(host))
@@ -30,7 +30,7 @@ def find_redundant_hosts(case):
     """Return the hosts whose instance is not needed for writes. An instance with an unknown role counts as needed."""
     redundant = set()
     for deployment in case.want["deployments"].values():
-        mode = modes.of_deployment(deployment)
+        mode = modes.get_deployment_mode(deployment)
         if mode.linked:
             redundant |= {host for host, info in collect_info(case, deployment).items() if info["role"] != "master"}
         if mode.replicated and (serving := find_primaries(case, deployment)):
@@ -63,7 +63,7 @@ def _check_deployment(case, name, deployment):
     roles = {host: "primary" if info["role"] == "master" else "replica" for host, info in info_by_host.items()}
     roles.update({host: "not responding" for host in observed if host not in info_by_host})
     is_complete = len(observed) == len(deployment["nodes"])
-    has_single_primary = modes.of_deployment(deployment).replicated
+    has_single_primary = modes.get_deployment_mode(deployment).replicated
     if has_single_primary and not masters and is_complete:
         fix = case.format_converge(observed[0])
         yield case.make_finding("replication-no-primary", observed[0], f"{name} has no primary.", roles, fix)
@@ -92,7 +92,7 @@ def _check_primary(case, host, want, deployment, info):
         if endpoint_key(each["ip"], each["port"]) not in known
     ]
     # In a cluster, unknown replicas are reported as cluster-stranger.
-    if unknown and modes.of_deployment(deployment).replicated:
+    if unknown and modes.get_deployment_mode(deployment).replicated:
         message = "This primary has a replica that is not in the inventory."
         fix = format_redis_cli(want, "info replication")
         yield case.make_finding("replication-stranger", host, message, {"replicas": join_names(unknown)}, fix)
@@ -133,7 +133,7 @@ def _check_replica(case, host, want, deployment, info, info_by_host, masters):
         idle_seconds = info.get("master_last_io_seconds_ago", 0)
         is_lagging = behind > case.limits["replica_behind_mb"] * (1 << 20)
         if is_lagging or idle_seconds > case.limits["replica_silent_seconds"]:
-            evidence = {"lag": size(max(behind, 0)), "last contact": f"{idle_seconds} s ago"}
+            evidence = {"lag": format_size(max(behind, 0)), "last contact": f"{idle_seconds} s ago"}
             yield case.make_finding(
                 "replication-lag", host, f"The replica lags behind its primary {source}.", evidence, log
             )

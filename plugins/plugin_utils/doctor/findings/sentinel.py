@@ -1,8 +1,8 @@
 """Check a deployment's Sentinels: quorum, agreement on the primary, and known members. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import monitor_name
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import get_monitor_name
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_redis_cli,
     join_names,
@@ -18,8 +18,8 @@ def check(case):
         sentinels = {
             each["host"]: each for each in deployment["sentinels"] if case.is_inspected(each["host"], "sentinel")
         }
-        if modes.of_deployment(deployment).has_sentinels and sentinels:
-            yield from _check_deployment(case, monitor_name(deployment), deployment, sentinels)
+        if modes.get_deployment_mode(deployment).has_sentinels and sentinels:
+            yield from _check_deployment(case, get_monitor_name(deployment), deployment, sentinels)
     for host, want, state in case.iter_components("sentinel"):
         if state.get("tilt"):
             fix = format_redis_cli(want, "info sentinel")
@@ -38,7 +38,9 @@ def _check_deployment(case, name, deployment, sentinels):
     hosts = {node["endpoint"]: node["host"] for node in deployment["nodes"]}
     if len(deployment["sentinels"]) < MIN_SENTINELS:
         first, count = next(iter(sentinels)), len(deployment["sentinels"])
-        text = f"{name} has {count_text(count, 'Sentinel')}, too few to tolerate a failure. Add more to the inventory."
+        text = (
+            f"{name} has {format_count(count, 'Sentinel')}, too few to tolerate a failure. Add more to the inventory."
+        )
         yield case.make_finding("sentinel-too-few", first, text, {}, case.format_playbook("redis"))
     for host, state in reported.items():
         if state.get("answers") and name not in state["monitors"]:
@@ -63,7 +65,7 @@ def _check_quorum(case, name, deployment, sentinels, monitors, with_quorum):
         answers = [host for host in sentinels if host in monitors]
         evidence = {
             "responding": f"{len(answers)} of {len(sentinels)} Sentinels",
-            "quorum": count_text(deployment["quorum"], "Sentinel"),
+            "quorum": format_count(deployment["quorum"], "Sentinel"),
             "reply": monitors[first]["ckquorum_says"] if first in monitors else "",
         }
         message = f"The Sentinels of {name} have no quorum, so failover is impossible."
@@ -120,7 +122,7 @@ def _check_members(case, host, state, deployment, hosts):
     sentinels = {each["endpoint"]: each["host"] for each in deployment["sentinels"]}
     stale = [f"replica {endpoint}" for endpoint in state["replicas"] if endpoint not in hosts]
     stale += [f"Sentinel {endpoint}" for endpoint in state["sentinels"] if endpoint not in sentinels]
-    name = monitor_name(deployment)
+    name = get_monitor_name(deployment)
     if stale:
         # The playbook resets one Sentinel at a time, and only while the primary is reachable.
         fix = case.format_converge(host, "--tags redis_sentinel")
@@ -134,7 +136,7 @@ def _check_members(case, host, state, deployment, hosts):
         fix = format_redis_cli(server, f"sentinel sentinels {quote_word(name)}")
         text = f"The Sentinel has not discovered its peer on {join_names(missing)}."
         yield case.make_finding(
-            "sentinel-unknown-peer", host, text, {"discovered": count_text(len(state["sentinels"]), "peer")}, fix
+            "sentinel-unknown-peer", host, text, {"discovered": format_count(len(state["sentinels"]), "peer")}, fix
         )
     for kind, known, part in (("replica", state["replicas"], "redis"), ("sentinel", state["sentinels"], "sentinel")):
         names = hosts if part == "redis" else sentinels
@@ -165,8 +167,8 @@ def _check_quorum_setting(case, name, deployment, monitors):
     quorums = {host: state["quorum"] for host, state in monitors.items()}
     wrong = [host for host, quorum in quorums.items() if quorum != deployment["quorum"]]
     if wrong:
-        evidence = {host: count_text(quorum, "Sentinel") for host, quorum in quorums.items()}
-        evidence["inventory"] = count_text(deployment["quorum"], "Sentinel")
+        evidence = {host: format_count(quorum, "Sentinel") for host, quorum in quorums.items()}
+        evidence["inventory"] = format_count(deployment["quorum"], "Sentinel")
         fix = case.format_playbook("redis", "--tags redis_sentinel")
         message = f"The quorum of {name} differs from the inventory on {join_names(wrong)}."
         yield case.make_finding("sentinel-quorum-differs", wrong[0], message, evidence, fix)

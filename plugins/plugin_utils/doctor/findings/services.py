@@ -1,6 +1,6 @@
 """Check the systemd units, sockets and configuration files of Redis, Sentinel and PostgreSQL. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import join_names, quote_word
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import startup
 
@@ -45,7 +45,7 @@ def _check_unit(case, part, host, want, state):
         state_text = {"activating": "is starting", "deactivating": "is stopping"}.get(unit["active"], "is stopped")
         yield case.make_finding(f"{part}-stopped", host, f"{want['unit']} {state_text}.", evidence, start)
     elif unit.get("restarts"):
-        evidence = {"restarts": count_text(unit["restarts"], "time"), "log": log}
+        evidence = {"restarts": format_count(unit["restarts"], "time"), "log": log}
         quoted = quote_word(want["unit"])
         fix = f"journalctl --unit {quoted} --lines 100; systemctl reset-failed {quoted}"
         yield case.make_finding(

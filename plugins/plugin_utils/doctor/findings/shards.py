@@ -2,7 +2,7 @@
 
 import collections
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
@@ -40,7 +40,7 @@ def _get_first_host(cluster):
 def _check_coverage(case, cluster):
     lost = cluster.find_uncovered_slots()
     if lost:
-        missing = redis_slots.ranges(slot for slots in lost.values() for slot in slots)
+        missing = redis_slots.to_ranges(slot for slots in lost.values() for slot in slots)
         needs_full_coverage = is_enabled(case, _get_first_host(cluster), "cluster-require-full-coverage")
         evidence = {
             "last owner": join_names(cluster.host(name) for name in lost if name),
@@ -48,7 +48,7 @@ def _check_coverage(case, cluster):
             if needs_full_coverage
             else "available",
         }
-        message = f"No running node serves {redis_slots.shown(missing)} of {cluster.name}."
+        message = f"No running node serves {redis_slots.format_ranges(missing)} of {cluster.name}."
         yield case.make_finding(
             "cluster-slots-unserved", _get_first_host(cluster), message, evidence, case.format_playbook("redis")
         )
@@ -62,7 +62,8 @@ def _check_migrations(case, cluster):
             marked[mark["state"], mark["node"]].append(mark["slot"])
         directions = {"migrating": "to", "importing": "from"}
         lines = [
-            f"{redis_slots.shown(redis_slots.ranges(slots))} {state} {directions[state]} {cluster.host(name)}"
+            f"{redis_slots.format_ranges(redis_slots.to_ranges(slots))} {state} {directions[state]} "
+            f"{cluster.host(name)}"
             for (state, name), slots in marked.items()
         ]
         if lines:
@@ -76,20 +77,20 @@ def _check_migrations(case, cluster):
 def _check_stray_keys(case, cluster):
     """The command marks the slots as importing. The playbook then moves the keys to the slots' owner."""
     for endpoint, view in cluster.views.items():
-        slots = redis_slots.expanded(view.get("stray", []))
+        slots = redis_slots.expand_ranges(view.get("stray", []))
         if slots:
             host, owner = cluster.hosts[endpoint], cluster.now.owner[slots[0]]
             message = (
                 "The server has keys in slots that it does not own. They use memory, but clients cannot read them."
             )
             evidence = {
-                "slots": redis_slots.shown(view["stray"]),
+                "slots": redis_slots.format_ranges(view["stray"]),
                 "served by": cluster.host(owner),
                 "after the fix, run": case.format_playbook("redis"),
             }
             mark = format_redis_cli(get_instance(case, host), f"cluster setslot $slot importing {owner}")
             # Keep the command short. The next run of the doctor reports the remaining slots.
-            ranges = redis_slots.ranges(slot for slot in slots if cluster.now.owner[slot] == owner)[
+            ranges = redis_slots.to_ranges(slot for slot in slots if cluster.now.owner[slot] == owner)[
                 :MAX_RANGES_PER_COMMAND
             ]
             texts = [f"$(seq {text.replace('-', ' ')})" if "-" in text else text for text in ranges]
@@ -120,9 +121,9 @@ def _check_replica_count(case, cluster):
         if len(replicas) < wanted and host in case.want["hosts"]:
             share = format_percent(len(served), redis_slots.COUNT)
             consequence = "" if replicas else f". If it fails, {share} of the slots become unavailable"
-            message = f"The primary {host} has {len(replicas)} of {count_text(wanted, 'replica')}{consequence}."
+            message = f"The primary {host} has {len(replicas)} of {format_count(wanted, 'replica')}{consequence}."
             evidence = {
-                "slots": redis_slots.shown(redis_slots.ranges(served)),
+                "slots": redis_slots.format_ranges(redis_slots.to_ranges(served)),
                 "replicas": join_names(map(cluster.host, replicas)),
             }
             yield case.make_finding("cluster-replicas-missing", host, message, evidence, case.format_playbook("redis"))
@@ -133,7 +134,7 @@ def _check_replica_placement(case, cluster):
     follows = {
         now.endpoints[name]: now.endpoints.get(of, "") for name, of in now.of.items() if of and name in now.endpoints
     }
-    for replica, primary in placement.beside(cluster.want["nodes"], follows, "machine"):
+    for replica, primary in placement.find_colocated(cluster.want["nodes"], follows, "machine"):
         host, of = cluster.hosts[replica], cluster.hosts[primary]
         message = f"The replica is on the same machine as its primary {of}, so one machine failure loses both copies."
         yield case.make_finding("cluster-replica-beside", host, message, {}, case.format_playbook("redis"))

@@ -22,11 +22,11 @@ def describe_block(case, host, blocked):
 def describe_corruption(case, host, want, corruption):
     """Each command that changes the files first keeps the originals."""
     unit, entries = quote_word(want["unit"]), " ".join(map(quote_word, corruption["entries"]))
-    template = quote_word(f"{want['folder']}/{data_files.COPY_PREFIX}corrupt-XXXXXX")
+    template = quote_word(f"{want['directory']}/{data_files.COPY_PREFIX}corrupt-XXXXXX")
     prepare, start = f"systemctl stop {unit} && kept=$(mktemp -d {template})", f"systemctl start {unit}"
     check = f"redis-check-{corruption['format']} {quote_word(corruption['file'])}"
     is_redundant = host in replication.find_redundant_hosts(case)
-    if modes.of(want.get("mode")).linked and not is_redundant and not corruption["has_guard"]:
+    if modes.get_mode(want.get("mode")).linked and not is_redundant and not corruption["has_guard"]:
         fix = check
         recovery = "Without the start guard, this server could overwrite its replicas. Promote a replica first."
     elif _has_running_copy(case, host, is_redundant):
@@ -53,7 +53,7 @@ def describe_corruption(case, host, want, corruption):
 def _has_running_copy(case, host, is_redundant):
     """Whether the server's primary, or one of its replicas, is running and has keys."""
     deployment = case.want["deployments"].get(case.want["hosts"][host]["redis"].get("deployment"))
-    if not deployment or not (mode := modes.of_deployment(deployment)).linked:
+    if not deployment or not (mode := modes.get_deployment_mode(deployment)).linked:
         return False
     if mode.has_slots:
         # A primary with a running replica becomes redundant at the automatic failover.

@@ -1,7 +1,7 @@
 ---
 # yamllint disable rule:line-length
 # The schema of redis.conf: one line per directive, sorted. Validation, the modules and the documentation use it, and
-# tests/oracle compares it with real servers. Covered: Redis 6.0, 6.2, 7.0, 7.2, 7.4, 8.0 and Valkey 8.0.
+# tests/conformance compares it with real servers. Covered: Redis 6.0, 6.2, 7.0, 7.2, 7.4, 8.0 and Valkey 8.0.
 #
 # Keys of an entry:
 #   type       the format of the value; see below

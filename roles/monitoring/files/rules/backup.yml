@@ -23,7 +23,7 @@ groups:
       # -- availability
       # 15 minutes are allowed for the backup itself. No metric exists before the first backup, so allow a day for a daily schedule or an exporter
       # outage, which has its own alerts.
-      - alert: RedisBackupOld
+      - alert: RedisBackupStale
         expr: >-
           redis_backup_age_seconds
           > max by (deployment) (cistern_redis_backup_period_seconds) * on () group_left () cistern:threshold:backup_periods + 900
@@ -36,7 +36,7 @@ groups:
           description: >-
             {{ range query (printf "redis_backup_age_seconds{deployment=\"%s\"}" $labels.deployment) }}It is {{ .Value | humanizeDuration }}
             old.{{ else }}No host has reported a backup for a day.{{ end }} Later changes cannot be restored.
-          runbook_url: docs/alerts/RedisBackupOld.md
+          runbook_url: docs/alerts/RedisBackupStale.md
       # A deployment's timers fire within a minute of each other. A backup that another host started up to two minutes before the failed run makes up
       # for it.
       - alert: RedisBackupFailed
@@ -99,10 +99,10 @@ groups:
           min by (deployment) (cistern_redis_backup_keys
           / (cistern_redis_backup_previous_keys >= on () group_left () cistern:threshold:backup_shrunk_keys)
           and cistern_redis_backup_timestamp_seconds >= on (deployment) group_left () deployment:redis_backup_newest:seconds)
-          < on () group_left () cistern:threshold:backup_shrunk_share
+          < on () group_left () cistern:threshold:backup_shrunk_ratio
           or min by (deployment) (cistern_redis_backup_shrunk_ratio
           and cistern_redis_backup_timestamp_seconds >= on (deployment) group_left () deployment:redis_backup_newest:seconds)
-          < on () group_left () cistern:threshold:backup_shrunk_share
+          < on () group_left () cistern:threshold:backup_shrunk_ratio
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -4,7 +4,7 @@ groups:
     rules:
       # -- availability
       # 15 minutes are allowed for the backup itself. The first backup starts within an hour.
-      - alert: CitusBackupOld
+      - alert: CitusBackupStale
         expr: >-
           time() - cistern_citus_backup_timestamp_seconds
           > cistern_citus_backup_period_seconds * on () group_left () cistern:threshold:backup_periods + 900
@@ -18,7 +18,7 @@ groups:
           description: >-
             {{ if $value }}It is {{ $value | humanizeDuration }} old. A restore must replay all later WAL, if it was archived.{{ else }}No
             backup has been reported for a day. Restoring the cluster requires a backup of every node.{{ end }}
-          runbook_url: docs/alerts/CitusBackupOld.md
+          runbook_url: docs/alerts/CitusBackupStale.md
       # An unreachable repository has its own alert.
       - alert: CitusBackupFailed
         expr: cistern_citus_backup_run_success == 0 and cistern_citus_backup_repository_reachable == 1
@@ -56,11 +56,11 @@ groups:
             fills until PostgreSQL stops.
           runbook_url: docs/alerts/CitusArchiveFailing.md
       # Nodes may need 15 minutes to archive the WAL for a restore point. Without any restore point, count from the first report.
-      - alert: CitusRestorePointOld
+      - alert: CitusRestorePointStale
         expr: >-
-          time() - (cistern_citus_backup_point_timestamp_seconds > 0)
-          > cistern_citus_backup_point_period_seconds * on () group_left () cistern:threshold:backup_periods + 900
-          or (cistern_citus_backup_point_timestamp_seconds == 0 and cistern_citus_backup_point_timestamp_seconds offset 1d)
+          time() - (cistern_citus_backup_restore_point_timestamp_seconds > 0)
+          > cistern_citus_backup_restore_point_period_seconds * on () group_left () cistern:threshold:backup_periods + 900
+          or (cistern_citus_backup_restore_point_timestamp_seconds == 0 and cistern_citus_backup_restore_point_timestamp_seconds offset 1d)
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -68,7 +68,7 @@ groups:
           description: >-
             {{ if $value }}It is {{ $value | humanizeDuration }} old. If a node is lost, later changes on all nodes are lost.{{ else }}No
             restore point has been reported for a day. Backups cannot be restored without one.{{ end }}
-          runbook_url: docs/alerts/CitusRestorePointOld.md
+          runbook_url: docs/alerts/CitusRestorePointStale.md
 
       # -- integrity
       - alert: CitusBackupVerificationFailed
@@ -99,8 +99,8 @@ groups:
         expr: >-
           cistern_citus_backup_bytes
           / (cistern_citus_backup_previous_bytes >= on () group_left () cistern:threshold:backup_shrunk_bytes)
-          < on () group_left () cistern:threshold:backup_shrunk_share
-          or cistern_citus_backup_point_shrunk_ratio < on () group_left () cistern:threshold:backup_shrunk_share
+          < on () group_left () cistern:threshold:backup_shrunk_ratio
+          or cistern_citus_backup_restore_point_shrunk_ratio < on () group_left () cistern:threshold:backup_shrunk_ratio
         for: 5m
         labels: {severity: warning}
         annotations:

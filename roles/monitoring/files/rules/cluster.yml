@@ -21,14 +21,14 @@ groups:
           summary: "{{ $labels.deployment }} rejects all requests (CLUSTERDOWN)."
           description: A majority of the primaries is unreachable, or slots are unserved and cluster-require-full-coverage is enabled.
           runbook_url: docs/alerts/RedisClusterDown.md
-      - alert: RedisClusterNodeCutOff
+      - alert: RedisClusterNodeIsolated
         expr: redis_cluster_state{job="redis"} == 0 and on (deployment) deployment:redis_cluster_ok:bool == 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: Node {{ $labels.instance }} of {{ $labels.deployment }} rejects requests (CLUSTERDOWN).
           description: It cannot reach a majority of the primaries. Other nodes still serve requests.
-          runbook_url: docs/alerts/RedisClusterNodeCutOff.md
+          runbook_url: docs/alerts/RedisClusterNodeIsolated.md
       - alert: RedisSlotsUnserved
         expr: 16384 - deployment:redis_slots_served:min > 0
         for: 1m
@@ -47,11 +47,11 @@ groups:
           summary: Primary {{ $labels.instance }} of {{ $labels.deployment }} is missing {{ $value }} replicas.
           description: If a primary without replicas fails, its keys become unavailable and may be lost.
           runbook_url: docs/alerts/RedisShardReplicasMissing.md
-      - alert: RedisClusterStranger
+      - alert: RedisClusterUnknownNode
         expr: deployment:redis_nodes_known:max - on (deployment) cistern:redis_nodes > 0
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.deployment }} has {{ $value }} more nodes than the inventory."
           description: The cluster bus has no password. Any host that reaches it can join, claim slots and receive client writes.
-          runbook_url: docs/alerts/RedisClusterStranger.md
+          runbook_url: docs/alerts/RedisClusterUnknownNode.md

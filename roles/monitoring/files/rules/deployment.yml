@@ -38,7 +38,7 @@ groups:
         expr: >-
           max by (deployment) (
             label_replace(redis_sentinel_master_ckquorum_status{job="sentinel"}, "deployment", "$1", "master_name", "(.*)"))
-      - record: deployment:redis_sentinel_opinions:count
+      - record: deployment:redis_sentinel_reported_primaries:count
         expr: >-
           count by (deployment) (group by (deployment, master_address) (
             label_replace(redis_sentinel_master_status{job="sentinel"}, "deployment", "$1", "master_name", "(.*)")))
@@ -56,7 +56,7 @@ groups:
           summary: "{{ $labels.deployment }} has no primary."
           description: No reachable instance has the primary role, or a standalone instance is down. Writes fail.
           runbook_url: docs/alerts/RedisNoPrimary.md
-      - alert: RedisTwoPrimaries
+      - alert: RedisMultiplePrimaries
         expr: deployment:redis_primaries:count > 1 and on (deployment) cistern:redis_replicas > 0
         for: 2m
         labels: {severity: critical}
@@ -65,7 +65,7 @@ groups:
           description: >-
             Split brain. The primaries are{{ range query (printf "instance:redis_primary:bool{deployment=\"%s\"} == 1" $labels.deployment) }}
             {{ .Labels.instance }}{{ end }}. Writes to the wrong one are lost when it becomes a replica.
-          runbook_url: docs/alerts/RedisTwoPrimaries.md
+          runbook_url: docs/alerts/RedisMultiplePrimaries.md
       - alert: RedisFailover
         expr: >-
           count by (deployment) (max_over_time(instance:redis_primary:bool[15m]) == 1) > 1
@@ -147,7 +147,7 @@ groups:
           description: It sees fewer Sentinels than the inventory declares. Another failure may break the quorum.
           runbook_url: docs/alerts/RedisSentinelsMissing.md
       - alert: RedisSentinelsDisagree
-        expr: deployment:redis_sentinel_opinions:count > 1
+        expr: deployment:redis_sentinel_reported_primaries:count > 1
         for: 2m
         labels: {severity: critical}
         annotations:

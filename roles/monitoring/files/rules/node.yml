@@ -30,7 +30,7 @@ groups:
           description: Redis, Sentinel and PostgreSQL start automatically. After a failover, the previous primary rejoins as a replica.
           runbook_url: docs/alerts/NodeRebooted.md
       - alert: NodeDiskLow
-        expr: device:node_disk_free:ratio < on () group_left () cistern:threshold:disk_free_share
+        expr: device:node_disk_free:ratio < on () group_left () cistern:threshold:disk_free_ratio
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -38,7 +38,7 @@ groups:
           description: Snapshots, append-only files, WAL and logs need disk space.
           runbook_url: docs/alerts/NodeDiskLow.md
       - alert: NodeDiskFull
-        expr: device:node_disk_free:ratio < on () group_left () cistern:threshold:disk_critical_share
+        expr: device:node_disk_free:ratio < on () group_left () cistern:threshold:disk_critical_ratio
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -58,7 +58,7 @@ groups:
           description: The prediction is based on the growth in the last 6 hours.
           runbook_url: docs/alerts/NodeDiskFilling.md
       - alert: NodeMemoryLow
-        expr: instance:node_memory_available:ratio < on () group_left () cistern:threshold:memory_available_share
+        expr: instance:node_memory_available:ratio < on () group_left () cistern:threshold:memory_available_ratio
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -88,15 +88,15 @@ groups:
           summary: The clock on {{ $labels.instance }} is not synchronized.
           description: The kernel reports that no NTP service has adjusted the clock recently.
           runbook_url: docs/alerts/NodeClockUnsynchronised.md
-      - alert: NodeCertificateEnds
+      - alert: CertificateExpiring
         expr: >-
-          cistern_certificate_end_seconds{job="node"} - time() < on () group_left () cistern:threshold:certificate_seconds
+          cistern_certificate_expiry_timestamp_seconds{job="node"} - time() < on () group_left () cistern:threshold:certificate_expiry_seconds
         for: 15m
         labels: {severity: critical}
         annotations:
           summary: The certificate {{ $labels.path }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           description: After it expires, TLS connections from clients and other servers fail.
-          runbook_url: docs/alerts/NodeCertificateEnds.md
+          runbook_url: docs/alerts/CertificateExpiring.md
       - alert: NodeUnitFailed
         expr: >-
           node_systemd_unit_state{job="node", state="failed", name=~"(cistern|redis|postgresql|prometheus).*"} == 1
@@ -106,11 +106,11 @@ groups:
           summary: The unit {{ $labels.name }} on {{ $labels.instance }} has failed.
           description: systemd has stopped restarting it, or its last run ended with an error.
           runbook_url: docs/alerts/NodeUnitFailed.md
-      - alert: NodeTextfileBroken
+      - alert: NodeTextfileScrapeError
         expr: node_textfile_scrape_error{job="node"} == 1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: The node exporter on {{ $labels.instance }} cannot read a metrics file.
           description: Cache, backup and certificate metrics use the textfile collector and may be missing.
-          runbook_url: docs/alerts/NodeTextfileBroken.md
+          runbook_url: docs/alerts/NodeTextfileScrapeError.md

@@ -3,7 +3,7 @@ groups:
   - name: postgresql
     rules:
       # -- recording rules
-      - record: instance:postgresql_connections_share:ratio
+      - record: instance:postgresql_connections_usage:ratio
         expr: >-
           sum by (deployment, instance) (pg_stat_activity_count{job="postgresql"})
           / max by (deployment, instance) (pg_settings_max_connections{job="postgresql"})
@@ -33,7 +33,7 @@ groups:
           summary: PostgreSQL on {{ $labels.instance }} is read-only.
           description: The node is in recovery or has default_transaction_read_only enabled. Writes that involve it fail.
           runbook_url: docs/alerts/PostgresqlReadOnly.md
-      - alert: PostgresqlExporterBlind
+      - alert: PostgresqlScrapeFailed
         expr: >-
           up{job="postgresql"} == 0
           or on (job, instance) (pg_exporter_last_scrape_error{job="postgresql"} == 1 and on (instance) pg_up{job="postgresql"} == 1)
@@ -42,9 +42,9 @@ groups:
         annotations:
           summary: Scraping PostgreSQL on {{ $labels.instance }} failed.
           description: Prometheus cannot reach the exporter, or an exporter query fails. Other alerts may not fire.
-          runbook_url: docs/alerts/PostgresqlExporterBlind.md
+          runbook_url: docs/alerts/PostgresqlScrapeFailed.md
       - alert: PostgresqlConnectionsNearLimit
-        expr: instance:postgresql_connections_share:ratio > on () group_left () cistern:threshold:connections_share
+        expr: instance:postgresql_connections_usage:ratio > on () group_left () cistern:threshold:connections_ratio
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -61,16 +61,16 @@ groups:
           summary: A transaction in {{ $labels.datname }} on {{ $labels.instance }} is {{ $value | humanizeDuration }} old.
           description: It holds its locks and prevents VACUUM from removing dead rows.
           runbook_url: docs/alerts/PostgresqlLongTransaction.md
-      - alert: PostgresqlSlotKeepsWal
+      - alert: PostgresqlReplicationSlotLag
         expr: >-
           max by (deployment, instance, slot_name) (pg_replication_slots_pg_wal_lsn_diff{job="postgresql"})
-          > on () group_left () cistern:threshold:slot_bytes
+          > on () group_left () cistern:threshold:replication_slot_bytes
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: Replication slot {{ $labels.slot_name }} on {{ $labels.instance }} retains {{ $value | humanize1024 }}B of WAL.
           description: Its consumer is slow or gone. The disk fills until PostgreSQL stops.
-          runbook_url: docs/alerts/PostgresqlSlotKeepsWal.md
+          runbook_url: docs/alerts/PostgresqlReplicationSlotLag.md
       - alert: CitusShardsMissing
         # An exporter that is down on a running machine is no evidence of missing shards.
         expr: >-
@@ -98,7 +98,7 @@ groups:
           summary: The metadata on node {{ $labels.node }} of {{ $labels.deployment }} is out of sync.
           description: The node cannot serve client queries, and schema changes are blocked.
           runbook_url: docs/alerts/CitusMetadataNotSynced.md
-      - alert: CitusUnseen
+      - alert: CitusMetricsMissing
         expr: >-
           group by (deployment) (pg_up{job="postgresql"} == 1)
           unless on (deployment) group by (deployment) (citus_node_active{job="postgresql"})
@@ -107,4 +107,4 @@ groups:
         annotations:
           summary: Citus node metrics for {{ $labels.deployment }} are missing.
           description: The coordinator is down, or its exporter cannot read pg_dist_node.
-          runbook_url: docs/alerts/CitusUnseen.md
+          runbook_url: docs/alerts/CitusMetricsMissing.md

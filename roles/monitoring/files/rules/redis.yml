@@ -21,10 +21,10 @@ groups:
           sum by (deployment) (instance:redis_hits:rate5m)
           / (deployment:redis_lookups:rate5m > 0)
       # No ratio is recorded if maxmemory is 0 (unlimited).
-      - record: instance:redis_memory_share:ratio
+      - record: instance:redis_memory_usage:ratio
         expr: redis_memory_used_bytes{job="redis"} / (redis_memory_max_bytes{job="redis"} > 0)
-      - record: deployment:redis_memory_share:ratio
-        expr: max by (deployment) (instance:redis_memory_share:ratio)
+      - record: deployment:redis_memory_usage:ratio
+        expr: max by (deployment) (instance:redis_memory_usage:ratio)
       - record: instance:redis_evictions:rate5m
         expr: rate(redis_evicted_keys_total{job="redis"}[5m])
       - record: deployment:redis_evictions:rate5m
@@ -47,7 +47,7 @@ groups:
         expr: >-
           max by (deployment, instance) (redis_max_clients{job="redis"})
           or max by (deployment, instance) (cistern:redis_max_clients)
-      - record: instance:redis_connections_share:ratio
+      - record: instance:redis_connections_usage:ratio
         expr: >-
           max by (deployment, instance) (redis_connected_clients{job="redis"}) / instance:redis_max_clients:max
       - record: deployment:redis_connections:sum
@@ -64,7 +64,7 @@ groups:
           summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) is down.
           description: The exporter cannot connect or log in. If no primary is left, RedisNoPrimary or RedisSlotsUnserved also fires.
           runbook_url: docs/alerts/RedisInstanceDown.md
-      - alert: RedisExporterBlind
+      - alert: RedisScrapeFailed
         expr: >-
           up{job=~"redis|sentinel"} == 0
           or on (job, instance) redis_exporter_last_scrape_error{job=~"redis|sentinel", err=~"NOPERM.*"} == 1
@@ -75,7 +75,7 @@ groups:
           description: >-
             {{ with $labels.err }}The exporter was denied access: {{ . }}.{{ else }}Prometheus cannot reach the exporter.{{ end }} Other alerts
             for this instance cannot fire.
-          runbook_url: docs/alerts/RedisExporterBlind.md
+          runbook_url: docs/alerts/RedisScrapeFailed.md
       - alert: RedisRestarting
         expr: resets(redis_uptime_in_seconds{job="redis"}[30m]) > 1
         labels: {severity: warning}
@@ -87,7 +87,7 @@ groups:
       # -- memory
       - alert: RedisOutOfMemory
         expr: >-
-          instance:redis_memory_share:ratio >= 0.99
+          instance:redis_memory_usage:ratio >= 0.99
           and on (deployment, instance) (
             redis_instance_info{job="redis", role="master", maxmemory_policy="noeviction"}
             or (redis_instance_info{job="redis", role="master", maxmemory_policy=~"volatile-.*"}
@@ -100,7 +100,7 @@ groups:
           runbook_url: docs/alerts/RedisOutOfMemory.md
       - alert: RedisMemoryNearLimit
         expr: >-
-          instance:redis_memory_share:ratio > on () group_left () cistern:threshold:memory_share
+          instance:redis_memory_usage:ratio > on () group_left () cistern:threshold:memory_ratio
           and on (deployment, instance) redis_instance_info{job="redis", maxmemory_policy="noeviction"}
         for: 10m
         labels: {severity: warning}
@@ -110,7 +110,7 @@ groups:
           runbook_url: docs/alerts/RedisMemoryNearLimit.md
       - alert: RedisCacheFull
         expr: >-
-          instance:redis_memory_share:ratio > on () group_left () cistern:threshold:memory_share
+          instance:redis_memory_usage:ratio > on () group_left () cistern:threshold:memory_ratio
           unless on (deployment, instance) redis_instance_info{job="redis", maxmemory_policy="noeviction"}
         for: 30m
         labels: {severity: info}
@@ -146,7 +146,7 @@ groups:
           description: About {{ $value | humanize }} connections were rejected in 5 minutes because maxclients was reached.
           runbook_url: docs/alerts/RedisRejectedConnections.md
       - alert: RedisConnectionsNearLimit
-        expr: instance:redis_connections_share:ratio > on () group_left () cistern:threshold:connections_share
+        expr: instance:redis_connections_usage:ratio > on () group_left () cistern:threshold:connections_ratio
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -181,7 +181,7 @@ groups:
           summary: The last snapshot of {{ $labels.instance }} ({{ $labels.deployment }}) failed.
           description: With stop-writes-on-bgsave-error, which is the default, Redis refuses writes until one succeeds.
           runbook_url: docs/alerts/RedisSnapshotFailed.md
-      - alert: RedisSnapshotOld
+      - alert: RedisSnapshotStale
         expr: >-
           time() - redis_rdb_last_save_timestamp_seconds{job="redis"}
           > on () group_left () cistern:threshold:snapshot_age_seconds
@@ -192,7 +192,7 @@ groups:
         annotations:
           summary: The last snapshot of {{ $labels.instance }} ({{ $labels.deployment }}) is {{ $value | humanizeDuration }} old.
           description: Keys have changed since then, and the save settings should have triggered a snapshot.
-          runbook_url: docs/alerts/RedisSnapshotOld.md
+          runbook_url: docs/alerts/RedisSnapshotStale.md
       - alert: RedisAofFailing
         expr: >-
           redis_aof_enabled{job="redis"} == 1 and redis_aof_last_write_status{job="redis"} == 0
@@ -216,11 +216,11 @@ groups:
           description: An AOF rewrite failed, or a replica cannot save its data. This does not block writes to the primary.
           runbook_url: docs/alerts/RedisPersistenceDegraded.md
       # One alert per machine, because its instances and Sentinel share the executable.
-      - alert: RedisHoles
-        expr: count by (instance) (cistern_redis_hole{job="node"} == 1)
+      - alert: RedisKnownVulnerabilities
+        expr: count by (instance) (cistern_redis_vulnerability{job="node"} == 1)
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Redis on {{ $labels.instance }} has {{ $value }} known vulnerabilities.
           description: Upgrade the package and restart the servers.
-          runbook_url: docs/alerts/RedisHoles.md
+          runbook_url: docs/alerts/RedisKnownVulnerabilities.md

@@ -9,17 +9,26 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import shape
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import DUMP, Source, has_data, persist
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import (
+    DUMP,
+    TemporaryServer,
+    has_data,
+    persist,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have, Journal, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import describe, fits, parts
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
+    describe,
+    list_parts,
+    validate_capacity,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
 
 # Seconds to wait for the replicas to synchronize.
-FOLLOW = 3600
+REPLICA_SYNC_TIMEOUT_SECONDS = 3600
 
 
 class Restore:
@@ -28,7 +37,7 @@ class Restore:
     def __init__(self, nodes: Nodes, programs, want: Want, have: Have, report):
         self.nodes, self.programs, self.want, self.have, self.report = nodes, programs, want, have, report
         self.journal: Journal = have["journal"] or {}
-        self._folder = f"{programs.state}.restore"
+        self._directory = f"{programs.state}.restore"
         # An interrupted restore may already have replaced the data.
         self._replaced = "snapshot" in self.journal
         self._write_block: typing.Any = None
@@ -51,7 +60,7 @@ class Restore:
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
             raise self._handle_failure(error) from error
         finally:
-            shutil.rmtree(self._folder, ignore_errors=True)
+            shutil.rmtree(self._directory, ignore_errors=True)
 
     def _handle_failure(self, cause):
         error = with_default("[RESTORE_FAILED]", cause)
@@ -72,13 +81,13 @@ class Restore:
         return Failed(f"{error}. [RESTORE_ROLLED_BACK] Nothing was restored, and all changes were rolled back")
 
     def _path(self, number):
-        return os.path.join(self._folder, str(number))
+        return os.path.join(self._directory, str(number))
 
     def fetch(self, _step):
         """Fetch all shards of the backup before any change. The backup job verifies each one."""
         snapshot, memory, keys = self.want["snapshot"], [], 0
-        shutil.rmtree(self._folder, ignore_errors=True)
-        for number, part in enumerate(parts(snapshot)):
+        shutil.rmtree(self._directory, ignore_errors=True)
+        for number, part in enumerate(list_parts(snapshot)):
             part_selector = {"part": part["was"]} if "parts" in snapshot else {}
             request = {
                 "from": snapshot["id"],
@@ -93,23 +102,26 @@ class Restore:
                     "support"
                 )
             os.makedirs(self._path(number), mode=0o700)
-            os.rename(os.path.join(found["folder"], DUMP), os.path.join(self._path(number), DUMP))
-            shutil.rmtree(found["folder"], ignore_errors=True)
+            os.rename(os.path.join(found["directory"], DUMP), os.path.join(self._path(number), DUMP))
+            shutil.rmtree(found["directory"], ignore_errors=True)
             memory.append(found["memory"])
             keys += found["keys"]
         if self._check_keys:
             self._check_keys(keys)
         if not (self.want["only"] or self.want["without"]):
-            fits(self.want, self.have, memory)
+            validate_capacity(self.want, self.have, memory)
 
     def close(self, _step):
         # Check slot coverage before blocking writes or deleting data.
         Sender(self.nodes, "").serving()
-        present = {endpoint: users.present(self.nodes, endpoint) for endpoint in shape.answering(self.nodes.observe())}
+        present = {
+            endpoint: users.read_user_rules(self.nodes, endpoint)
+            for endpoint in cluster_state.select_reachable(self.nodes.observe())
+        }
         # For nodes that an interrupted run has blocked, the journal has the original rules.
         self.journal["users"] = {**present, **self.journal.get("users", {})}
-        restore_observe.write(self.programs.state, self.journal)
-        self._write_block = users.Door(self.nodes, self.journal["users"])
+        restore_observe.write_journal(self.programs.state, self.journal)
+        self._write_block = users.WriteBlock(self.nodes, self.journal["users"])
         self._write_block.close()
         self._sender = Sender(self.nodes, self._write_block.password)
 
@@ -117,18 +129,20 @@ class Restore:
         if any(has_data(self.nodes.client(each)) for each in set(self._sender.serving())):
             saved = self.programs.run("save")["id"]
             self.journal.setdefault("way_back", saved)
-            self.report(f"[RESTORE_ROLLBACK_BACKUP] to undo this restore, use -e redis_restore_from={saved}")
+            self.report(f"[RESTORE_ROLLBACK_BACKUP] to undo this restore, use -e redis_restore_to={saved}")
         self.journal["snapshot"] = self.want["snapshot"]["id"]
-        restore_observe.write(self.programs.state, self.journal)
+        restore_observe.write_journal(self.programs.state, self.journal)
 
     def empty(self, _step):
         self._replaced = True
         self._sender.empty()
 
     def send(self, step):
-        part = parts(self.want["snapshot"])[step["part"]]
-        with Source(self._path(step["part"]), ("", self._write_block.password), self.have["settings"]) as source:
-            source.leave_out(self.want["only"], self.want["without"])
+        part = list_parts(self.want["snapshot"])[step["part"]]
+        with TemporaryServer(
+            self._path(step["part"]), ("", self._write_block.password), self.have["settings"]
+        ) as source:
+            source.filter_keys(self.want["only"], self.want["without"])
             self._expires += source.client.info("keyspace").get("db0", {}).get("expires", 0)
             if conflict := self._sender.functions(source.client, "REPLACE" if step["part"] else "FLUSH"):
                 self.report(
@@ -147,14 +161,14 @@ class Restore:
                 f"[RESTORE_KEY_COUNT_MISMATCH] {self.want['name']} has {self._sent - missing} keys, but {self._sent} "
                 "were sent"
             )
-        for endpoint in shape.answering(self.nodes.observe()):
+        for endpoint in cluster_state.select_reachable(self.nodes.observe()):
             persist(self.nodes.client(endpoint))
 
     def _wait_for_replicas(self):
         """Wait until all reachable replicas have synchronized."""
-        until = time.monotonic() + FOLLOW
+        until = time.monotonic() + REPLICA_SYNC_TIMEOUT_SECONDS
         while True:
-            views = shape.answering(self.nodes.observe())
+            views = cluster_state.select_reachable(self.nodes.observe())
             replicas = [each for each, view in views.items() if view["knows"][view["id"]]["of"]]
             behind = [each for each in replicas if views[each]["syncs"] or not views[each]["linked"]]
             if not behind:
@@ -167,9 +181,9 @@ class Restore:
             time.sleep(0.5)
 
     def open(self, _step):
-        for endpoint in (self._write_block or users.Door(self.nodes, self.journal["users"])).open():
+        for endpoint in (self._write_block or users.WriteBlock(self.nodes, self.journal["users"])).open():
             host = self.nodes.hosts.get(endpoint, endpoint)
             self.report(
                 f"[RESTORE_NODE_STILL_READ_ONLY] {host} is unreachable, and will reject writes until it is restarted"
             )
-        restore_observe.forget(self.programs.state)
+        restore_observe.delete_journal(self.programs.state)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import shape
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
@@ -13,10 +13,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.
 def observe(nodes: Nodes, me: str, state: str) -> Have:
     """Return the current state. `me` is the local endpoint, and `state` is the backup state directory."""
     found = nodes.observe()
-    reachable = shape.answering(found)
+    reachable = cluster_state.select_reachable(found)
     return {
         "nodes": found["nodes"],
-        "closed": any(users.closed(nodes, endpoint) for endpoint in reachable),
-        "settings": redis_server.running(nodes.client(me)) if me in reachable else {},
-        "journal": restore_observe.read(state),  # type: ignore[typeddict-item]
+        "closed": any(users.is_write_blocked(nodes, endpoint) for endpoint in reachable),
+        "settings": redis_server.read_running_settings(nodes.client(me)) if me in reachable else {},
+        "journal": restore_observe.read_journal(state),  # type: ignore[typeddict-item]
     }

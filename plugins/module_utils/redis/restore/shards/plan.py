@@ -19,12 +19,12 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, guard
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate, shape
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state, gate
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have, Step, Want
 
-EVERY = [f"0-{redis_slots.COUNT - 1}"]
+ALL_SLOTS = [f"0-{redis_slots.COUNT - 1}"]
 
 
 def _assess_empty(_step, want, have):
@@ -42,11 +42,11 @@ STEP_HAZARDS = {
 }
 
 
-def idle(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
+def get_skip_reason(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
     """Return the reason why this host does not coordinate the restore, or "" if it does."""
     if have["journal"] is not None:
         return ""
-    first = next(iter(shape.answering(have)), "")
+    first = next(iter(cluster_state.select_reachable(have)), "")
     if first != me:
         return f"[RESTORE_ON_OTHER_HOST] {hosts.get(first, 'no host')} performs the restore"
     if have["closed"]:
@@ -57,9 +57,9 @@ def idle(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
     return ""
 
 
-def parts(snapshot: dict[str, typing.Any]) -> list[dict]:
+def list_parts(snapshot: dict[str, typing.Any]) -> list[dict]:
     """Return the per-shard parts of a backup, each with the slots to restore from it."""
-    return snapshot.get("parts") or [{**snapshot, "slots": EVERY}]
+    return snapshot.get("parts") or [{**snapshot, "slots": ALL_SLOTS}]
 
 
 def plan(want: Want, have: Have) -> list[Step]:
@@ -67,11 +67,12 @@ def plan(want: Want, have: Have) -> list[Step]:
     missing_slots = want["snapshot"].get("lacks")
     if missing_slots:
         raise Refused(
-            f"[RESTORE_BACKUP_INCOMPLETE] backup {want['snapshot']['id']} lacks {redis_slots.shown(missing_slots)}; "
+            f"[RESTORE_BACKUP_INCOMPLETE] backup {want['snapshot']['id']} lacks "
+            f"{redis_slots.format_ranges(missing_slots)}; "
             "select another backup"
         )
     # An interrupted restore is completed even if the cluster is degraded.
-    problems = gate.problems(have, want["hosts"]) if have["journal"] is None else []
+    problems = gate.find_health_problems(have, want["hosts"]) if have["journal"] is None else []
     if problems:
         raise Refused("; ".join(problems))
     steps: list[Step] = [{"do": "fetch"}, {"do": "close"}]
@@ -79,24 +80,24 @@ def plan(want: Want, have: Have) -> list[Step]:
     if not have["closed"] or not (have["journal"] or {}).get("snapshot"):
         steps.append({"do": "save"})
     steps.append({"do": "empty"})
-    steps += [{"do": "send", "part": number} for number in range(len(parts(want["snapshot"])))]
+    steps += [{"do": "send", "part": number} for number in range(len(list_parts(want["snapshot"])))]
     steps += [{"do": "compare"}, {"do": "open"}]
     guard(steps, STEP_HAZARDS, want, have)
     return steps
 
 
-def fits(want: Want, have: Have, memory: list[int]) -> None:
+def validate_capacity(want: Want, have: Have, memory: list[int]) -> None:
     """Raise Refused if a node would exceed maxmemory. `memory` has the size of each part in bytes.
 
     The estimate assumes that keys are spread evenly over the slots of a part.
     """
-    views = shape.answering(have)
-    serving = shape.owners(views.values())
+    views = cluster_state.select_reachable(have)
+    serving = cluster_state.compute_slot_owners(views.values())
     for endpoint, view in views.items():
         own = {slot for slot, owner in enumerate(serving) if owner == view["id"]}
         needed = 0.0
-        for part, size in zip(parts(want["snapshot"]), memory):
-            slots = set(redis_slots.expanded(part["slots"]))
+        for part, size in zip(list_parts(want["snapshot"]), memory):
+            slots = set(redis_slots.expand_ranges(part["slots"]))
             needed += size * len(slots & own) / len(slots)
         limit = view.get("maxmemory", 0)
         if limit and needed > limit:
@@ -112,7 +113,7 @@ def describe(step: Step, want: Want) -> str:
     """Return the message for a step."""
     snapshot, hosts = want["snapshot"], want["hosts"]
     me = hosts[want["me"]]
-    count = len(parts(snapshot))
+    count = len(list_parts(snapshot))
     part = f"part {step.get('part', 0) + 1} of {count} of the backup" if count > 1 else "the backup"
     filter_note = " that matches the filters" if want["only"] or want["without"] else ""
     return {

@@ -7,18 +7,18 @@ import time
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import value
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import shape
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import pages
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import scan_batches
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.users import USER
 
 # The idle timeout of MIGRATE in milliseconds.
-PATIENCE = 60000
+MIGRATE_TIMEOUT_MS = 60000
 # How long to retry a batch, which allows a replica to replace a failed primary.
-AWAY_SECONDS = 120
+RETRY_SECONDS = 120
 # The number of values to compare, and their maximum size in bytes. Reading a larger value would block the server.
-SAMPLES, LARGEST = 200, 1 << 20
+SAMPLES, MAX_SAMPLE_BYTES = 200, 1 << 20
 
 
 class Sender:
@@ -31,26 +31,26 @@ class Sender:
     def serving(self) -> list[str]:
         """Return the owner's endpoint for each slot. Raises Failed if a slot has no reachable, declared owner."""
         if not self._serving:
-            views = shape.answering(self.nodes.observe())
+            views = cluster_state.select_reachable(self.nodes.observe())
             endpoints = {view["id"]: endpoint for endpoint, view in views.items()}
-            found = [endpoints.get(owner or "", "") for owner in shape.owners(views.values())]
-            uncovered = redis_slots.ranges(slot for slot, endpoint in enumerate(found) if not endpoint)
+            found = [endpoints.get(owner or "", "") for owner in cluster_state.compute_slot_owners(views.values())]
+            uncovered = redis_slots.to_ranges(slot for slot, endpoint in enumerate(found) if not endpoint)
             if uncovered:
                 raise Failed(
                     "[CLUSTER_SLOTS_UNCOVERED] no reachable node in the inventory serves "
-                    f"{redis_slots.shown(uncovered)}"
+                    f"{redis_slots.format_ranges(uncovered)}"
                 )
             self._serving = found
         return self._serving
 
     def send(self, source, slots: list[str]) -> int:
         """Send all keys in these slot ranges, replacing existing keys. Return the number of keys."""
-        wanted, count = set(redis_slots.expanded(slots)), 0
-        for page in pages(source):
-            keys = {key: redis_slots.of_key(key.encode(errors="surrogateescape")) for key in page}
+        wanted, count = set(redis_slots.expand_ranges(slots)), 0
+        for page in scan_batches(source):
+            keys = {key: redis_slots.compute_key_slot(key.encode(errors="surrogateescape")) for key in page}
             keys = {key: slot for key, slot in keys.items() if slot in wanted}
             count += len(keys)
-            until = time.monotonic() + AWAY_SECONDS
+            until = time.monotonic() + RETRY_SECONDS
             while keys:
                 keys = self._send_batches(source, keys, until)
         return count
@@ -63,7 +63,7 @@ class Sender:
         for endpoint, batch in batches.items():
             try:
                 address, port = endpoint.rsplit(" ", 1)
-                to = [address, port, "", 0, PATIENCE, "COPY", "REPLACE", *self._login]
+                to = [address, port, "", 0, MIGRATE_TIMEOUT_MS, "COPY", "REPLACE", *self._login]
                 source.execute_command("MIGRATE", *to, "KEYS", *batch)
             except (redis_server.RedisError, ValueError) as error:
                 if time.monotonic() > until:
@@ -80,17 +80,17 @@ class Sender:
 
     def compare(self, source, slots: list[str]) -> None:
         """Compare a random sample of values with the backup. Raises Failed on a mismatch."""
-        wanted = set(redis_slots.expanded(slots))
+        wanted = set(redis_slots.expand_ranges(slots))
         for _each in range(min(SAMPLES, int(source.execute_command("DBSIZE")))):
             key = source.execute_command("RANDOMKEY")
             if key is None:
                 return
-            slot = redis_slots.of_key(key.encode(errors="surrogateescape"))
-            if slot not in wanted or int(source.execute_command("MEMORY", "USAGE", key) or 0) > LARGEST:
+            slot = redis_slots.compute_key_slot(key.encode(errors="surrogateescape"))
+            if slot not in wanted or int(source.execute_command("MEMORY", "USAGE", key) or 0) > MAX_SAMPLE_BYTES:
                 continue
             client = self.nodes.client(self.serving()[slot])
-            one, other = (value.digest(each.execute_command, key) for each in (source, client))
-            if one != other and one and value.digest(source.execute_command, key) == one:
+            one, other = (value.hash_value(each.execute_command, key) for each in (source, client))
+            if one != other and one and value.hash_value(source.execute_command, key) == one:
                 raise Failed(f"[RESTORE_VALUE_MISMATCH] the value of {key} differs from the backup")
 
     def functions(self, source, policy="FLUSH") -> str:

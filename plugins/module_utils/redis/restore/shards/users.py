@@ -10,17 +10,17 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe
 USER = "cistern-restore"
 
 
-def present(nodes: Nodes, endpoint: str) -> dict[str, list[str]]:
+def read_user_rules(nodes: Nodes, endpoint: str) -> dict[str, list[str]]:
     """Return {name: rules} for a node's users, in a form that ACL SETUSER accepts."""
     lines = [line.split() for line in nodes.command(endpoint, "ACL", "LIST")]
     return {name: rules for _user, name, *rules in lines if name != USER}
 
 
-def closed(nodes: Nodes, endpoint: str) -> bool:
+def is_write_blocked(nodes: Nodes, endpoint: str) -> bool:
     return any(line.split()[1] == USER for line in nodes.command(endpoint, "ACL", "LIST"))
 
 
-class Door:
+class WriteBlock:
     """Blocks writes for all users. `original` is their rules before the block: {endpoint: {name: rules}}."""
 
     def __init__(self, nodes: Nodes, original):

@@ -1,2 +1,2 @@
-says: {cache_warm_memory: 1.01}
-errors: [[VAR_OUT_OF_RANGE, cache_warm_memory, 1.01]]
+says: {cache_warm_maxmemory_ratio: 1.01}
+errors: [[VAR_OUT_OF_RANGE, cache_warm_maxmemory_ratio, 1.01]]

@@ -1,2 +1,2 @@
-common: {citus_clients: []}
-hosts: {c: {says: {citus_clients: [192.0.2.0/24]}}, w: }
+common: {citus_client_networks: []}
+hosts: {c: {says: {citus_client_networks: [192.0.2.0/24]}}, w: }

@@ -1,2 +1,2 @@
-common: {citus_client_connections: 10000}
+common: {citus_max_client_connections: 10000}
 hosts: {c: null, w: null}

@@ -1,3 +1,3 @@
-hosts: {c: {says: {citus_role: pg_app}}}
+hosts: {c: {says: {citus_user: pg_app}}}
 errors:
-  - [CITUS_NAME_RESERVED, citus_role, pg_app, '[c]']
+  - [CITUS_NAME_RESERVED, citus_user, pg_app, '[c]']

@@ -1,4 +1,4 @@
-common: {citus_clients: []}
+common: {citus_client_networks: []}
 hosts: {c: null, w: null}
 warnings:
-  - [CITUS_CLIENTS_EMPTY, citus_clients]
+  - [CITUS_CLIENTS_EMPTY, citus_client_networks]

@@ -2,4 +2,4 @@ redis:
   a:
     found:
       listeners: [{process: {unit: redis-server.service}}]
-      servers: [{unit: redis-server.service, folder: /var/lib/redis}]
+      servers: [{unit: redis-server.service, directory: /var/lib/redis}]

@@ -1,2 +1,2 @@
 redis:
-  a: {found: {servers: [{unit: s.service, is_sentinel: true, folder: /var/lib/redis}]}}
+  a: {found: {servers: [{unit: s.service, is_sentinel: true, directory: /var/lib/redis}]}}

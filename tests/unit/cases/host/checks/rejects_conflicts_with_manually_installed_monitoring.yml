@@ -11,7 +11,7 @@ watched:
         - {port: 9093, process: {unit: prometheus-alertmanager.service}}
       units: {prometheus.service: {path: /etc/systemd/system/prometheus.service, program: /opt/prometheus}}
 errors:
-  - [HOST_PORT_IN_USE, monitoring_node_port, 9100, a, node_exporter.service, /usr/local/bin/node_exporter,
+  - [HOST_PORT_IN_USE, monitoring_node_exporter_port, 9100, a, node_exporter.service, /usr/local/bin/node_exporter,
      systemctl disable --now node_exporter.service]
   - [UNIT_FILE_OVERRIDDEN, monitoring_prometheus_port, a, /etc/systemd/system/prometheus.service, /opt/prometheus, prometheus.service]
   - [HOST_ADDRESS_MISSING, monitoring_address, 'monitoring_address: 10.0.0.5', [a, 203.0.113.11, 10.0.0.5]]

@@ -2,8 +2,8 @@ redis:
   a:
     origins: [redis_port]
     found:
-      listeners: [{process: {unit: redis.service, program: /usr/local/bin/redis-server, folder: /var/lib/redis}}]
-      servers: [{unit: redis.service, program: /usr/local/bin/redis-server, folder: /var/lib/redis}]
+      listeners: [{process: {unit: redis.service, program: /usr/local/bin/redis-server, directory: /var/lib/redis}}]
+      servers: [{unit: redis.service, program: /usr/local/bin/redis-server, directory: /var/lib/redis}]
 errors:
   - [HOST_PORT_IN_USE, redis_port, 'hosts.yml:1', 6379, a, redis.service, /usr/local/bin/redis-server, /var/lib/redis,
      systemctl disable --now redis.service]

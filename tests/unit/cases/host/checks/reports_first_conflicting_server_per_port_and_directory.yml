@@ -7,12 +7,12 @@ redis:
   b:
     found:
       servers:
-        - {pid: 8, unit: one.service, program: /one, folder: /var/lib/redis}
-        - {pid: 9, unit: two.service, program: /two, folder: /var/lib/redis}
+        - {pid: 8, unit: one.service, program: /one, directory: /var/lib/redis}
+        - {pid: 9, unit: two.service, program: /two, directory: /var/lib/redis}
   c:
     found:
       listeners: [{port: 6390, process: {pid: 8, unit: one.service, program: /one}}]
-      servers: [{pid: 8, unit: one.service, program: /one, folder: /var/lib/redis}]
+      servers: [{pid: 8, unit: one.service, program: /one, directory: /var/lib/redis}]
 errors:
   - [HOST_PORT_IN_USE, redis_port, 6379, a, one.service, /one, systemctl disable --now one.service]
   - [HOST_DIRECTORY_IN_USE, redis_data_dir, /var/lib/redis, b, one.service, /one, systemctl disable --now one.service]

@@ -1,3 +1,3 @@
-hosts: {db1: {values: {monitoring_node_port: 5432}}}
+hosts: {db1: {values: {monitoring_node_exporter_port: 5432}}}
 errors:
-  - [MONITORING_PORT_CONFLICT, monitoring_node_port, 5432, citus_port, db1]
+  - [MONITORING_PORT_CONFLICT, monitoring_node_exporter_port, 5432, citus_port, db1]

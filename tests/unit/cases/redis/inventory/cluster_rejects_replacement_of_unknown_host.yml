@@ -2,7 +2,7 @@ common: {redis_mode: cluster, redis_password: long.enough.for.all}
 hosts:
   a1:
     machine: 10.0.0.1
-    says: {redis_address: 10.0.0.1, redis_replace: z9}
+    says: {redis_address: 10.0.0.1, redis_cluster_replaces: z9}
   b1:
     machine: 10.0.0.2
     says: {redis_address: 10.0.0.2}
@@ -19,6 +19,6 @@ hosts:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
 errors:
-  - [CLUSTER_REPLACED_HOST_UNKNOWN, cache, redis_replace, z9, a1]
+  - [CLUSTER_REPLACED_HOST_UNKNOWN, cache, redis_cluster_replaces, z9, a1]
 warnings:
   - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/firewall.md]

@@ -2,7 +2,7 @@
 have:
   sentinels: {s1: {answers: false, why: no route, primary: null}}
   settings: {min-replicas-to-write: '1000001'}
-  patience: {s1: null, s2: 1000005000, s3: 1000005000}
+  timeout: {s1: null, s2: 1000005000, s3: 1000005000}
   journal: {snapshot: 3810fb4c, way_back: 4e00c3e7}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]

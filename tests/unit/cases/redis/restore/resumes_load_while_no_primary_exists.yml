@@ -5,7 +5,7 @@ have:
   why: the Sentinels of cache name redis1, which is not primary yet
   nodes: {r1: {role: replica, of: 127.0.0.1 40001, link: false}, r2: {link: false}}
   settings: {min-replicas-to-write: '1000001'}
-  patience: {s1: 1000005000, s2: 1000005000, s3: 1000005000}
+  timeout: {s1: 1000005000, s2: 1000005000, s3: 1000005000}
   journal: {snapshot: 3810fb4c, way_back: 4e00c3e7}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]

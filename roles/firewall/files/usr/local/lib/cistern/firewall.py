@@ -60,7 +60,9 @@ def check(policy, path):
     for address, port in found:
         print(f"[FIREWALL_WOULD_BLOCK_CLIENT] The new rules would block {address}, a client of port {port}.", end=" ")
     if found:
-        print("Add the address to firewall_allow, add its host to the inventory, or set firewall_strangers: drop")
+        print(
+            "Add the address to firewall_allow, add its host to the inventory, or set firewall_on_blocked_clients: drop"
+        )
     return bool(found)
 
 

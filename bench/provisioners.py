@@ -1,0 +1,350 @@
+"""The provisioning tools that are timed. Each gets identical hosts, the same settings and a new SSH connection."""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+BENCH = Path(__file__).resolve().parent
+ROOT = BENCH.parent
+STATE = BENCH / ".state"
+INVENTORY = BENCH / "inventory"
+PASSWORD = "throw-away-of-the-bench"
+SUBNET = "10.213.8"
+RUN_SECONDS = 900
+# Every Ansible run uses the shipped ansible.cfg, but with the default callback.
+ENVIRONMENT = {
+    **{key: text for key, text in os.environ.items() if not key.startswith(("ANSIBLE_", "PYTHON"))},
+    "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+    "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
+}
+
+# Variables for third-party roles. A role that is not listed runs with its defaults. Its result cannot be verified, so
+# only its first and unchanged runs are timed.
+PEER_SETTINGS = {
+    "geerlingguy.redis": lambda maxmemory: {
+        "redis_bind_interface": "127.0.0.1 {{ ansible_host }}",
+        "redis_port": 6379,
+        "redis_requirepass": PASSWORD,
+        "redis_maxmemory": maxmemory,
+        "redis_maxmemory_policy": "allkeys-lru",
+    }
+}
+
+
+class RunFailed(Exception):
+    """A run failed, or left a server with the wrong configuration."""
+
+
+class Provisioner:
+    """One way to provision Redis. Each has its own hosts, so that their files cannot conflict."""
+
+    can_change = True
+    # The kinds of run that are timed.
+    cases = ("first", "unchanged", "change")
+    cwd = ROOT
+
+    def __init__(self, name, index):
+        self.name = name
+        self.slug = re.sub(r"[^a-z0-9]+", "-", name.lower())
+        self.index = index
+
+    def hosts(self, count):
+        """Return {name: address} for `count` hosts. Each provisioner has a block of 16 addresses."""
+        return {f"{self.slug}-{number}": f"{SUBNET}.{16 * (self.index + 1) + number}" for number in range(1, count + 1)}
+
+    def prepare(self, count, maxmemory):
+        """Write the input files of the run. This is not timed."""
+
+    def command(self, count, maxmemory):
+        raise NotImplementedError
+
+    def run(self, count, maxmemory):
+        """Run the command and return its wall time in seconds. Raise RunFailed if its exit status is not 0."""
+        self.prepare(count, maxmemory)
+        # Use a new ControlPath directory, so that no run benefits from the SSH connections of an earlier one.
+        with tempfile.TemporaryDirectory(prefix="bench-", ignore_cleanup_errors=True) as sockets:
+            environment = {**ENVIRONMENT, "ANSIBLE_SSH_CONTROL_PATH_DIR": sockets, **self.environment()}
+            log = STATE / f"{self.slug}.log"
+            with log.open("wb") as output:
+                start = time.monotonic()
+                done = subprocess.run(
+                    self.command(count, maxmemory),
+                    cwd=self.cwd,
+                    env=environment,
+                    timeout=RUN_SECONDS,
+                    stdin=subprocess.DEVNULL,
+                    stdout=output,
+                    stderr=subprocess.STDOUT,
+                )
+                seconds = time.monotonic() - start
+        if done.returncode:
+            tail = "\n".join(log.read_text(errors="replace").splitlines()[-15:])
+            raise RunFailed(
+                f"{self.name} exited with {done.returncode}. Last lines of {log.relative_to(ROOT)}:\n{tail}"
+            )
+        return seconds
+
+    def environment(self):
+        return {}
+
+
+class Shell(Provisioner):
+    def prepare(self, count, maxmemory):
+        lab = ROOT / "lab" / ".state"
+        (STATE / "ssh_config").write_text(
+            f"User ops\nIdentityFile {lab}/id_ed25519\nUserKnownHostsFile {lab}/known_hosts\n"
+            "IdentitiesOnly yes\nStrictHostKeyChecking yes\n"
+        )
+
+    def command(self, count, maxmemory):
+        return [BENCH / "shell.sh", STATE / "ssh_config", maxmemory, *self.hosts(count).values()]
+
+    def environment(self):
+        return {"REDIS_PASSWORD": PASSWORD}
+
+
+class Pyinfra(Provisioner):
+    # pyinfra reads templates from its working directory and writes its debug log there.
+    cwd = BENCH
+
+    def prepare(self, count, maxmemory):
+        lab = ROOT / "lab" / ".state"
+        # pyinfra does not support the wildcard entry in the lab's known_hosts.
+        key = (lab / "known_hosts").read_text().split(maxsplit=1)[1]
+        (STATE / "known_hosts").write_text("".join(f"{address} {key}" for address in self.hosts(count).values()))
+        common = {
+            "ssh_user": "ops",
+            "ssh_key": f"{lab}/id_ed25519",
+            "ssh_known_hosts_file": f"{STATE}/known_hosts",
+            "ssh_strict_host_key_checking": "yes",
+            "ssh_allow_agent": False,
+            "ssh_look_for_keys": False,
+            "_sudo": True,
+            "maxmemory": maxmemory,
+            "password": PASSWORD,
+        }
+        hosts = [
+            (name, {**common, "ssh_hostname": address, "address": address})
+            for name, address in self.hosts(count).items()
+        ]
+        (STATE / "pyinfra_inventory.py").write_text(f"hosts = {hosts!r}\n")
+
+    def command(self, count, maxmemory):
+        return [
+            BENCH / ".venv" / "bin" / "pyinfra",
+            "--yes",
+            STATE / "pyinfra_inventory.py",
+            BENCH / "pyinfra_deploy.py",
+        ]
+
+
+class Ansible(Provisioner):
+    """Base class for Cistern and third-party roles: runs a playbook with the project's ansible.cfg."""
+
+    def settings(self, maxmemory):
+        raise NotImplementedError
+
+    def playbook(self):
+        raise NotImplementedError
+
+    def prepare(self, count, maxmemory):
+        hosts = {name: {"ansible_host": address} for name, address in self.hosts(count).items()}
+        deployment = {"hosts": hosts, "vars": self.settings(maxmemory)}
+        write_json(
+            INVENTORY / f"{self.slug}.yml", {"all": {"children": {"redis": {"children": {"bench": deployment}}}}}
+        )
+
+    def command(self, count, maxmemory):
+        return [
+            Path(sys.executable).with_name("ansible-playbook"),
+            "-i",
+            INVENTORY / f"{self.slug}.yml",
+            self.playbook(),
+        ]
+
+
+class Cistern(Ansible):
+    def settings(self, maxmemory):
+        return {
+            "lab_network": "bench",
+            "redis_deployment": "bench",
+            "redis_password": PASSWORD,
+            "redis_bind": ["127.0.0.1", "{{ ansible_host }}"],
+            "redis_group_config": {"maxmemory": maxmemory},
+        }
+
+    def playbook(self):
+        return ROOT / "playbooks" / "redis.yml"
+
+
+class Ping(Ansible):
+    """Ansible's ping module with become, on Cistern's hosts. This is the minimum cost of any Ansible run."""
+
+    can_change = False
+    cases = ("unchanged",)
+
+    def __init__(self, name, base):
+        super().__init__(name, base.index)
+        self.slug = base.slug
+
+    def prepare(self, count, maxmemory):
+        """Reuse the inventory of the Cistern run."""
+
+    def command(self, count, maxmemory):
+        return [
+            Path(sys.executable).with_name("ansible"),
+            "-i",
+            INVENTORY / f"{self.slug}.yml",
+            "all",
+            "-m",
+            "ping",
+            "-b",
+        ]
+
+
+class ManyInstances(Cistern):
+    """Several instances per machine, to measure how an unchanged run scales with inventory size."""
+
+    MACHINES = 8
+
+    def prepare(self, count, maxmemory):
+        addresses = list(self.hosts(self.MACHINES).values())
+        hosts = {}
+        for number in range(count):
+            instance_number, machine = divmod(number, self.MACHINES)
+            name = f"i{instance_number}" if instance_number else ""
+            variables = {"redis_instance": name, "redis_port": 6379 + instance_number}
+            hosts[f"{self.slug}-{machine + 1}-{instance_number}"] = {"ansible_host": addresses[machine], **variables}
+        deployment = {"hosts": hosts, "vars": self.settings(maxmemory)}
+        write_json(
+            INVENTORY / f"{self.slug}.yml", {"all": {"children": {"redis": {"children": {"bench": deployment}}}}}
+        )
+
+
+class Site(Ansible):
+    """site.yml on the lab that `make up` provisions."""
+
+    def prepare(self, count, maxmemory):
+        """Use the lab's inventory."""
+
+    def command(self, count, maxmemory):
+        return [Path(sys.executable).with_name("ansible-playbook"), ROOT / "playbooks/site.yml"]
+
+
+class SitePing(Site):
+    def command(self, count, maxmemory):
+        return [Path(sys.executable).with_name("ansible"), "all", "-m", "ping", "-b"]
+
+
+class CisternSentinel(Cistern):
+    """Three servers under Sentinel, compared with three standalone servers."""
+
+    def settings(self, maxmemory):
+        return {**super().settings(maxmemory), "redis_mode": "sentinel"}
+
+
+class SecuredSentinel(CisternSentinel):
+    """Sentinel with required TLS, ACL users and the firewall, compared with plain Sentinel."""
+
+    can_change = False
+
+    def settings(self, maxmemory):
+        security = {"redis_tls": "required", "redis_default_user": False, "redis_ca_dir": str(STATE / "redis-ca")}
+        # Allow this machine to connect to the servers.
+        security |= {"cistern_firewall": True, "firewall_allow": [f"{SUBNET}.1"]}
+        users = [{"name": "chat", "cache": True, "password": f"{PASSWORD}-of-chat"}]
+        return {**super().settings(maxmemory), **security, "redis_users": users}
+
+
+class Citus(Cistern):
+    """A Citus coordinator and two workers, compared with three standalone Redis servers."""
+
+    can_change = False
+
+    def prepare(self, count, maxmemory):
+        hosts = self.hosts(count)
+        first, *others = hosts
+        groups = {"citus_coordinator": {"hosts": {first: {}}}, "citus_worker": {"hosts": {name: {} for name in others}}}
+        variables = {
+            "lab_network": "bench",
+            "postgresql_version": "15",
+            "postgresql_package_source": "distribution",
+            "citus_password": PASSWORD,
+            "citus_client_networks": [f"{SUBNET}.0/24"],
+            "citus_ca_dir": str(STATE / "citus-ca"),
+            "citus_apt_repository": {
+                "uri": f"http://{hosts[first]}:8099/archive",
+                "suite": "bookworm",
+                "components": ["main"],
+                "key": str(ROOT / "lab/.state/citus-archive-bench.asc"),
+            },
+        }
+        inventory = INVENTORY / f"{self.slug}.yml"
+        all_hosts = {name: {"ansible_host": address} for name, address in hosts.items()}
+        citus = {"children": groups, "vars": variables}
+        children = {"citus": citus, "archive": {"hosts": {first: {}}}}
+        write_json(inventory, {"all": {"hosts": all_hosts, "children": children}})
+        publish = [sys.executable, ROOT / "tests/support/citus_archive.py", inventory]
+        subprocess.run(publish, check=True, stdout=subprocess.DEVNULL)
+
+    def playbook(self):
+        return ROOT / "playbooks" / "citus.yml"
+
+
+class Peer(Ansible):
+    def __init__(self, directory, index):
+        super().__init__(directory.name, index)
+        self.directory = directory
+        self.can_change = directory.name in PEER_SETTINGS
+
+    def settings(self, maxmemory):
+        return PEER_SETTINGS[self.name](maxmemory) if self.can_change else {}
+
+    def playbook(self):
+        path = STATE / f"{self.slug}.yml"
+        write_json(path, [{"hosts": "all", "become": True, "gather_facts": True, "roles": [self.name]}])
+        return path
+
+    def environment(self):
+        return {"ANSIBLE_ROLES_PATH": str(self.directory.parent)}
+
+
+def write_json(path, data):
+    """Write data as JSON, which is also valid YAML."""
+    path.write_text(json.dumps(data, indent=2) + "\n")
+
+
+def create_three_host_setups(selection):
+    """Return the provisioners for three hosts: standalone Redis, and sentinel, tls and citus if selected."""
+    others = {"sentinel": CisternSentinel("Sentinel", 3), "tls": SecuredSentinel("TLS", 7), "citus": Citus("Citus", 4)}
+    wanted = {*selection, *(["sentinel"] if "tls" in selection else [])}
+    return [Cistern("Cistern", 2), *[other for word, other in others.items() if word in wanted]]
+
+
+def create_scaling_setups():
+    """Return the provisioners that compare 8 and 32 inventory hosts on the same machines: Cistern and ping."""
+    cistern = ManyInstances("many", 5)
+    cistern.can_change = False
+    return [cistern, Ping("ping", cistern)]
+
+
+def create_lab_setups():
+    """Return the provisioners that run on the lab: site.yml and ping."""
+    site, ping = Site("site", 6), SitePing("ping", 6)
+    site.can_change = ping.can_change = False
+    return [site, ping]
+
+
+def create_provisioners(peers):
+    """Return the main table's provisioners in column order. `peers` is a directory of third-party roles, or ""."""
+    directories = (
+        sorted(directory for directory in Path(peers).iterdir() if (directory / "tasks").is_dir()) if peers else []
+    )
+    cistern = Cistern("Cistern", 2)
+    first = [Shell("shell", 0), Pyinfra("pyinfra", 1), cistern, Ping("ping", cistern)]
+    return first + [Peer(directory.resolve(), index) for index, directory in enumerate(directories, start=3)]

@@ -1,0 +1,23 @@
+- name: Test changes, faults and interrupted runs
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Run the scenario's pytest suite against its hosts
+      ansible.builtin.command:
+        argv:
+          - "{{ ansible_playbook_python }}"
+          - -m
+          - pytest
+          - --verbose
+          - --durations=15
+          - -m
+          - "{{ 'smoke' if lookup('env', 'CISTERN_TEST_SMOKE') else '' }}"
+          - --ansible-inventory={{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory.yml
+          - tests/scenarios/{{ lookup('env', 'MOLECULE_SCENARIO_NAME') }}
+        chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
+      register: __scenario_tests
+      changed_when: true
+
+    - name: Show the test results
+      ansible.builtin.debug:
+        var: __scenario_tests.stdout_lines

@@ -1,0 +1,39 @@
+"""Select the base backup from which a node can be recovered to a restore point. Pure."""
+
+from .. import shrink
+
+# Tolerated clock skew between nodes.
+CLOCK_SKEW_SECONDS = 600
+
+
+def parse_lsn(lsn):
+    """Return an LSN, such as 0/4028170, as a number."""
+    high, low = lsn.split("/")
+    return (int(high, 16) << 32) + int(low, 16)
+
+
+def find_base_backup(node, backups, at):
+    """Return the newest backup from which WAL replay reaches the restore point created at `at`, or None.
+
+    `node` is [stanza, timeline, LSN, [[timeline, LSN of the switch], ...]]. The backup must become consistent before
+    the point, on the point's timeline or on an ancestor before the switch. A reinstalled node restarts its LSNs, so
+    backups taken after the point are excluded regardless of their LSN.
+    """
+    _stanza, timeline, lsn, history = node
+    last_positions = {**{each: parse_lsn(switch_lsn) for each, switch_lsn in history}, timeline: parse_lsn(lsn)}
+    before = [each for each in backups if each["at"] <= at + CLOCK_SKEW_SECONDS and each["timeline"] in last_positions]
+    candidates = [each for each in before if parse_lsn(each["lsn"]) <= last_positions[each["timeline"]]]
+    # Use a backup with checksum errors only if there is no other.
+    return max(candidates, key=lambda each: (not each.get("error"), each["at"]), default=None)
+
+
+def find_shrunk_points(points):
+    """Apply shrink.find_shrunk() to the restore points of one cluster, newest first."""
+    return shrink.find_shrunk(points, lambda old, new: shrink.find_drop(_amounts(old), _amounts(new)), "name")
+
+
+def _amounts(point):
+    """A node is compared only while its shard count is unchanged, so that a rebalance is not taken for a loss."""
+    sizes = point.get("sizes", {})
+    by_node = {f"bytes in the {shards} shards of {stanza}": size for stanza, (size, shards) in sizes.items()}
+    return {"bytes": sum(by_node.values()), **by_node} if sizes else {}

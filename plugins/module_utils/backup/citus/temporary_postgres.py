@@ -1,0 +1,201 @@
+"""An isolated temporary server that recovers a restored node to a restore point and then shuts down cleanly.
+
+Citus metadata contains the addresses of the other nodes. With Citus loaded, the server would connect to them and
+resolve their prepared transactions. It therefore runs without Citus, TCP or subscriptions.
+"""
+
+import contextlib
+import os
+import re
+import shutil
+import signal
+import subprocess
+import time
+
+from ...citus import client
+from ..errors import BackupFailed
+from .job import USER
+
+# Settings that pgBackRest writes to postgresql.auto.conf for recovery only.
+RECOVERY_SETTINGS = (
+    *("restore_command", "recovery_target", "recovery_target_name"),
+    *("recovery_target_action", "recovery_target_timeline"),
+)
+PORT = 5432
+# The application's tables, including shards. Only heap tables are counted, because others may need an extension.
+TABLES = """SELECT c.oid::regclass::text AS name, c.relname AS table, c.relkind = 'r' AND a.amname = 'heap' AS counts
+    FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
+    LEFT JOIN pg_catalog.pg_am a ON a.oid = c.relam
+    WHERE c.relkind IN ('r', 'p', 'f') AND n.nspname NOT LIKE 'pg\\_%' AND n.nspname <> 'information_schema'
+    AND NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = c.oid
+        AND d.deptype = 'e')"""
+SHARDS = """SELECT s.shardid AS id, s.logicalrelid::regclass::text AS of,
+    EXISTS (SELECT FROM pg_catalog.pg_dist_placement p, pg_catalog.pg_dist_local_group g
+        WHERE p.shardid = s.shardid AND p.groupid = g.groupid AND p.shardstate = 1) AS here
+    FROM pg_catalog.pg_dist_shard s"""
+
+
+class TemporaryServer:
+    """A server on a restored data directory. `binaries` is PostgreSQL's bin directory; `work` holds the socket and
+    configuration.
+    """
+
+    def __init__(self, directory, binaries, work, database):
+        self.directory, self._binaries, self._work, self._database = directory, binaries, work, database
+
+    def __enter__(self):
+        shutil.rmtree(self._work, ignore_errors=True)
+        os.makedirs(self._work, mode=0o700)
+        path = os.path.join(self._work, "postgresql.conf")
+        for name, text in (
+            ("hba.conf", f"local all {USER} peer\n"),
+            ("ident.conf", ""),
+            ("postgresql.conf", self._settings()),
+        ):
+            with open(os.path.join(self._work, name), "w", encoding="utf-8") as file:
+                file.write(text)
+        self._log = os.path.join(self._work, "log")
+        with open(self._log, "w", encoding="utf-8") as log:
+            command = [os.path.join(self._binaries, "postgres"), "-D", self.directory, "-c", f"config_file={path}"]
+            self._server = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/")
+        try:
+            self._wait_promoted()
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *_):
+        if self._server.poll() is None:
+            # Fast shutdown, which ends with a checkpoint.
+            self._server.send_signal(signal.SIGINT)
+        self._server.wait()
+        shutil.rmtree(self._work, ignore_errors=True)
+
+    def _settings(self):
+        settings = {
+            "data_directory": self.directory,
+            "hba_file": os.path.join(self._work, "hba.conf"),
+            "ident_file": os.path.join(self._work, "ident.conf"),
+            "unix_socket_directories": self._work,
+            "port": PORT,
+            "listen_addresses": "",
+            "shared_preload_libraries": "",
+            "max_logical_replication_workers": 0,
+            "hot_standby": "off",
+            "autovacuum": "off",
+            "jit": "off",
+            # Keep the new timeline's WAL, so that the real server can archive it later.
+            "archive_mode": "on",
+            "archive_command": "",
+            "wal_level": "logical",
+            **_read_limits(self._binaries, self.directory),
+        }
+        return "".join(f"{name} = '{value}'\n" for name, value in settings.items())
+
+    def _wait_promoted(self):
+        while True:
+            if self._server.poll() is not None:
+                raise BackupFailed(_describe_exit(self._log))
+            with contextlib.suppress(client.Error, client.Absent), self.database("postgres") as connection:
+                if not client.fetch_value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
+                    return
+            time.sleep(0.3)
+
+    def database(self, name=None):
+        """Return a context manager that yields a connection and closes it."""
+        where = {"port": PORT, "socket_dir": self._work, "user": USER, "database": name or self._database}
+        return contextlib.closing(client.connect(where))
+
+    def settle(self, addresses):
+        """Reset the recovery settings, disable subscriptions and update the node addresses.
+
+        `addresses` is {group: [address, port]}. The Citus catalogs are updated directly, because the Citus functions
+        would connect to the other nodes.
+        """
+        with self.database("postgres") as connection:
+            for name in RECOVERY_SETTINGS:
+                client.run(connection, f"ALTER SYSTEM RESET {name}")
+            databases = client.fetch_rows(
+                connection, "SELECT datname AS name FROM pg_catalog.pg_database WHERE datallowconn"
+            )
+        for row in databases:
+            with self.database(row["name"]) as connection:
+                _disable_subscriptions(connection)
+        with self.database() as connection:
+            client.run(connection, "SET session_replication_role = replica")
+            known = client.fetch_rows(
+                connection, "SELECT nodeid, groupid, nodename, nodeport FROM pg_catalog.pg_dist_node"
+            )
+            wanted = {int(group): tuple(each) for group, each in addresses.items()}
+            if all(wanted.get(row["groupid"]) == (row["nodename"], row["nodeport"]) for row in known):
+                return
+            client.run(connection, "DELETE FROM pg_catalog.pg_dist_poolinfo")
+            # Use temporary names first, because two nodes may have swapped addresses.
+            client.run(connection, "UPDATE pg_catalog.pg_dist_node SET nodename = 'restored-' || nodeid")
+            for group, (address, port) in wanted.items():
+                client.run(
+                    connection,
+                    "UPDATE pg_catalog.pg_dist_node SET nodename = %s, nodeport = %s WHERE groupid = %s"
+                    " AND noderole = 'primary'",
+                    [address, port, group],
+                )
+
+    def count(self):
+        """Count all restored rows. Return {group, tables: {name: rows}, missing: [shard name, ...]}."""
+        with self.database() as connection:
+            shards = {str(row["id"]): row for row in client.fetch_rows(connection, SHARDS)}
+            tables: dict = {}
+            found = set()
+            for row in client.fetch_rows(connection, TABLES):
+                number = row["table"].rpartition("_")[2]
+                name = client.strip_public_schema(shards[number]["of"] if number in shards else row["name"])
+                found |= {number} & shards.keys()
+                if row["counts"]:
+                    rows = client.fetch_value(connection, f"SELECT pg_catalog.count(*) FROM {row['name']}")
+                    tables[name] = tables.get(name, 0) + rows
+            group = client.fetch_value(connection, "SELECT groupid FROM pg_catalog.pg_dist_local_group")
+        missing = [
+            f"{client.strip_public_schema(each['of'])}_{number}"
+            for number, each in shards.items()
+            if each["here"] and number not in found
+        ]
+        return {"group": group, "tables": tables, "missing": missing if found else []}
+
+
+def _disable_subscriptions(connection):
+    """Disable all subscriptions. Their slots are on other servers, and those of shard moves no longer exist."""
+    in_db = "subdbid = (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database())"
+    query = f"SELECT subname, pg_catalog.quote_ident(subname) AS name FROM pg_catalog.pg_subscription WHERE {in_db}"
+    for row in client.fetch_rows(connection, query):
+        client.run(connection, f"ALTER SUBSCRIPTION {row['name']} DISABLE")
+        if row["subname"].startswith("citus_"):
+            client.run(connection, f"ALTER SUBSCRIPTION {row['name']} SET (slot_name = NONE)")
+
+
+def _read_limits(binaries, directory):
+    """Return the max_* settings from pg_controldata. Recovery needs values at least as high."""
+    names = {
+        "max_connections": "max_connections",
+        "max_worker_processes": "max_worker_processes",
+        "max_wal_senders": "max_wal_senders",
+        "max_prepared_xacts": "max_prepared_transactions",
+        "max_locks_per_xact": "max_locks_per_transaction",
+    }
+    command = [os.path.join(binaries, "pg_controldata"), directory]
+    output = subprocess.run(command, capture_output=True, text=True, check=True, env={"LC_ALL": "C"}).stdout
+    return {
+        names[name]: value
+        for name, value in re.findall(r"^(max_\w+) setting:\s+(\d+)$", output, re.MULTILINE)
+        if name in names
+    }
+
+
+def _describe_exit(log):
+    with open(log, encoding="utf-8", errors="replace") as file:
+        lines = re.findall(r"(?:FATAL|PANIC|ERROR):  (.*)", file.read())
+    lines = [line for line in lines if "the database system is" not in line]
+    text = (lines or ["no error was logged"])[-1]
+    if "recovery ended before configured recovery target" in text:
+        return "[RESTORE_WAL_INCOMPLETE] the archived WAL ends before the restore point"
+    return f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary server exited during recovery: {text}"

@@ -1,0 +1,111 @@
+"""A temporary Redis server that loads a backup. It has a memory limit and listens only on a private Unix socket."""
+
+import os
+import re
+import subprocess
+import time
+import typing
+
+from ...redis.connection import redis
+from ..errors import BackupFailed, Damaged
+from .take import DUMP
+
+BINARY = "/usr/bin/redis-server"
+# Bytes allowed for the process itself, its buffers and fragmentation.
+OVERHEAD_BYTES = 64 << 20
+LOAD_SECONDS = 3600
+
+
+class TemporaryServer:
+    """Loads the RDB file in a directory. `memory` is the source server's used_memory in bytes."""
+
+    def __init__(self, directory, memory, appended=None):
+        """`appended` is (appenddirname, appendfilename) of an AOF to load instead of the RDB file."""
+        self._directory, self._clients, self.version, self._appended = directory, {}, "", appended
+        self._limit = memory * 5 // 4 + OVERHEAD_BYTES
+        free = _read_available_memory()
+        if free < self._limit:
+            raise BackupFailed(
+                f"[BACKUP_MEMORY_LOW] loading the backup may need {self._limit >> 20} MiB of memory, but this host "
+                f"has {free >> 20} MiB available"
+            )
+
+    def __enter__(self):
+        lines = (
+            f"port 0\nunixsocket {self._socket}\nunixsocketperm 700\ndir {self._directory}\ndbfilename "
+            f'{DUMP}\nsave ""\n'
+        )
+        self._server: typing.Any = subprocess.Popen(
+            ["prlimit", f"--data={self._limit * 2}", BINARY, "-"],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            errors="replace",
+        )
+        if self._server.stdin:
+            self._server.stdin.write(f'{lines}{self._append_only()}logfile ""\ndatabases 16384\n')
+            self._server.stdin.close()
+        try:
+            self._wait()
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *_):
+        self._server.kill()
+        self._server.stdout.close()
+        self._server.wait()
+
+    def _append_only(self):
+        if not self._appended:
+            return "appendonly no\n"
+        directory, name = self._appended
+        return f"appendonly yes\nappenddirname {directory}\nappendfilename {name}\nauto-aof-rewrite-percentage 0\n"
+
+    @property
+    def _socket(self):
+        return os.path.join(self._directory, "socket")
+
+    def _wait(self):
+        until = time.monotonic() + LOAD_SECONDS
+        while time.monotonic() < until:
+            if self._server.poll() is not None:
+                output = self._server.stdout.read()
+                raise Damaged(
+                    f"[BACKUP_LOAD_FAILED] the temporary server cannot load the backup: {_summarize_log(output)}"
+                )
+            try:
+                if os.path.exists(self._socket) and not self.client(0).info("persistence")["loading"]:
+                    self.version = self.client(0).info("server")["redis_version"]
+                    return
+            except redis.RedisError:
+                pass
+            time.sleep(0.05)
+        raise BackupFailed(
+            f"[BACKUP_LOAD_TIMEOUT] the temporary server did not load the backup within {LOAD_SECONDS} s"
+        )
+
+    def client(self, number):
+        """Return a client for the database with this number."""
+        if number not in self._clients:
+            self._clients[number] = redis.Redis(unix_socket_path=self._socket, db=number, socket_timeout=60)
+        return self._clients[number]
+
+    def loaded(self):
+        """Return (keys loaded, keys skipped as expired). Before Redis 7.0, which lacks these counters, return (None,
+        0).
+        """
+        state = self.client(0).info("persistence")
+        return state.get("rdb_last_load_keys_loaded"), state.get("rdb_last_load_keys_expired", 0)
+
+
+def _read_available_memory():
+    with open("/proc/meminfo", encoding="utf-8") as file:
+        return int(re.findall(r"MemAvailable:\s+(\d+)", file.read())[0]) << 10
+
+
+def _summarize_log(output):
+    lines = [re.sub(r"^\d+:\w \d+ \w+ \d{4} \S+ \W ", "", line) for line in output.splitlines() if line.strip()]
+    return " ".join(lines[-3:])[:300] or "no output"

@@ -1,0 +1,249 @@
+"""Warm one key family from its source, in resumable batches and within rate and memory limits."""
+
+import collections
+import time
+import typing
+
+from ...host.codes import with_context, with_default
+from ...redis.connection import ErrorReply
+from .commands import (
+    SCRIPT,
+    EmptyRow,
+    InvalidRow,
+    MemoryBudget,
+    Packer,
+    RateLimiter,
+    classify_fatal_error,
+    compute_min_ttl,
+    count_missing_keys,
+)
+from .slots import Slots
+from .sources import Failed, SourceLost, UnreadableRow
+
+BATCH, BATCH_BYTES = 1000, 1 << 18
+# After a restart or failover, a family counts as warm if this many leading keys all exist.
+WARM_PROBE_KEYS = 1000
+# This many leading keys are stored in the checkpoint, and must exist for a run to resume.
+CHECKPOINT_KEYS = 20
+# Rows between checks for cancellation.
+STOP_CHECK_ROWS = 1000
+MAX_ERROR_EXAMPLES = 3
+
+
+class Stopped(Exception):
+    """The run was cancelled or timed out."""
+
+
+def create_report(name):
+    """Return the initial report for a family."""
+    counts = dict.fromkeys(("read", "written", "kept", "others", "moved", "empty", "failed"), 0)
+    return {"family": name, "state": "waiting", "why": "", **counts, "from": 0, "seconds": 0.0, "wrong": []}
+
+
+class FamilyWarmer:
+    """Warms one family. `on_report(report)` receives progress, and `stops()` returns a reason to stop, or ""."""
+
+    def __init__(self, connection, report, family, options, checkpoint=None, on_report=None, stops=None, probe=False):
+        self._connection, self.report, self._family = connection, report, family
+        self._checkpoint, self._on_report, self._stops, self._probe = checkpoint, on_report, stops, probe
+        self._memory, self._pace = MemoryBudget(connection, options["memory"]), RateLimiter(options["rate"])
+        self._size = self._pace.batch(BATCH)
+        self._batch, self._cost, self._bytes = [], 0, 0
+        # (command count, source position) of each batch whose replies have not been read.
+        self._sent: collections.deque = collections.deque()
+        self._saved_at = time.monotonic()
+        self._source: typing.Any = None
+        self._slots: typing.Any = None
+        self._position, self._can_advance, self._first = None, True, []
+
+    def run(self, source):
+        """Warm the family from a source. Return the report, whose `state` and `why` give the outcome."""
+        report, began = self.report, time.monotonic()
+        report["state"] = "filling"
+        try:
+            self._source = source
+            self._load_rows()
+            end = ("done", "")
+        except SourceLost as error:
+            end = ("interrupted", str(error))
+        except Failed as error:
+            end = ("failed", str(error))
+        except Stopped as error:
+            end = ("interrupted", str(error))
+        except OSError as error:
+            end = ("interrupted", f"[CACHE_WARM_CONNECTION_LOST] the connection to the server was lost ({error})")
+        except ErrorReply as error:
+            end = classify_fatal_error(str(error)) or (
+                "failed",
+                f"[CACHE_WARM_COMMAND_REJECTED] the server returned {error}",
+            )
+        except _FamilyStopped as ended:
+            end = ended.args
+        finally:
+            self._drain()
+        self._finish(*end)
+        report["seconds"] = round(time.monotonic() - began, 3)
+        return report
+
+    def _load_rows(self):
+        family, report = self._family, self.report
+        self._reconnect_if_idle()
+        slots = self._slots = Slots(self._connection)
+        script = "" if family["type"] == "string" else self._connection.call("SCRIPT", "LOAD", SCRIPT).decode()
+        packer = Packer(family, family["warm"].get("existing", "keep"), script)
+        pack, first = packer.pack, self._first
+        self._raise_if_stopped()
+        start = position = self._find_resume_position()
+        report["from"] = start[0] if start else 0
+        for row, position in self._source.rows(start):  # noqa: B007 - the last one is needed
+            report["read"] += 1
+            if not report["read"] % STOP_CHECK_ROWS:
+                # Check here too, because skipped rows never trigger a send.
+                self._raise_if_stopped()
+            try:
+                if row.__class__ is UnreadableRow:
+                    raise InvalidRow(row)
+                if slots.divided and not slots.have(packer.key(row)):
+                    report["others"] += 1
+                    continue
+                command, cost = pack(row)
+            except EmptyRow:
+                report["empty"] += 1
+                continue
+            except (InvalidRow, UnicodeEncodeError) as error:
+                self._record_failure(
+                    with_context(f"row {position[0]}", with_default("[CACHE_ROW_INVALID_ENCODING]", error))
+                )
+                continue
+            if len(first) < CHECKPOINT_KEYS:
+                first.append(packer.key(row).decode())
+            self._batch.append(command)
+            self._cost += cost
+            self._bytes += len(command)
+            if len(self._batch) >= self._size or self._bytes > BATCH_BYTES:
+                self._send(position)
+        self._send(position)
+        self._read_replies()
+
+    def _find_resume_position(self):
+        """Return the resume position, or None to start over, for example after FLUSHDB."""
+        checkpoints, name = self._checkpoint, self.report["family"]
+        if not checkpoints:
+            return None
+        start = checkpoints.position(name, self._slots.digest(self._source), compute_min_ttl(self._family))
+        first = checkpoints.first(name) if start else []
+        if first and not count_missing_keys(self._connection, first):
+            return start
+        checkpoints.begin(name)
+        return None
+
+    def _reconnect_if_idle(self):
+        """Reconnect if the server's `timeout` closed the idle connection during a slow source query."""
+        if not self._connection.idle():
+            return
+        self._read_replies()
+        checkpoints = self._checkpoint
+        if (
+            self._connection.reconnect_if_closed()
+            and checkpoints
+            and self._connection.info("server")["run_id"] != checkpoints.server
+        ):
+            raise _FamilyStopped(
+                "interrupted", "[CACHE_WARM_SERVER_RESTARTED] the server restarted; the next run starts over"
+            )
+
+    def _raise_if_stopped(self):
+        why = self._stops() if self._stops else ""
+        if why:
+            raise Stopped(why)
+
+    def _send(self, position):
+        """Send the batch, then read the previous batch's replies, so that the server works while rows are encoded."""
+        self._raise_if_stopped()
+        if self._batch:
+            self._reconnect_if_idle()
+            if self._memory.due(self._cost):
+                self._read_replies()
+                self._memory.look()
+            if not self._memory.take(self._cost):
+                raise _FamilyStopped("full", f"[CACHE_WARM_MEMORY_LIMIT] memory limit reached: {self._memory.text}")
+            count = len(self._batch)
+            self._connection.send(b"".join(self._batch))
+            self._sent.append((count, position))
+            self._batch, self._cost, self._bytes = [], 0, 0
+            self._read_replies(left=1)
+            self._pace.sent(count)
+        if time.monotonic() - self._saved_at > 0.5:
+            self._save_progress()
+
+    def _read_replies(self, left=0):
+        """Read replies until at most `left` batches are outstanding."""
+        while len(self._sent) > left:
+            self._count_replies(*self._sent.popleft())
+            if self._probe and not self.report["written"] and self.report["kept"] >= WARM_PROBE_KEYS:
+                raise _FamilyStopped(
+                    "warm", f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present"
+                )
+
+    def _drain(self):
+        """Read the outstanding replies, which the next command would otherwise mistake for its own."""
+        while self._sent:
+            try:
+                self._count_replies(*self._sent.popleft())
+            except _FamilyStopped:
+                # The first error has already been reported.
+                continue
+            except OSError:
+                self._sent.clear()
+
+    def _count_replies(self, count, position):
+        """Count the replies to a batch. Raises _FamilyStopped at the first fatal error."""
+        replies = self._connection.read_replies(count)
+        written = replies.count(b"OK") + replies.count(1)
+        kept = replies.count(None) + replies.count(0)
+        self.report["written"] += written
+        self.report["kept"] += kept
+        if written + kept < count:
+            for reply in replies:
+                if isinstance(reply, ErrorReply):
+                    self._handle_error_reply(str(reply))
+        if self._can_advance:
+            self._position = position
+
+    def _handle_error_reply(self, text):
+        if self._slots.moved(text):
+            self.report["moved"] += 1
+            return
+        end = classify_fatal_error(text)
+        if end:
+            # Later replies are still counted, but the next run resumes before the rejected batch.
+            self._can_advance = False
+            raise _FamilyStopped(*end)
+        self._record_failure(f"[CACHE_WARM_COMMAND_REJECTED] the server returned {text}")
+        if self.report["failed"] >= BATCH and not self.report["written"] + self.report["kept"]:
+            raise _FamilyStopped("failed", f"[CACHE_WARM_ALL_KEYS_REJECTED] the server rejects every key: {text}")
+
+    def _record_failure(self, text):
+        self.report["failed"] += 1
+        if len(self.report["wrong"]) < MAX_ERROR_EXAMPLES:
+            self.report["wrong"].append(text)
+
+    def _save_progress(self):
+        self._saved_at = time.monotonic()
+        if self._checkpoint and self._position and getattr(self._source, "can_go_on", True):
+            digest = self._slots.digest(self._source)
+            self._checkpoint.keep(self.report["family"], digest, self._position, self._first)
+        if self._on_report:
+            self._on_report(self.report)
+
+    def _finish(self, state, why=""):
+        """Record the final state. Only an interrupted family keeps its checkpoint."""
+        if state == "interrupted":
+            self._save_progress()
+        elif self._checkpoint:
+            self._checkpoint.drop(self.report["family"])
+        self.report.update(state=state, why=why)
+
+
+class _FamilyStopped(Exception):
+    """Stops warming the family. The arguments are (state, message)."""

@@ -1,0 +1,76 @@
+"""List the clients of a server, excluding the servers and Sentinels of its deployment. Read-only."""
+
+import collections
+import time
+
+from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
+
+# The last command of a client that may be only logging in or checking health, such as a module on another host.
+TRANSIENT_COMMANDS = {*redis_commands.MANAGEMENT, *redis_commands.REPLICATION_LINK, "cluster", "hello", "select"}
+
+
+def list_addresses_by_user(client, port=None):
+    """Return {user: sorted client addresses}. With `port`, include only the clients that connected to that port."""
+    addresses_by_user, connections = collections.defaultdict(set), list_clients(client)
+    selected = connections if port is None else _filter_by_port(connections, int(port))
+    for entry in selected:
+        addresses_by_user[entry["user"]].add(_parse_endpoint(entry["addr"])[0])
+    return {user: sorted(addresses) for user, addresses in addresses_by_user.items()}
+
+
+def _filter_by_port(connections, port):
+    """Return the connections to a local port. Before Redis 6.2, which added `laddr`, this queries the kernel."""
+    if all("laddr" in entry for entry in connections):
+        return [entry for entry in connections if _parse_endpoint(entry["laddr"])[1] == port]
+    # Imported here because only old servers need it.
+    from ansible_collections.cistern.core.plugins.module_utils.host.claims import ports
+
+    peers = ports.list_clients(port)
+    return [entry for entry in connections if _parse_endpoint(entry["addr"]) in peers]
+
+
+def _parse_endpoint(text):
+    """Return (address, port) of an endpoint in CLIENT LIST. The port of a Unix socket is 0."""
+    address, _colon, port = text.rpartition(":")
+    return address.strip("[]"), int(port)
+
+
+def list_active_addresses(client, user):
+    """Return the sorted addresses of the clients that are logged in as a user.
+
+    A client that may be only checking health counts if it is still connected one second later.
+    """
+    entries = _list_user_clients(client, user)
+    transient_ids = {entry["id"] for entry in entries if _may_be_transient(entry)}
+    if transient_ids:
+        time.sleep(1)
+        later = [
+            entry
+            for entry in _list_user_clients(client, user)
+            if entry["id"] in transient_ids or not _may_be_transient(entry)
+        ]
+        entries = [entry for entry in entries if not _may_be_transient(entry)] + later
+    return sorted({_parse_endpoint(entry["addr"])[0] for entry in entries})
+
+
+def _list_user_clients(client, user):
+    return [entry for entry in list_clients(client) if entry["user"] == user]
+
+
+def _may_be_transient(entry):
+    return entry["cmd"].partition("|")[0] in TRANSIENT_COMMANDS
+
+
+def list_clients(client):
+    """Return the entries of CLIENT LIST as dictionaries, without this connection, replication links and Sentinels.
+
+    Clients that have sent no command yet are also excluded: the server lists them as `default` until they log in.
+    """
+    own_id, entries = str(client.execute_command("CLIENT", "ID")), []
+    for line in client.execute_command("CLIENT", "LIST").splitlines():
+        entry = dict(word.partition("=")[::2] for word in line.split())
+        # The flag S marks a replica and M a primary. Sentinels name their connections.
+        is_link = {*"SM"} & {*entry["flags"]} or entry["name"].startswith("sentinel-")
+        if not is_link and entry["cmd"] != "NULL" and entry["id"] != own_id:
+            entries.append(entry)
+    return entries

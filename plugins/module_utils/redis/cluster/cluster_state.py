@@ -1,0 +1,192 @@
+"""Merge the views of all nodes into one topology: members, slot owners and replicas. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing
+
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import members as redis_members
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeEntry, NodeView, Want
+
+
+class Topology(typing.NamedTuple):
+    """The topology of a cluster. The planner updates it to simulate its steps.
+
+    Nodes are identified by ID. `owner` has the owner of each slot, or None if the slot is unassigned.
+    """
+
+    # {endpoint: ID} and {ID: endpoint} of the declared and the leaving nodes
+    ids: dict[str, str]
+    endpoints: dict[str, str]
+    owner: list[str | None]
+    # {ID: ID of its primary, or "" for a primary} of all members
+    of: dict[str, str]
+    # members that their peers have marked as failed
+    gone: set[str]
+    # declared nodes that the others do not know yet
+    apart: list[str]
+    # {ID: endpoint} of the members that are not in the inventory
+    strangers: dict[str, str]
+    # unreachable members: `gone`, and those that do not respond to this host
+    unreachable: set[str]
+
+    def primaries(self) -> list[str]:
+        """Return the IDs of the nodes that own slots, in inventory order."""
+        serving = {*self.owner}
+        return [name for name in [*self.endpoints, *self.strangers] if name in serving]
+
+    def served(self, name: str) -> list[int]:
+        return [slot for slot, owner in enumerate(self.owner) if owner == name]
+
+    def replicas(self, name: str) -> list[str]:
+        """Return the IDs of a node's reachable replicas."""
+        return [each for each, primary in self.of.items() if primary == name and each not in self.unreachable]
+
+    def simulate_failover(self, successor: str, name: str) -> None:
+        """Simulate a failover from the primary `name`. It and its other replicas then replicate the successor."""
+        for slot in self.served(name):
+            self.owner[slot] = successor
+        self.of.update(dict.fromkeys([name, *self.replicas(name)], successor))
+        self.of[successor] = ""
+
+
+class UnknownNode(typing.NamedTuple):
+    """A cluster member that is not in the inventory."""
+
+    id: str
+    endpoint: str
+    # whether its peers have marked it as failed
+    lost: bool
+    # its slot ranges
+    slots: list[str]
+
+
+def select_reachable(have: Have) -> dict[str, NodeView]:
+    return {endpoint: view for endpoint, view in have["nodes"].items() if view["answers"]}
+
+
+def list_own_slots(view: NodeView) -> list[int]:
+    return redis_slots.expand_ranges(view["knows"][view["id"]]["slots"])
+
+
+def select_serving_views(have: Have) -> dict[str, NodeView]:
+    """Return the views of the responding primaries that have slots, by endpoint."""
+    return {endpoint: view for endpoint, view in select_reachable(have).items() if view["knows"][view["id"]]["slots"]}
+
+
+def get_shard_view(have: Have, endpoint: str) -> NodeView:
+    """Return the view of a node's primary, or the node's own view if it has no responding primary."""
+    view = have["nodes"][endpoint]
+    primary = view["knows"][view["id"]]["of"] if view["answers"] else ""
+    return next((each for each in select_reachable(have).values() if each["id"] == primary), view)
+
+
+def compute_slot_owners(views: typing.Iterable[NodeView]) -> list[str | None]:
+    """Return the owner's ID, or None, for each slot. As in Redis, the claim with the highest config epoch wins."""
+    claims: dict[tuple[str, str], int] = {}
+    views = list(views)
+    reachable_ids = {view["id"] for view in views}
+    for view in views:
+        for name, known in view["knows"].items():
+            # Trust a reachable node about its own slots, because its peers may have stale information.
+            for text in known["slots"] if name == view["id"] or name not in reachable_ids else []:
+                claims[name, text] = max(known["epoch"], claims.get((name, text), -1))
+    found: list[str | None] = [None] * redis_slots.COUNT
+    # Apply the highest epoch last. On a tie the smaller ID wins, because that node increments its epoch.
+    for name, text in sorted(sorted(claims, reverse=True), key=lambda claim: claims[claim]):
+        first, _sep, last = text.partition("-")
+        found[int(first) : int(last or first) + 1] = [name] * (int(last or first) + 1 - int(first))
+    return found
+
+
+def list_unassigned_slots(have: Have) -> list[int]:
+    """Return the slots that have no owner."""
+    return [slot for slot, owner in enumerate(compute_slot_owners(select_reachable(have).values())) if owner is None]
+
+
+def build_topology(want: Want, have: Have, check_joining=True) -> Topology:
+    """Return the topology that the views describe together.
+
+    With `check_joining`, raises Refused if a node belongs to another cluster or would lose keys by joining.
+    """
+    views = select_reachable(have)
+    hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
+    declared = {each["endpoint"] for each in want["nodes"]}
+    redis_members.validate_unique_ids(views, hosts)
+    members = redis_members.find_members(views)
+    # A leaving node that is no longer a member has already left.
+    views = {endpoint: view for endpoint, view in views.items() if endpoint in declared or endpoint in members}
+    owner = compute_slot_owners(views.values())
+    if check_joining and len(members) < len(views):
+        member_owners = compute_slot_owners(views[endpoint] for endpoint in members)
+        redis_members.validate_joining(want["name"], views, members, hosts, owner, member_owners)
+    reachable = {view["id"]: endpoint for endpoint, view in views.items()}
+    known = redis_members.merge_node_tables(views[endpoint] for endpoint in members)
+    ids = {endpoint: name for name, endpoint in reachable.items()}
+    for endpoint in [each for each in hosts if each not in ids]:
+        # Identify an unreachable node from its peers' tables. A previous node at that endpoint has no slots or an older
+        # epoch.
+        candidates = [name for name, each in known.items() if each["endpoint"] == endpoint and name not in reachable]
+        if candidates:
+            ids[endpoint] = max(candidates, key=lambda name: (known[name]["serves"], known[name]["epoch"]))
+    of = {name: each["of"] for name, each in known.items()}
+    of.update({name: views[endpoint]["knows"][name]["of"] for name, endpoint in reachable.items()})
+    gone = {name for name, each in known.items() if each["lost"] and name not in reachable}
+    unknown = {name: each["endpoint"] for name, each in known.items() if name not in ids.values()}
+    # A node whose endpoint now belongs to another node is gone.
+    replaced = {name for name, endpoint in unknown.items() if endpoint in ids}
+    return Topology(
+        ids,
+        {name: endpoint for endpoint, name in ids.items()},
+        owner,
+        of,
+        gone,
+        _find_unjoined(views, members),
+        unknown,
+        gone | replaced | ({*ids.values()} - {*reachable}),
+    )
+
+
+def find_unknown_nodes(want: Want, have: Have) -> list[UnknownNode]:
+    """Return the members that are not in the inventory and that the plan leaves alone. Never raises Refused."""
+    views = select_reachable(have)
+    expected = {each["endpoint"] for each in [*want["nodes"], *want["leaving"]]}
+    known = redis_members.merge_node_tables(views[endpoint] for endpoint in redis_members.find_members(views))
+    serving = compute_slot_owners(views.values())
+    reachable_ids = {view["id"] for view in views.values()}
+    return [
+        UnknownNode(
+            name,
+            each["endpoint"],
+            each["lost"],
+            redis_slots.to_ranges(slot for slot, owner in enumerate(serving) if owner == name),
+        )
+        for name, each in known.items()
+        # Match by ID as well, because a new node does not know its own address.
+        if name not in reachable_ids and each["endpoint"] not in expected and not is_addressless(each["endpoint"])
+    ]
+
+
+def is_addressless(endpoint: str) -> bool:
+    """Whether a member has no address, which happens when another node takes over its endpoint."""
+    return endpoint.endswith(" 0")
+
+
+def _find_unjoined(views: dict[str, NodeView], members: list[str]) -> list[str]:
+    """Return the nodes that need CLUSTER MEET: a member lacks them or has their old address, or they lack a member."""
+    member_ids = {views[endpoint]["id"] for endpoint in members}
+    return [
+        endpoint
+        for endpoint, view in views.items()
+        if not member_ids <= set(view["knows"])
+        or not all(view["id"] in views[each]["knows"] for each in members)
+        or any(_has_old_address(views[each]["knows"][view["id"]], endpoint) for each in members)
+    ]
+
+
+def _has_old_address(known: NodeEntry, endpoint: str) -> bool:
+    """Whether a link is down because it uses another IP address. Nodes do not report host names."""
+    address = endpoint.rpartition(" ")[0]
+    is_ip = re.fullmatch(r"[\d.]+|.*:.*", address)
+    return bool(is_ip) and not known["linked"] and known["endpoint"].rpartition(" ")[0] != address

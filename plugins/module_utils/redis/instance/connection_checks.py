@@ -1,0 +1,155 @@
+"""Test new connections between the members of a deployment. Existing ones survive a wrong password or certificate.
+
+A connection is {as, address, port, user, password, words}. `as` describes the client, and `words` lists the commands.
+"""
+
+import time
+
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
+from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
+
+# Seconds to retry, in case a server has just started or the network stalls.
+RETRY_SECONDS = 15
+# Seconds to wait for the quorum. Sentinels announce themselves every 2 s, and take several seconds to detect a failure.
+QUORUM_TIMEOUT_SECONDS = 60
+ERRORS = (redis_server.RedisError, OSError)
+
+
+def list_instance_connections(want, have, hosts):
+    """Return the connections of the local services to this instance, and of this instance to its peers in `hosts`."""
+    deployment, running = want["deployment"], have["running"]
+    # Before Redis 7.0, a port change needs a restart, which may still be pending.
+    ports = redis_server.list_ports(running)
+    port = want["port"] if want["port"] in ports or not ports else ports[0]
+    connections = [
+        _build_connection(
+            f"the service {user['name']}", address, port, user["name"], redis_users.read_password(user["path"])
+        )
+        for user in want["users"]
+        if user["path"]
+        for address in map(to_connect_address, want["addresses"][:1])
+    ]
+    # Any peer may become the primary.
+    login = running.get("masteruser") or running.get("primaryuser") or ""
+    for node in _list_peers(deployment, "nodes", hosts):
+        secret = running.get("masterauth") or want["password"]
+        connection = _build_connection("a replica", node["address"], node["port"], login, secret)
+        connections.append({**connection, "words": [["PING"], ["REPLCONF", "listening-port", str(want["port"])]]})
+    return connections
+
+
+def list_sentinel_connections(want, have):
+    """Return the connections of this Sentinel to the monitored instances and to the other Sentinels."""
+    connections = []
+    own = have["own"].get("sentinel-user", "")
+    for each in want["deployments"]:
+        login = have["monitors"].get(each["name"], {}).get("auth-user", "")
+        deployment = {**each, "me": want["me"]}
+        for node in _list_peers(deployment, "nodes", want["playing"]):
+            connections.append(_build_connection("a Sentinel", node["address"], node["port"], login, each["auth_pass"]))
+        for other in _list_peers(deployment, "sentinels", want["playing"]):
+            connections.append(_build_connection("a Sentinel", other["address"], other["port"], own, want["password"]))
+    return connections
+
+
+def _list_peers(deployment, kind, hosts):
+    """Return the other members that are in `hosts`. Members outside the run may be down."""
+    return [
+        each
+        for each in (deployment or {}).get(kind, [])
+        if each["host"] in hosts and redis_topology.get_endpoint(each) != deployment["me"]
+    ]
+
+
+def _build_connection(client, address, port, user, password):
+    return {"as": client, "address": address, "port": port, "user": user, "password": password, "words": [["PING"]]}
+
+
+def verify_connections(connections, timeout=RETRY_SECONDS):
+    """Test all connections, retrying until the timeout. Raises Refused with the remaining failures."""
+    deadline = time.monotonic() + timeout
+    failures = _find_failures(connections)
+    while failures and time.monotonic() < deadline:
+        time.sleep(0.5)
+        failures = _find_failures([connection for connection, _why in failures])
+    if failures:
+        details = "; ".join(_format_failure(*each) for each in failures)
+        raise Refused(
+            "[REDIS_CONNECTION_CHECK_FAILED] The change was applied, but a connection that the deployment requires "
+            f"fails: {details}"
+        )
+
+
+def check_new_connections(want, have):
+    """Return a message for each reachable instance that rejects a new connection. The next reconnect would fail."""
+    if have["running"] is None:
+        return []
+    seen = have["seen"]["nodes"] if have["seen"] else {}
+    hosts = [node["host"] for node in (want["deployment"] or {"nodes": []})["nodes"] if _is_reachable(seen, node)]
+    return [
+        f"[REDIS_NEW_CONNECTION_REFUSED] cannot open a new connection {_format_failure(*each)}"
+        for each in _find_failures(list_instance_connections(want, have, hosts))
+    ]
+
+
+def _is_reachable(seen, node):
+    return seen.get(redis_topology.get_endpoint(node), {}).get("answers")
+
+
+def _format_failure(connection, why):
+    return f"as {connection['as']} to {connection['address']} port {connection['port']}: {why}"
+
+
+def verify_sentinel(want, observe):
+    """Test a Sentinel's connections, then wait until it reports no problems. Raises Refused.
+
+    Returns ({monitor name: [problem]}, [error]). Problems are errors only for deployments whose members were all in the
+    run.
+    """
+    verify_connections(list_sentinel_connections(want, observe()))
+    complete = [each["name"] for each in want["deployments"] if _is_fully_in_run(each, want["playing"])]
+    began = time.monotonic()
+    while True:
+        health = redis_health.check_sentinel(want, observe())
+        errors = [with_context(name, text) for name in complete for text in health.get(name, [])]
+        # Members that are not in the run, or have failed in it, may be down.
+        if not health or time.monotonic() > began + (QUORUM_TIMEOUT_SECONDS if errors else RETRY_SECONDS):
+            return health, errors
+        time.sleep(0.5)
+
+
+def _is_fully_in_run(deployment, playing):
+    return {member["host"] for kind in ("nodes", "sentinels") for member in deployment[kind]} <= set(playing)
+
+
+def _find_failures(connections):
+    return [
+        (connection, why)
+        for connection, why in ((connection, _try_connection(connection)) for connection in connections)
+        if why
+    ]
+
+
+def _try_connection(connection):
+    """Return the error of a connection attempt, or "" on success."""
+    client = redis_server.Client(
+        connection["address"],
+        int(connection["port"]),
+        username=connection["user"] or None,
+        password=connection["password"] or None,
+        connect_seconds=redis_topology.TIMEOUT,
+        seconds=redis_topology.TIMEOUT,
+    )
+    try:
+        for words in connection["words"]:
+            client.execute_command(*words)
+    except ERRORS as error:
+        return "" if redis_server.is_logged_in_error(error) else str(error) or type(error).__name__
+    finally:
+        client.close()
+    return ""

@@ -1,0 +1,47 @@
+"""Check that the other members' TLS ports are reachable before replication switches to them. Read-only."""
+
+import socket
+from concurrent.futures import ThreadPoolExecutor
+
+from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
+
+# The connection timeout, long enough for a busy host on the same network.
+CONNECT_TIMEOUT_SECONDS = 3
+
+
+def check_tls_ports(want: Want, have: Have) -> list[str]:
+    """If replication is about to switch to TLS, return an error for each member whose TLS port is blocked.
+
+    A refused connection is acceptable, because this run opens the port. A timeout indicates a firewall.
+    """
+    running, deployment = have["running"] or {}, want["deployment"]
+    if redis_tls.detect_level(running) != "both" or str(want["port"]) != running["tls-port"]:
+        return []
+    others = [node for node in deployment["nodes"] if "other" in node] if deployment else []
+    with ThreadPoolExecutor(max_workers=16) as pool:
+        found = pool.map(_is_tls_port_blocked, others)
+        return [_format_error(node) for node, closed in zip(others, found) if closed]
+
+
+def _is_tls_port_blocked(node):
+    address, port = node["other"].rsplit(" ", 1)
+    return not _is_unfiltered(node["address"], node["port"]) and _is_unfiltered(address, port)
+
+
+def _is_unfiltered(address, port):
+    try:
+        socket.create_connection((address, int(port)), timeout=CONNECT_TIMEOUT_SECONDS).close()
+    except ConnectionRefusedError:
+        pass
+    except OSError:
+        return False
+    return True
+
+
+def _format_error(node):
+    return (
+        f"[TLS_PORT_UNREACHABLE] redis_tls: {node['address']} port {node['port']} is unreachable from this host, "
+        "although its plaintext port is reachable. Open it in the firewall between the deployment's hosts, or change "
+        "redis_tls_port"
+    )

@@ -1,0 +1,35 @@
+"""Reject settings with which a Sentinel cannot run. Pure."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Want
+
+
+def validate_settings(want: Want, have: Have) -> None:
+    """Raise Refused for the first unsupported setting."""
+    for variable, password in [
+        ("redis_sentinel_password", want["password"]),
+        *[(f"redis_password of {each['name']}", each["auth_pass"]) for each in want["deployments"]],
+    ]:
+        if not conf.is_safe_unquoted(password):
+            raise Refused(
+                f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {variable} is empty or contains whitespace or quotes. "
+                "Sentinel writes it to sentinel.conf unquoted and would fail to restart. Choose another password."
+            )
+    version, own = have["running_version"] or have["version"], conf.parse_config(want["conf"]["content"])["own"]
+    if not conf.supports_live_config(version) and "yes" in (
+        own.get("resolve-hostnames"),
+        own.get("announce-hostnames"),
+    ):
+        raise Refused(
+            f"[SENTINEL_HOSTNAMES_UNSUPPORTED] Sentinel {version} does not support host names. Set redis_address to "
+            "IP addresses, or install Redis 6.2 or later."
+        )
+    if conf.logs_passwords(version) and not have["first"] and not conf.get_log_file(want["conf"]["content"]):
+        for each in want["deployments"]:
+            known = have["monitors"].get(each["name"], {}).get("auth-pass")
+            if known != each["auth_pass"] and each["name"] not in have["blocked"]:
+                raise Refused(
+                    f"[SENTINEL_LOG_FILE_REQUIRED] Sentinel {version} logs the redis_password of {each['name']} when "
+                    "it is set, and it cannot be masked in the journal. Set redis_sentinel_log_file to a file path."
+                )

@@ -1,0 +1,55 @@
+"""Build ACL SETUSER rules for access to the key families of a cache."""
+
+from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
+from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
+
+# The ACL category of each type. A family of type `any` gets all of these instead of @read, because @read includes SCAN,
+# which reveals every key name.
+TYPES = {
+    "string": "@string",
+    "hash": "@hash",
+    "list": "@list",
+    "set": "@set",
+    "zset": "@sortedset",
+    "stream": "@stream",
+}
+# Commands for keys of any type. HEALTH then removes dangerous commands such as SORT and RESTORE, and restores INFO for
+# health checks.
+KEYS = "+del +unlink +exists +touch +type +ttl +pttl +expire +expireat +pexpire +pexpireat +persist"
+CONNECTION = "+@connection +@transaction"
+HEALTH = "-@dangerous +info"
+WARMING = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire +evalsha +script|load"
+
+
+def build_key_rules(families):
+    """Return the ACL key patterns for {name: family}."""
+    return [f"~{key}" for key in sorted({Pattern(family["key"]).matcher({})[0] for family in families.values()})]
+
+
+def build_application_rules(declared, divided):
+    """Return the minimal ACL rules for an application that uses the cache, or "" without key families.
+
+    `declared` is cache_families. `divided` is true in Redis Cluster.
+    """
+    families = {} if declared is None else cache_policy.resolve_families(declared)
+    family_types = {family["type"] for family in families.values()}
+    types = sorted(f"+{name}" for kind, name in TYPES.items() if family_types & {kind, "any"})
+    rules = [
+        *build_key_rules(families),
+        CONNECTION,
+        KEYS,
+        *types,
+        HEALTH,
+        *([redis_commands.CLIENTS_OF_CLUSTER] if divided else []),
+    ]
+    return " ".join(rules) if families else ""
+
+
+def build_warming_rules(declared, divided):
+    """Return the ACL rules of the user that warms the cache, or "" if no family is warmed.
+
+    `declared` is cache_families. `divided` is true in Redis Cluster, where the user must also read the slot map.
+    """
+    patterns = build_key_rules(cache_policy.select_warmed(cache_policy.resolve_families(declared))) if declared else []
+    return " ".join([*patterns, WARMING, *(["+cluster|nodes"] if divided else [])]) if patterns else ""

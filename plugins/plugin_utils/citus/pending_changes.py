@@ -1,0 +1,73 @@
+"""Decide from its observed state whether a Citus node needs changes. Pure."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+
+
+def find_hold_mismatches(installed, names, hold):
+    """Return the packages in `names` whose APT hold state differs from `hold`."""
+    return [name for name, each in installed.items() if name in names and each["hold"] != hold]
+
+
+def has_package_drift(installed, apt):
+    """Whether a package is missing or has the wrong hold state. `apt` is {packages, held, hold}."""
+    missing = any(name not in installed for name in apt["packages"])
+    return missing or bool(find_hold_mismatches(installed, apt["held"], apt["hold"]))
+
+
+def has_database_drift(database, role, observers):
+    """Whether the database, its owner, its extension or a monitoring role needs to be created or changed."""
+    if any(name not in database.get("observers", []) for name in observers):
+        return True
+    owner, found = database["owner"], database["role"]
+    is_configured = database["exists"] and owner == role and found and found["whole"]
+    return not (is_configured and database["extensions"].get("citus", {}).get("has"))
+
+
+def needs_changes(observed, args):
+    """Whether the node needs changes. For the coordinator, this includes cluster-wide changes.
+
+    `args` is {state, start_file, apt, role, observers, backup}. `backup` is the prefix of the backup units to remove if
+    backups are disabled, otherwise ''.
+    """
+    node = observed["node"]
+    if args["state"] == "absent":
+        differs = args["start_file"] in node["facts"]["files"]
+    else:
+        differs = (
+            node["differs"]
+            or node["tls"]["why"] != ""
+            or has_package_drift(node["facts"]["packages"], args["apt"])
+            or has_database_drift(node["database"], args["role"], args["observers"])
+        )
+    return (
+        differs
+        or any(observed.get(part, {}).get("differs", False) for part in ("cluster", "tables", "node_backup"))
+        or bool(_list_health_problems(observed))
+        or (bool(args["backup"]) and has_backup_units(node, args["backup"]))
+    )
+
+
+def choose_health_check_host(nodes, hosts):
+    """Return the host that checks the cluster's health: the coordinator, or else the first worker among `hosts`."""
+    return next((node["host"] for node in nodes if node["state"] == "present" and node["host"] in hosts), "")
+
+
+def has_lasting_problem(observed):
+    """Whether results of the observe module contain a problem that a run would not repair."""
+    repairable = {"CITUS_NODE_INACTIVE", "CITUS_METADATA_NOT_SYNCED"}
+    nodes = [result["node"] for result in observed if "node" in result]
+    if any(
+        node["differs"] or node["tls"]["why"] or not node["database"].get("extensions", {}).get("citus", {}).get("has")
+        for node in nodes
+    ):
+        repairable |= {"CITUS_NODE_UNREACHABLE", "CITUS_NODE_READ_ONLY"}
+    return any(code_of(text) not in repairable for result in observed for text in _list_health_problems(result))
+
+
+def _list_health_problems(observed):
+    return [text for part in ("cluster", "citus_health") for text in observed.get(part, {}).get("health", [])]
+
+
+def has_backup_units(node, unit):
+    """Whether an observed node has backup units with this prefix."""
+    return any(f"{unit}@" in path for path in node["facts"].get("programs", []))

@@ -1,0 +1,176 @@
+"""Read and validate externally issued server certificates.
+
+They are stored in the CA directory as `issued/<inventory name>.crt` and `.key`. Cistern cannot renew them.
+"""
+
+import contextlib
+import datetime
+import ipaddress
+import pathlib
+
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
+
+DIRECTORY = "issued"
+
+
+def read_certificate(directory, host):
+    """Return a host's PEM certificate with its intermediate certificates, or "" if it has none."""
+    path = _build_path(directory, host, "crt")
+    return certificates.read_text_file(path) if host and path.is_file() else ""
+
+
+def parse_common_name(text):
+    """Return the common name of a PEM certificate, or "" if it has none."""
+    from cryptography import x509
+
+    names = x509.load_pem_x509_certificate(text.encode()).subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
+    return str(names[0].value) if names else ""
+
+
+def find_certificate_errors(directory, host, address, role, values, is_shown=False):
+    """Yield the errors in a host's externally issued certificate and in its CA.
+
+    `directory` is the CA directory, `address` is where clients connect, `role` is "redis" or "citus", and `values` are
+    the host's variables. `is_shown` is true if the server also presents the certificate to its peers as a client.
+    """
+    given = {name: str(values.get(f"{role}_ca_{name}") or "") for name in ("passphrase", "certificate", "key")}
+    ca_errors = [*certificates.find_ca_errors(directory, f"{role}_ca_dir", **given)]
+    yield from ca_errors
+    paths = [_build_path(directory, host, kind) for kind in ("crt", "key")]
+    for path in certificates.find_misnamed_files(_build_path(directory, host, kind) for kind in ("pem", "cer", "cert")):
+        if path.is_file():
+            remedy = f"Rename it to {paths[0].name}, and its key to {paths[1].name}"
+            yield f"[TLS_FILE_MISNAMED] {role}_ca_dir: {path} is ignored because of its name. {remedy}"
+            return
+    existing = [path for path in paths if path.is_file()]
+    if ca_errors or not existing:
+        return
+    missing = [path for path in paths if path not in existing]
+    if missing:
+        yield (
+            f"[TLS_KEY_PAIR_INCOMPLETE] {role}_ca_dir: {missing[0]} is missing, but {existing[0].name} exists. "
+            "Provide both files or neither"
+        )
+        return
+    source = f"{role}_ca_certificate" if given["certificate"] else pathlib.Path(directory, "ca.crt")
+    for text in _check_certificate(
+        certificates.read_signing_ca(directory, given["certificate"]), source, paths, address, role, is_shown
+    ):
+        yield with_prefix(f"{role}_ca_dir: {paths[0]}", text)
+
+
+def find_unused_certificates(directory, hosts, role):
+    """Yield a warning if some certificates match no host while some of the CA's `hosts` have no certificate."""
+    names = {path.stem for path in pathlib.Path(directory, DIRECTORY).glob("*.crt")}
+    unmatched, without = sorted(names - {*hosts}), [host for host in hosts if host not in names]
+    if unmatched and without:
+        yield (
+            f"[TLS_CERT_UNUSED] {role}_ca_dir: no inventory host matches "
+            f"{', '.join(f'{name}.crt' for name in unmatched)} in {directory}/{DIRECTORY}. "
+            f"Name a certificate for {' or '.join(without)} after its host, such as {without[0]}.crt"
+        )
+
+
+def _build_path(directory, host, kind):
+    return pathlib.Path(directory, DIRECTORY, f"{host}.{kind}")
+
+
+def _check_certificate(authorities, source, pair, address, role, is_shown):
+    # The import takes 30 ms, so do it only if there are external certificates.
+    from cryptography import x509
+    from cryptography.hazmat.primitives import serialization
+
+    path, key_path = pair
+    if not authorities:
+        yield f"[TLS_CA_MISSING] has no CA certificate. Put the certificate of its CA in {source}"
+        return
+    try:
+        leaf, *intermediates = x509.load_pem_x509_certificates(path.read_bytes())
+        trusted = x509.load_pem_x509_certificates(authorities.encode())
+        key_text = key_path.read_bytes()
+        encrypted = key_text.startswith(certificates.VAULT_HEADER)
+        key = None if encrypted else serialization.load_pem_private_key(key_text, None)
+    except (ValueError, TypeError):
+        leaf = None
+    # cryptography can load the first certificate although a later one is corrupt, but a server rejects the file.
+    if not leaf or not certificates.is_valid_pem_file(path):
+        yield (
+            "[TLS_CERT_UNREADABLE] or its key cannot be read. Provide a PEM certificate and a PEM key "
+            "without a passphrase"
+        )
+        return
+    if key and key.public_key() != leaf.public_key():
+        yield f"[TLS_CERT_KEY_MISMATCH] does not match {key_path.name}. Provide a matching certificate and key"
+    if certificates.has_private_key(path):
+        yield (
+            f"[TLS_CERT_CONTAINS_KEY] contains a private key, which would be world-readable. Move it to {key_path.name}"
+        )
+    if leaf.not_valid_before_utc > datetime.datetime.now(datetime.timezone.utc):
+        yield f"[TLS_CERT_NOT_YET_VALID] is not valid before {leaf.not_valid_before_utc:%Y-%m-%d}. Use a valid one"
+    if leaf.not_valid_after_utc < datetime.datetime.now(datetime.timezone.utc):
+        yield f"[TLS_CERT_EXPIRED] expired on {leaf.not_valid_after_utc:%Y-%m-%d}. Renew it"
+    if not _is_trusted_chain([leaf, *intermediates], trusted):
+        yield (
+            f"[TLS_CERT_UNTRUSTED] does not chain to {source}. Append the intermediate certificates, "
+            "or provide the correct CA"
+        )
+    if not _matches_address(leaf, address):
+        yield (
+            f"[TLS_CERT_NAME_MISMATCH] is not valid for {address}, where clients connect ({role}_address). "
+            "Reissue it with this subject alternative name"
+        )
+    if not _has_extended_usage(leaf, "SERVER_AUTH"):
+        yield (
+            "[TLS_CERT_NO_SERVER_AUTH] cannot be used by a server. Reissue it with the extended key usage serverAuth"
+        )
+    elif is_shown and not _has_extended_usage(leaf, "CLIENT_AUTH"):
+        yield (
+            "[TLS_CERT_NO_CLIENT_AUTH] cannot be used by a client, but nodes present it to each other. "
+            "Reissue it with the extended key usage clientAuth as well"
+        )
+
+
+def _is_trusted_chain(chain, trusted):
+    """Whether the first certificate of `chain` leads to a trusted CA, directly or through the following ones."""
+    for number, one in enumerate(chain):
+        if any(_is_issued_by(one, authority) for authority in trusted):
+            return True
+        if not _is_issued_by(one, *chain[number + 1 : number + 2]):
+            return False
+    return False
+
+
+def _is_issued_by(one, authority=None):
+    from cryptography.exceptions import InvalidSignature
+
+    try:
+        one.verify_directly_issued_by(authority)
+    except (ValueError, TypeError, InvalidSignature):
+        return False
+    return True
+
+
+def _matches_address(own, address):
+    """Whether the certificate's subject alternative names match an IP address or host name."""
+    from cryptography import x509
+
+    try:
+        names = own.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
+    except x509.ExtensionNotFound:
+        return False
+    with contextlib.suppress(ValueError):
+        return ipaddress.ip_address(address) in names.get_values_for_type(x509.IPAddress)
+    domain = f"*.{address.partition('.')[2]}"
+    return bool({address.lower(), domain.lower()} & {name.lower() for name in names.get_values_for_type(x509.DNSName)})
+
+
+def _has_extended_usage(own, use):
+    """Whether a certificate allows an extended key usage: "SERVER_AUTH" or "CLIENT_AUTH"."""
+    from cryptography import x509
+
+    try:
+        uses = own.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
+    except x509.ExtensionNotFound:
+        return True
+    return getattr(x509.ExtendedKeyUsageOID, use) in uses

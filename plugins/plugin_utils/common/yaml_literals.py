@@ -1,0 +1,56 @@
+"""Detect inventory values that YAML reads differently than they look: 0770 becomes 504, and 22:30 becomes 1350."""
+
+import datetime
+import functools
+import re
+
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import position
+
+# Numbers that YAML reads as they look.
+DECIMAL_NUMBER = re.compile(r"[-+]?(0|[1-9][0-9]*)(\.[0-9]+)?")
+
+
+def find_yaml_misreadings(value):
+    """Yield an error for each number, date or key in a value that YAML has converted unexpectedly."""
+    if isinstance(value, dict):
+        for key, each in value.items():
+            if not isinstance(key, str):
+                yield (
+                    f"[VAR_YAML_KEY_NOT_STRING] YAML reads the key {key} as a boolean or number, as it does with on, "
+                    "no and 12. Quote the key"
+                )
+            for text in find_yaml_misreadings(each):
+                yield with_context(key, text)
+    elif isinstance(value, (list, tuple)):
+        for each in value:
+            yield from find_yaml_misreadings(each)
+    elif isinstance(value, datetime.date):
+        yield f"[VAR_YAML_UNQUOTED_DATE] YAML reads {get_source_text(value) or value} as a date. Quote the value"
+    elif isinstance(value, (int, float)) and not isinstance(value, bool):
+        written = get_source_text(value)
+        if written and not DECIMAL_NUMBER.fullmatch(written):
+            yield (
+                f"[VAR_YAML_AMBIGUOUS_NUMBER] YAML reads {written} as {value}. Use '{written}' in quotes, or {value}"
+            )
+
+
+def get_source_text(value):
+    """Return the source text of a number or date, or None if it is not a literal in a readable file."""
+    path, line, column = position(value)
+    if not path or not line or not column:
+        return None
+    lines = _read_lines(path)
+    text = lines[line - 1][column - 1 :] if line <= len(lines) else ""
+    # Templates and quoted strings do not match.
+    found = re.match(r"[-+.\w:]+", text)
+    return found.group(0).rstrip(":") if found else None
+
+
+@functools.cache
+def _read_lines(path):
+    try:
+        with open(path, encoding="utf-8") as file:
+            return file.read().splitlines()
+    except (OSError, UnicodeDecodeError):  # encrypted or deleted
+        return []

@@ -1,0 +1,46 @@
+"""Run all of the doctor's checks and sort their findings. Pure."""
+
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import SEVERITIES, Diagnosis, load_catalogue
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import (
+    access,
+    application,
+    database,
+    hosts,
+    members,
+    memory,
+    performance,
+    persistence,
+    replication,
+    sentinel,
+    services,
+    shards,
+)
+
+CHECKS = (
+    hosts,
+    services,
+    access,
+    replication,
+    sentinel,
+    members,
+    shards,
+    persistence,
+    memory,
+    performance,
+    application,
+    database,
+)
+
+
+def collect_findings(want, evidence):
+    """Return the findings, sorted by severity and then by host. See context.py for `want` and `evidence`."""
+    case, order = Diagnosis(want, evidence), list(evidence)
+    redundant = replication.find_redundant_hosts(case)
+    findings = [
+        each._replace(severity="warning")
+        if each.host in redundant and load_catalogue()[each.id].get("warning_on_replica")
+        else each
+        for module in CHECKS
+        for each in module.check(case)
+    ]
+    return sorted(findings, key=lambda each: (SEVERITIES.index(each.severity), order.index(each.host)))

@@ -1,0 +1,92 @@
+"""redis.conf syntax: convert inventory values to arguments, and quote arguments for the server."""
+
+import re
+
+from ansible_collections.cistern.core.plugins.module_utils.redis.conf import SPACES, split_arguments
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import describe_type
+
+UNITS = {"": 1, "b": 1, "k": 1000, "kb": 1024, "m": 1000**2, "mb": 1024**2, "g": 1000**3, "gb": 1024**3}
+UNQUOTED_ARGUMENT = re.compile(r"[A-Za-z0-9_.:/*@%+=,~&|<>()\[\]!?{}$^;-]+")
+# The types with several arguments per line. ARGUMENTS_PER_GROUP has the group size for those that repeat a group.
+MULTI_ARGUMENT_TYPES = (
+    "flags",
+    "addresses",
+    "percents",
+    "numbers",
+    "endpoint",
+    "user",
+    "module",
+    "rename",
+    "save",
+    "output_limits",
+)
+ARGUMENTS_PER_GROUP = {"save": 2, "output_limits": 4}
+
+
+def size_in_bytes(size: str | int) -> int:
+    """Convert a size to bytes as Redis does: 1k is 1000 and 1kb is 1024. Raises ValueError if it is invalid."""
+    found = re.fullmatch(r"([0-9]{1,20})([a-z]{0,2})", str(size).lower(), re.ASCII)
+    if isinstance(size, bool) or not found or found[2] not in UNITS:
+        raise ValueError(f"[VAR_INVALID_SIZE] must be a size such as 256mb, not {size!r}")
+    return int(found[1]) * UNITS[found[2]]
+
+
+def quote(argument: str) -> str:
+    """Return an argument for redis.conf, quoted and escaped only if necessary."""
+    if UNQUOTED_ARGUMENT.fullmatch(argument):
+        return argument
+    out = []
+    for char in argument:
+        if char in '"\\':
+            out.append("\\" + char)
+        elif char < " " or char == "\x7f":
+            out.append(f"\\x{ord(char):02x}")
+        elif "\udc80" <= char <= "\udcff":  # a non-UTF-8 byte, preserved by split_arguments
+            out.append(f"\\x{ord(char) - 0xDC00:02x}")
+        else:
+            out.append(char)
+    return '"' + "".join(out) + '"'
+
+
+def format_scalar(value: object) -> str:
+    """Return a scalar as a redis.conf argument. Raises ValueError for other types and for line breaks."""
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    if isinstance(value, (str, int, float)):
+        text = str(value)
+        if re.search(r"[\n\r\0]", text):
+            raise ValueError("[VAR_LINE_BREAK] must be one line, without line breaks and NUL")
+        return text
+    raise ValueError(f"[VAR_NOT_SCALAR] must be a string, number or boolean, not {describe_type(value)}")
+
+
+def _parse_arguments(item: object) -> list[str]:
+    """Return one line's arguments. A string is split as the server does, and a list is used unchanged."""
+    if isinstance(item, (list, tuple)):
+        return [format_scalar(part) for part in item]
+    text = format_scalar(item)
+    return split_arguments(text) if text.strip(SPACES) else [text]
+
+
+def split_into_lines(value: object, spec: dict) -> list[list[str]]:
+    """Return the arguments of each line that a value produces. Raises ValueError if its structure is invalid."""
+    kind, many, listed = spec["type"], spec.get("many"), isinstance(value, (list, tuple))
+    items: list = list(value) if isinstance(value, (list, tuple)) else [value]
+    if kind not in MULTI_ARGUMENT_TYPES:
+        if listed and not many:
+            raise ValueError("[REDIS_DIRECTIVE_NOT_REPEATABLE] takes one value, not a list")
+        return [[format_scalar(item)] for item in items]
+    if not many:
+        return [_parse_arguments(value)]
+    if kind == "save" and listed and not value:
+        return [[""]]
+    out = []
+    for line in [_parse_arguments(item) for item in items]:
+        size = ARGUMENTS_PER_GROUP.get(kind)
+        # Redis 6 reads only one group per line.
+        out += (
+            [line[index : index + size] for index in range(0, len(line), size)]
+            if size and len(line) % size == 0
+            else [line]
+        )
+    return out

@@ -1,0 +1,86 @@
+"""Select the hosts that the Redis role continues with after all hosts have been observed.
+
+All hosts of a deployment continue together, because a restart depends on the health of each. So do the hosts of a
+machine, because one of them installs the packages for all. A host without an observation continues too, and its error
+is reported later.
+"""
+
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+
+# How long a problem may last before it fails the run. Sentinel needs up to 20 seconds to demote a previous primary.
+SECONDS_AFTER_CHANGE, SECONDS_UNCHANGED = 30, 10
+
+
+def select_hosts_to_change(instances, deployments, observed, clusters=()):
+    """Return {instances, sentinels, reached, clusters}.
+
+    `instances` and `sentinels` list the hosts that need changes, and `reached` those that responded. `observed` is
+    {host: result of the observe module} for this run. `deployments` is as redis_check returns it. `clusters` names the
+    clusters whose topology differs from the inventory, and is returned unchanged.
+    """
+    differ = {each.name for each in instances if _needs_changes(observed.get(each.name), "instance")}
+    differ |= {each.name for each in instances if each.values.get("redis_deployment") in clusters}
+    differ = _add_related_hosts(instances, differ)
+    changing = {each.values.get("redis_deployment") for each in instances if each.name in differ}
+    sentinels_of = {
+        name: {each["host"] for each in one["sentinels"]} & set(observed) for name, one in deployments.items()
+    }
+    changing_sentinels = {
+        each for hosts in sentinels_of.values() for each in hosts if _needs_changes(observed[each], "sentinel")
+    }
+    changing_sentinels |= {each for name in changing & set(sentinels_of) for each in sentinels_of[name]}
+    reached = [name for name, found in observed.items() if "facts" in (found or {})]
+    return {
+        "instances": sorted(differ),
+        "sentinels": sorted(changing_sentinels),
+        "reached": reached,
+        "clusters": [*clusters],
+    }
+
+
+def select_verifiers(deployments, observed, changing, applies):
+    """Return {host: timeout in seconds} for the hosts that check availability at the end of the run.
+
+    `changing` is the result of select_hosts_to_change(). If the run applies no changes (check mode, tags), a deployment
+    is checked only if it is unavailable and no pending change could repair it.
+    """
+    verifiers = {}
+    for name, deployment in deployments.items():
+        members, sentinels = ({node["host"] for node in deployment[kind]} for kind in ("nodes", "sentinels"))
+        results = {host: result for host, result in observed.items() if host in members | sentinels}
+        is_linked = modes.get_deployment_mode(deployment).linked
+        instances = {
+            host: each["instance"] for host, each in results.items() if host in members and "instance" in (each or {})
+        }
+        is_unavailable = any(each.get("unavailable") for each in instances.values())
+        may_recover = (
+            name in changing["clusters"]
+            or any(each.get("may_recover", True) for each in instances.values())
+            or any(
+                (each or {}).get("due", {}).get(part) for each in results.values() for part in ("sentinel", "firewall")
+            )
+        )
+        changes = members & set(changing["instances"]) or sentinels & set(changing["sentinels"])
+        if (applies and changes) or (is_unavailable and not may_recover):
+            hosts = list(instances)[-1:] if is_linked and not is_unavailable else list(instances)
+            seconds = SECONDS_UNCHANGED if is_unavailable and not may_recover else SECONDS_AFTER_CHANGE
+            verifiers.update(dict.fromkeys(hosts, seconds))
+    return verifiers
+
+
+def _needs_changes(found, part):
+    return (found or {}).get("due", {}).get(part, True)
+
+
+def _add_related_hosts(instances, differ):
+    """Return the hosts in `differ`, and all hosts that transitively share a deployment or a machine with them."""
+    found = set(differ)
+    while True:
+        machines = {each.machine for each in instances if each.name in found}
+        names = {each.values.get("redis_deployment") for each in instances if each.name in found}
+        more = {
+            each.name for each in instances if each.machine in machines or each.values.get("redis_deployment") in names
+        }
+        if more <= found:
+            return found
+        found |= more

@@ -1,0 +1,243 @@
+---
+# Mutants that may survive tests/mutation/run.py, because they do not change observable behaviour or only tests with a real server detect them.
+# An entry matches by file, by the exact text of the source line, and by the description of the mutation.
+- file: plugins/module_utils/cache/key_patterns.py
+  line: return self.names[(found.lastindex or 1) - 1] if found else None
+  mutation: 1 -> 2
+  reason: Every family is a regex group, so lastindex is always set and the fallback is unused. Tests cover the subtraction.
+- file: plugins/module_utils/citus/nodes/plan.py
+  line: '"local": {"name": "", "ok": True, "message": "", "extension": "", "wal_level": "logical"},'
+  mutation: True -> False
+  reason: Only shard moves use the loopback connection, and a new cluster has no shards to move.
+- file: plugins/module_utils/citus/nodes/plan.py
+  line: '"uneven": 0,'
+  mutation: 0 -> 1
+  reason: A new cluster has no shards, so it is never rebalanced.
+- file: plugins/module_utils/citus/nodes/plan.py
+  line: 'nodes[endpoint_of(node)] = {"group": None, "active": True, "synced": True, "takes": node["shards"]}'
+  mutation: True -> False
+  reason: The diff does not show `synced`. A test covers `active`.
+- file: plugins/module_utils/citus/nodes/plan.py
+  line: 'nodes[endpoint_of(want["coordinator"])] = {"group": 0, "active": True, "synced": True, "takes": takes}'
+  mutation: True -> False
+  reason: The diff does not show `synced`. A test covers `active`.
+- file: plugins/module_utils/citus/nodes/plan.py
+  line: return []
+  mutation: return None
+  reason: Callers only test the result for truth. Test cases cover the other identical lines.
+- file: plugins/module_utils/citus/server/settings.py
+  line: '"work_mem": _size(min(64, max(4, total // 4 // max(1, clients // 4)))),'
+  mutation: 1 -> 2
+  reason: A node allows at least 171 connections, so the lower bound is never used.
+- file: plugins/module_utils/citus/server/settings.py
+  line: LEAST_POOL, MOST_INTERNAL = 20, 1000
+  mutation: 1000 -> 1001
+  reason: Integer division by 8, 16, 32 and so on gives the same result for both values.
+- file: plugins/module_utils/citus/server/settings.py
+  line: return minor >= PLUGIN_LIST_SINCE[major] if major in PLUGIN_LIST_SINCE else major > max(PLUGIN_LIST_SINCE)
+  mutation: '> -> >='
+  reason: The largest version is in the mapping, so it never reaches this comparison.
+- file: plugins/module_utils/citus/tables/plan.py
+  line: 'if same and head != groups[name]["head"] and other > name:'
+  mutation: '> -> >='
+  reason: The first table of another group is never the table itself.
+- file: plugins/module_utils/host/claims/unit_conflicts.py
+  line: return ""
+  mutation: return None
+  reason: Callers only test the result for truth.
+- file: plugins/module_utils/host/endpoint.py
+  line: 'tls: bool = False'
+  mutation: False -> True
+  reason: No code reads this default.
+- file: plugins/module_utils/host/spelling.py
+  line: found = difflib.get_close_matches(str(name), list(names), 1, alike)
+  mutation: 1 -> 2
+  reason: Only the first match is used.
+- file: plugins/module_utils/redis/conf.py
+  line: words = line.split(None, 1)
+  mutation: 1 -> 2
+  reason: Only the first word is used.
+- file: plugins/module_utils/redis/conf.py
+  line: yield line.split(None, 1)[0].lower(), None, line
+  mutation: 1 -> 2
+  reason: Only the first word is used.
+- file: plugins/module_utils/redis/instance/plan.py
+  line: used = max(have["databases"], default=-1) + 1
+  mutation: 1 -> 2
+  reason: If no database is in use, any `databases` value is large enough. A test case covers the addition.
+- file: plugins/module_utils/redis/instance/replication.py
+  line: 'if state is None or seen is None:'
+  mutation: or -> and
+  reason: Both values are always set for a running instance of a deployment.
+- file: plugins/module_utils/redis/sentinel/conf.py
+  line: return not version or [int(part) for part in version.split(".")[:2]] >= first_version
+  mutation: 2 -> 3
+  reason: A third version component does not change the comparison.
+- file: plugins/module_utils/redis/switchover/plan.py
+  line: return [int(part) for part in version.split(".")[:2]] >= [6, 2]
+  mutation: 2 -> 3
+  reason: A third version component does not change the comparison. A test case covers 6.2.
+- file: plugins/module_utils/redis/topology.py
+  line: TIMEOUT = 2
+  mutation: 2 -> 3
+  reason: The exact timeout is arbitrary.
+- file: plugins/module_utils/redis/topology.py
+  line: 'if decision.settled or time.monotonic() > until:'
+  mutation: '> -> >='
+  reason: The clock is practically never equal to the deadline.
+- file: plugins/module_utils/redis/topology.py
+  line: 'if time.monotonic() > until:'
+  mutation: '> -> >='
+  reason: The clock is practically never equal to the deadline.
+- file: plugins/module_utils/redis/topology.py
+  line: 'with ThreadPoolExecutor(max_workers=16) as pool:'
+  mutation: 16 -> 17
+  reason: The number of threads does not affect the result.
+- file: plugins/module_utils/units/plan.py
+  line: 'or _newer(reloads, have, max(is_now["since"], is_now.get("reloaded", 0)))'
+  mutation: 0 -> 1
+  reason: A running unit always started later than one second after the epoch.
+- file: plugins/plugin_utils/cache/advice.py
+  line: buffers = facts["clients_memory"] or 0
+  mutation: 0 -> 1
+  reason: One byte is far below the 10 MiB threshold for client buffers.
+- file: plugins/plugin_utils/cache/advice.py
+  line: ratio, used, rss = float(facts["fragmentation"] or 0), facts["used_memory"], facts["rss"]
+  mutation: 0 -> 1
+  reason: Neither value produces a finding, and a missing ratio is never displayed.
+- file: plugins/plugin_utils/cache/formatting.py
+  line: return f"{min(percent, 99.9) if part < whole else percent:.{0 if percent in (0, 100) else 1}f} %"
+  mutation: < -> <=
+  reason: If part equals whole, no decimals are shown, and 99.9 rounds to 100.
+- file: plugins/plugin_utils/cache/report_html.py
+  line: autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
+  mutation: True -> False
+  reason: trim_blocks and lstrip_blocks only affect whitespace between tags. The test with malicious keys covers autoescape.
+- file: plugins/plugin_utils/cache/report_html.py
+  line: most = max(each["keys"] for each in bars) or 1
+  mutation: 1 -> 2
+  reason: If no bar has keys, all heights are 0.
+- file: plugins/plugin_utils/cache/report_html.py
+  line: whole = database["bytes"] or 1
+  mutation: 1 -> 2
+  reason: If the total is 0 bytes, every part is 0 too.
+- file: plugins/plugin_utils/cache/warming.py
+  line: memory, rate = host.values.get("cache_warm_maxmemory_ratio", 0.9), integer(host.values.get("cache_warm_rate"), 0)
+  mutation: 0 -> 1
+  reason: This is the fallback for an unset rate, and only negative rates are errors.
+- file: plugins/plugin_utils/cache/warming.py
+  line: rate, every = integer(host.values.get("cache_metrics_rate"), 1), host.values.get("cache_metrics_interval", "1s")
+  mutation: 1 -> 2
+  reason: This is the fallback for an unset rate, and only rates below 1 are errors.
+- file: plugins/plugin_utils/citus/inventory.py
+  line: 'if len(nodes) > 1:'
+  mutation: '> -> >='
+  reason: A single node cannot conflict with another node on its machine.
+- file: plugins/plugin_utils/citus/inventory.py
+  line: return [int(part) for part in version.split(".")[:2]]
+  mutation: 2 -> 3
+  reason: The value is compared with a two-part version, so a third component has no effect.
+- file: plugins/plugin_utils/common/evaluation.py
+  line: return "".join(piece for pair in zip(literals, [*values, ""], strict=True) for piece in pair)
+  mutation: True -> False
+  reason: A split always yields one more literal than names, so the lengths are equal.
+- file: plugins/plugin_utils/doctor/findings/application.py
+  line: 'slow = {end: each["ms"] for end, each in ends.items() if each.get("ms", 0) >= case.limits["connect_ms"]}'
+  mutation: 0 -> 1
+  reason: For an endpoint without a measurement, both fallbacks are below the limit.
+- file: plugins/plugin_utils/doctor/findings/database.py
+  line: left = (database.get("ends") or 0) - case.reported(host, "machine")["clock"]["now"]
+  mutation: 0 -> 1
+  reason: Without an expiry time, both fallbacks are decades in the past.
+- file: plugins/plugin_utils/doctor/findings/performance.py
+  line: mean = state["info"]["total_net_output_bytes"] / commands if commands else 0
+  mutation: 0 -> 1
+  reason: The mean is unused if there were no commands.
+- file: plugins/plugin_utils/doctor/findings/persistence.py
+  line: 'if info.get("latest_fork_usec", 0) > case.limits["fork_ms"] * 1000:'
+  mutation: 0 -> 1
+  reason: Both fallbacks are far below the fork time limit.
+- file: plugins/plugin_utils/doctor/findings/replication.py
+  line: behind = found.get(whom, {}).get("master_repl_offset", 0) - info.get("slave_repl_offset", 0)
+  mutation: 0 -> 1
+  reason: One byte is negligible compared with the replication lag limit.
+- file: plugins/plugin_utils/doctor/findings/replication.py
+  line: down = info.get("master_link_down_since_seconds", -1)
+  mutation: 1 -> 2
+  reason: Any negative value means unknown.
+- file: plugins/plugin_utils/doctor/variables.py
+  line: 'if integer(seconds, 1) < 1:'
+  mutation: 1 -> 2
+  reason: Type validation reports non-numeric values. A test covers the limit.
+- file: plugins/plugin_utils/doctor/variables.py
+  line: seconds = host.values.get("doctor_seconds", 1)
+  mutation: 1 -> 2
+  reason: Both defaults are valid.
+- file: plugins/plugin_utils/host/claims.py
+  line: '"port": integer(values["tls-port"], 0),'
+  mutation: 0 -> 1
+  reason: The previous line has already excluded non-numeric ports.
+- file: plugins/plugin_utils/host/names.py
+  line: return False
+  mutation: return None
+  reason: Callers only test the result for truth.
+- file: plugins/plugin_utils/monitoring/inventory.py
+  line: number = integer(host.get(variable, options), 1)
+  mutation: 1 -> 2
+  reason: This is the fallback for a non-numeric value, which type validation reports. Both are valid ports.
+- file: plugins/plugin_utils/redis/deployment_checks.py
+  line: return False
+  mutation: return None
+  reason: Callers only test the result for truth.
+- file: plugins/plugin_utils/redis/deployments.py
+  line: 'address, ports = name_key(instance.address()), [integer(plain, 0), integer(with_tls, 0)]'
+  mutation: 0 -> 1
+  reason: Non-numeric ports are rejected before endpoints are computed.
+- file: plugins/plugin_utils/redis/inventory.py
+  line: return redis_directives.size_in_bytes(instance.directives().get("maxmemory") or 0) >> 20
+  mutation: 0 -> 1
+  reason: One byte rounds down to 0 MiB.
+- file: plugins/plugin_utils/redis/replication_checks.py
+  line: if integer(_first(each.directives(), "replica-priority", "slave-priority"), 100) != 0
+  mutation: 100 -> 101
+  reason: The priority is only compared with 0.
+- file: plugins/plugin_utils/redis/replication_checks.py
+  line: return ""
+  mutation: return None
+  reason: Callers only test the result for truth.
+- file: plugins/plugin_utils/redis/rules.py
+  line: 'if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:'
+  mutation: 1 -> 2
+  reason: The minimum maxclients is enough for both one and two threads.
+- file: plugins/plugin_utils/redis/rules.py
+  line: port = _number(config, "tls-port") if tls else _number(config, "port", 6379)
+  mutation: 6379 -> 6380
+  reason: The port is only compared with 55535.
+- file: plugins/plugin_utils/redis/rules.py
+  line: threads, clients = _number(config, "io-threads", 1), _number(config, "maxclients", 10000)
+  mutation: 1 -> 2
+  reason: The minimum maxclients is enough for both one and two threads.
+- file: plugins/plugin_utils/redis/rules.py
+  line: threads, clients = _number(config, "io-threads", 1), _number(config, "maxclients", 10000)
+  mutation: 10000 -> 10001
+  reason: The maximum number of threads needs only 320 clients.
+- file: plugins/plugin_utils/redis/resource_conflicts.py
+  line: 'if own or type(one.value) is not type(other.value) or one.value != other.value:'
+  mutation: or -> and
+  reason: One variable of a host never reserves a resource twice, and a port never equals a path.
+- file: plugins/plugin_utils/redis/resource_conflicts.py
+  line: yield Claim(instance.name, where, written, integer(instance.get("redis_port", options), 0), addresses)
+  mutation: 0 -> 1
+  reason: Non-numeric ports are rejected, so the fallback does not matter.
+- file: plugins/plugin_utils/redis/resource_conflicts.py
+  line: yield Claim(instance.name, where, written, integer(instance.get("redis_sentinel_port", options), 0), addresses)
+  mutation: 0 -> 1
+  reason: Non-numeric ports are rejected, so the fallback does not matter.
+- file: plugins/plugin_utils/redis/values.py
+  line: 'seconds, changes = (_number(one, {"type": "int", "min": low}) for one, low in zip(line, (1, 0), strict=True))'
+  mutation: True -> False
+  reason: Lines without exactly two arguments have already been rejected.
+- file: plugins/plugin_utils/cache/data/baseline.yml
+  line: 'jitter: 10'
+  mutation: 10 -> 11
+  reason: The exact jitter is arbitrary. The cache warming tests check that jitter is applied.

@@ -1,0 +1,164 @@
+"""Backup units under systemd: manual runs, kills, storage faults and metrics."""
+
+import contextlib
+import json
+
+import faults
+import pytest
+from backups import parse_metrics
+from contents import fill_random
+from messages import Message
+from waiting import wait_for
+
+REPOSITORY = "/srv/vault/cache"
+# The child processes of a backup, as (program, pattern of its arguments).
+STAGES = (
+    ("restic", "unlock"),
+    ("redis-cli", "--rdb"),
+    ("restic", "[ ]backup"),
+    ("restic", "[ ]forget"),
+    ("restic", "[ ]snapshots"),
+)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def monitored(playbook, tmp_path_factory):
+    """Enable the metrics of cache1 for this file, and return the playbook options that do so."""
+    path = tmp_path_factory.mktemp("inventory") / "monitoring.yml"
+    groups = {"all": {"vars": {"cistern_monitoring": True}}, "monitoring": {"hosts": {"store1": None}}}
+    path.write_text(json.dumps(groups))
+    options = ["--inventory", str(path), "--limit", "cache1"]
+    playbook.run(options=options, name="redis_backup")
+    yield options
+    playbook.run(options=["--limit", "cache1"], name="redis_backup")
+
+
+def read_metrics(units, *names):
+    metrics = parse_metrics(units.sh(f"cat /var/lib/prometheus/node-exporter/{units.unit}.prom"), "cache")
+    return [metrics[name] for name in names]
+
+
+def test_playbook_creates_backup(cache, playbook, monitored):
+    fill_random(cache.instance.redis(), 3000)
+    snapshots = set(cache.snapshots())
+    run = playbook.run({"redis_backup_now": "cache"}, monitored, name="redis_backup")
+    assert run.steps("cache1") == [Message("BACKUP_CREATE", 3000, "cache1")]
+    assert run.changed == 1
+    assert len(set(cache.snapshots()) - snapshots) == 1
+    assert read_metrics(cache, "run_success", "keys") == [1, 3000]
+
+
+@contextlib.contextmanager
+def drop_in(units, suffix, text):
+    directory = f"/run/systemd/system/{units.unit}{suffix}.service.d"
+    units.sh(f"mkdir -p {directory}; printf '{text}' > {directory}/test.conf; systemctl daemon-reload")
+    try:
+        yield
+    finally:
+        units.sh(f"rm -r {directory}; systemctl daemon-reload")
+
+
+@pytest.fixture
+def killable(cache):
+    client = cache.instance.redis()
+    # Keep redis-cli running long enough to be killed.
+    client.config_set("repl-diskless-sync-delay", 1)
+    # In a container, systemd can miss the exit of a service's last process and wait for the stop timeout.
+    with drop_in(cache, "@take", "[Service]\\nTimeoutStopSec=1"):
+        yield
+    client.config_set("repl-diskless-sync-delay", 0)
+
+
+def test_cleanup_unit_runs_after_killed_backup(cache, killable):
+    for program, pattern in STAGES:
+        fill_random(cache.instance.redis(), 500)
+        cache.start_and_kill(program, pattern)
+        wait_for(lambda: cache.result("take") == "signal")
+        wait_for(lambda: cache.leftovers() == [], 60)
+        cache.wait_until_idle()
+
+
+def test_next_backup_cleans_up_after_power_loss(cache, store, killable):
+    # Freezing the SFTP server as soon as a lock is complete prevents restic from releasing it.
+    freeze = f"until ls {REPOSITORY}/locks | grep -qx '[0-9a-f]*'; do sleep .02; done; pkill -STOP -u vault sshd"
+    fill_random(cache.instance.redis(), 500)
+    with drop_in(cache, "-clean", "[Unit]\\nConditionPathExists=/nonexistent"):
+        cache.begin("take")
+        faults.run_on_host(store, f'timeout 120 sh -c "{freeze}"')
+        cache.sh(f"systemctl kill --signal=KILL {cache.unit}@take")
+        faults.run_on_host(store, "pkill -KILL -u vault sshd")
+        cache.wait_until_idle()
+        assert "copy" in cache.leftovers() and cache.list_repository_files("locks")
+    assert cache.run("take")["took"]
+    assert cache.leftovers() == []
+
+
+@contextlib.contextmanager
+def ssh_stopped(store):
+    faults.run_on_host(store, "systemctl stop ssh.socket ssh.service 2> /dev/null; true")
+    try:
+        yield
+    finally:
+        faults.run_on_host(store, "systemctl start ssh.service")
+
+
+@contextlib.contextmanager
+def disk_full(store):
+    with faults.small_disk(store, REPOSITORY, "64m"):
+        # Leave 16 blocks free. The type check protects the real disk.
+        size = "$(( ($(stat -f -c %a .) - 16) * $(stat -f -c %S .) ))"
+        faults.run_on_host(store, f"cd {REPOSITORY}; test $(stat -f -c %T .) = tmpfs && fallocate -l {size} filler")
+        yield
+
+
+@contextlib.contextmanager
+def repository_removed(store):
+    faults.run_on_host(store, f"mv {REPOSITORY} {REPOSITORY}.moved")
+    try:
+        yield
+    finally:
+        faults.run_on_host(store, f"test ! -e {REPOSITORY} && mv {REPOSITORY}.moved {REPOSITORY}")
+
+
+@pytest.mark.parametrize(
+    ("fault", "error", "reachable"),
+    [
+        (ssh_stopped, Message("BACKUP_REPOSITORY_UNREACHABLE", "Connection refused"), 0),
+        (disk_full, Message("BACKUP_SFTP_WRITE_FAILED"), 1),
+        (repository_removed, Message("BACKUP_REPOSITORY_MISSING"), 0),
+    ],
+)
+def test_reports_storage_fault_and_recovers(cache, store, fault, error, reachable):
+    if not cache.snapshots():
+        cache.run("take")
+    [keys] = read_metrics(cache, "keys")
+    fill_random(cache.instance.redis(), 600)
+    with fault(store):
+        assert cache.run("take", fails=True)["text"] == error
+        assert read_metrics(cache, "run_success", "repository_reachable", "keys") == [0, reachable, keys]
+        cache.wait_until_idle()
+    if fault is ssh_stopped:
+        cache.run("verify")
+        assert read_metrics(cache, "verify_success", "repository_reachable") == [1, 1]
+    assert cache.run("take")["took"]
+    assert read_metrics(cache, "run_success", "repository_reachable", "keys") == [1, 1, 600]
+    assert cache.leftovers() == []
+
+
+def test_refuses_to_fill_local_disk(cache):
+    client = cache.instance.redis()
+    syncs = client.info("stats")["sync_full"]
+    with faults.small_disk(cache.instance, cache.state, "200m"):
+        assert cache.run("take", fails=True)["text"] == Message("BACKUP_NO_SPACE", f"{cache.state}/copy")
+        assert client.info("stats")["sync_full"] == syncs
+        cache.wait_until_idle()
+
+
+def test_does_not_recreate_lost_repository(cache, store):
+    with repository_removed(store):
+        cache.sh(f"systemctl restart {cache.unit}-repository 2> /dev/null || true")
+        assert cache.sh(f"systemctl is-active {cache.unit}-repository || true") == "failed"
+        result = json.loads(cache.sh(f"cat {cache.state}/init.json"))
+        assert result["text"] == Message("BACKUP_REPOSITORY_LOST", REPOSITORY)
+        assert not faults.run_on_host(store, f"ls -d {REPOSITORY} 2> /dev/null || true")
+    cache.sh(f"systemctl restart {cache.unit}-repository")

@@ -1,0 +1,73 @@
+"""The restore playbooks: point-in-time recovery on Redis 8, and restores between Redis versions."""
+
+import time
+
+import faults
+from contents import contents, fill
+from messages import Message
+from waiting import wait_for
+
+
+def refill(units):
+    client = units.instance.redis()
+    client.flushall()
+    fill(client, 300)
+    return client
+
+
+def test_point_in_time_recovery_survives_crash(sessions, playbook):
+    client = refill(sessions)
+    client.bgrewriteaof()
+    wait_for(lambda: not client.info("persistence")["aof_rewrite_in_progress"])
+    # Redis records each second once, so the new file gets its first timestamp in the next second.
+    rewritten_at = client.time()[0]
+    wait_for(lambda: client.time()[0] > rewritten_at + 1)
+    client.set("before", 1)
+    expected, target = contents(client), client.time()[0]
+    wait_for(lambda: client.time()[0] > target + 1)
+    client.flushall()
+    client.set("after", 1)
+    assert sessions.run("take")["took"]
+
+    # Here and below, backups from earlier tests may have had more keys.
+    request = {"redis_restore": "sessions", "redis_restore_to": str(target), "cistern_confirm": "sessions"}
+    run = playbook.run(request, name="redis_restore")
+    assert Message("RESTORE_LOAD", time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(target))) in run.messages
+    assert contents(client) == expected
+    faults.kill(sessions.instance)
+    wait_for(lambda: not client.info("persistence")["loading"], 60)
+    assert contents(client) == expected
+    assert client.info("persistence")["aof_enabled"]
+
+
+def test_refuses_backup_from_newer_redis(cache, sessions, playbook):
+    client = refill(cache)
+    before = contents(client)
+    if not sessions.snapshots():
+        sessions.run("take")
+    request = {"redis_restore": "cache", "redis_restore_to": "latest", "redis_restore_source": "sessions"}
+    run = playbook.run({**request, "cistern_confirm": "cache"}, fails=True, name="redis_restore")
+    assert Message("BACKUP_RDB_VERSION_UNSUPPORTED") in run.messages
+    assert contents(client) == before
+    assert client.set("writable", 1)
+
+
+def test_refuses_invalid_request(playbook):
+    request = {"redis_restore": "cache", "redis_restore_to": "latest", "redis_restore_families": "-user_onlin"}
+    run = playbook.run(request, fails=True, name="redis_restore")
+    assert Message("RESTORE_UNKNOWN_FAMILY", "user_onlin", "user_online") in run.messages
+    assert run.changed == 0
+
+
+def test_drill_restores_only_into_designated_deployment(cache, sessions, playbook):
+    client = refill(cache)
+    expected = contents(client)
+    backup = cache.run("take")["snapshot"]["id"]
+    request = {"redis_restore_test": "sessions", "redis_restore_test_source": "cache", "cistern_confirm": "sessions"}
+    refused = playbook.run(request, name="redis_restore_test", fails=True)
+    assert Message("RESTORE_TARGET_NOT_DISPOSABLE", "sessions1") in refused.messages
+
+    run = playbook.run(request, ["--inventory", "tests/scenarios/backup/drill.yml"], name="redis_restore_test")
+    assert Message("RESTORE_TEST_SUCCEEDED", backup, len(expected), "sessions") in run.messages
+    assert contents(sessions.instance.redis()) == contents(client) == expected
+    assert client.set("writable", 1)

@@ -1,0 +1,68 @@
+"""The invalidation and report playbooks select the right deployment and server."""
+
+import json
+
+from messages import Message
+from waiting import wait_for
+
+EVENT = {"event": "message_sent", "user1": 7, "user2": 42}
+STALE_KEY = "unread_count:42"
+
+
+def test_invalidation_affects_only_the_named_deployment(cache, all_instances, playbook):
+    (primary, replica), media = cache, all_instances["media1"]
+    # media1 listens on loopback only.
+    for deployment, target, other in (("media", media, primary), ("cache", primary, media)):
+        for instance in (target, other):
+            instance.redis().mset({STALE_KEY: "x", "unread_count:7": "x"})
+        run = playbook.run({**EVENT, "cache_invalidate": deployment}, name="cache_invalidate")
+        assert run.steps(target.name) == [Message("CACHE_DELETE_KEYS", ["unread_count", 1, STALE_KEY, STALE_KEY])]
+        assert run.changed == 1 and run.steps(replica.name) == []
+        assert target.redis().keys() == ["unread_count:7"] and other.redis().dbsize() == 2
+
+
+def test_invalidation_fails_without_a_primary(cache, playbook):
+    primary, replica = cache
+    primary.redis().set(STALE_KEY, "x")
+    wait_for(lambda: replica.redis().exists(STALE_KEY), 120)
+    request = {**EVENT, "cache_invalidate": "cache"}
+    run = playbook.run(request, ["--limit", replica.name], fails=True, name="cache_invalidate")
+    assert Message("CACHE_NO_PRIMARY") in run.messages
+    assert replica.redis().exists(STALE_KEY)
+
+
+def run_report(playbook, instance, directory):
+    """Return the report of an instance's deployment. Require that the run changes nothing and leaks no password."""
+    name = instance.vars["redis_deployment"]
+    request = {"cache_report": name, "cache_report_dir": str(directory), "cache_report_sample_seconds": 1}
+    run = playbook.run({**request, "cache_report_rate": 40_000}, name="cache_report")
+    page, data = ((directory / f"{name}.{suffix}").read_text(encoding="utf-8") for suffix in ("html", "json"))
+    assert run.changed == 0
+    # JSON would escape the backslash in the password.
+    secret = instance.vars["redis_password"].partition("\\")[0]
+    for text in (run.output, page, data):
+        assert "message:0" in text and secret not in text
+    return json.loads(data)
+
+
+def test_report_scans_the_replica(cache, playbook, tmp_path):
+    primary, replica = cache
+    primary.redis().set("message:0", "x")
+    wait_for(lambda: replica.redis().keys() == ["message:0"], 120)
+    report = run_report(playbook, primary, tmp_path)
+    assert (report["walked"]["host"], report["walked"]["rate"], report["total"]["keys"]) == (replica.name, 40_000, 1)
+    assert set(report["instances"]) == {"cache1", "cache2"}
+
+
+def test_report_covers_every_database_on_redis_8(all_instances, playbook, tmp_path):
+    server = all_instances["media1"]
+    assert server.redis().info("server")["redis_version"].startswith("8.")
+    server.redis().mset({f"message:{number}": "x" for number in range(100)} | {"message:0": "x" * 1000})
+    server.redis(db=3).set("user_profile:1", "x", ex=1800)
+    report = run_report(playbook, server, tmp_path)
+    counts = {
+        each["db"]: {name: family["keys"] for name, family in each["families"].items() if family["keys"]}
+        for each in report["databases"]
+    }
+    assert counts == {0: {"message": 100}, 3: {"user_profile": 1}}
+    assert (report["walked"]["host"], report["walked"]["role"]) == ("media1", "primary")

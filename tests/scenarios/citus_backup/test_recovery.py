@@ -1,0 +1,66 @@
+"""Recovery from a lost worker, a lost coordinator and a configuration that does not start."""
+
+import re
+import subprocess
+import sys
+
+import chat_tables
+import faults
+import instances
+from messages import Message
+
+
+def reinstall(node, inventory):
+    """Replace a node's machine with a new one that has the same address and trusts the object store."""
+    path = node.vars["citus_backup"]["repository"]["storage-ca-file"]
+    certificate = faults.run_on_host(node, f"cat {path}")
+    # Shared SSH connections would otherwise outlive the machine.
+    faults.run_on_host(node, "pkill sshd")
+    faults.podman("rm", "--force", "--time", "0", node.vars["lab_container"])
+    subprocess.run([sys.executable, instances.ROOT / "lab/hosts.py", "up", "-i", inventory], check=True)
+    faults.run_on_host(node, f"echo '{certificate}' > {path}")
+
+
+def prepare_for_restore(playbook, refused):
+    """Rerun with the printed confirmation, and return the variables of the restore command that this prints."""
+    prepared = playbook.run(dict(re.findall(r"-e (cistern_confirm)=(\w+)", refused.output)), fails=True)
+    assert Message("CITUS_RESTORE_REQUIRED", "playbooks/citus_restore.yml") in prepared.messages, prepared.output
+    return dict(re.findall(r"-e (citus_restore\w*)=(\w+)", prepared.output))
+
+
+def test_recovers_reinstalled_worker(backed_up, playbook, inventory, coordinator, worker):
+    reinstall(worker, inventory)
+    refused = playbook.run(fails=True)
+    assert Message("CITUS_NODE_DATA_LOST", worker.name, 20) in refused.messages, refused.output
+    assert refused.changed == 0
+
+    request = prepare_for_restore(playbook, refused)
+    report = playbook.run(name="doctor", fails=True).output
+    assert "citus-shards-missing" in report and "citus_restore=chat" in report
+    playbook.run(request, name="citus_restore")
+    assert chat_tables.checksum_messages(coordinator) == backed_up
+
+
+def test_recovers_coordinator_without_data_directory(backed_up, playbook, coordinator, worker):
+    shard_map = worker.rows("SELECT * FROM pg_dist_shard")
+    coordinator.run(f"rm -rf {coordinator.vars['citus_data_dir']}/*")
+    refused = playbook.run(fails=True)
+    assert Message("CITUS_DATA_DIR_MISSING", coordinator.name) in refused.messages, refused.output
+    assert Message("CITUS_COORDINATOR_DATA_LOST", worker.name) in refused.messages and refused.changed == 0
+
+    request = prepare_for_restore(playbook, refused)
+    assert worker.rows("SELECT * FROM pg_dist_shard") == shard_map != []
+    assert len(coordinator.run("pg_lsclusters --no-header").splitlines()) == 1
+    playbook.run(request, name="citus_restore")
+    assert chat_tables.checksum_messages(coordinator) == backed_up
+
+
+def test_rolls_back_all_nodes_when_first_restart_fails(playbook, cluster, coordinator, worker):
+    def read_settings():
+        return [node.run(f"cat {node.directory}/conf.d/*") for node in cluster.values()]
+
+    settings, started = read_settings(), coordinator.started()
+    run = playbook.run({"citus_config": {"unix_socket_directories": "/nonexistent"}}, fails=True)
+    assert Message("CITUS_CONFIG_ROLLED_BACK") in run.messages, run.output
+    assert 'could not create lock file "/nonexistent' in run.output
+    assert read_settings() == settings and coordinator.started() == started and worker.started() > started

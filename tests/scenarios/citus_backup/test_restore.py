@@ -1,0 +1,178 @@
+"""Point-in-time recovery of a Citus cluster. Each restore is slow, so most tests check several properties."""
+
+import contextlib
+import itertools
+import re
+import subprocess
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import chat_tables
+import citus_load
+import faults
+import nodes
+import psycopg
+import pytest
+from messages import Message
+
+SCRATCH_INVENTORY = "molecule/citus_backup/scratch.yml"
+ROTATED_ROLE, ROTATED_PASSWORD = "chat_app_b", "another password of the application"
+ROTATED = {"citus_password": ROTATED_PASSWORD}
+PACKET_COUNTER = """
+table inet seen {{
+  chain in {{ type filter hook input priority 0; ip saddr {{ {addresses} }} tcp dport {port} counter accept; }}
+}}
+"""
+REFERENCE_ROW_COPIES = """SELECT result FROM run_command_on_placements('countries',
+    'SELECT coalesce(max(name), '''') FROM %s WHERE code = ''XX''')"""
+
+
+def restore(playbook, target="latest", variables=None, **options):
+    request = {"citus_restore": "chat", "citus_restore_to": target, **(variables or {})}
+    return playbook.run(request, name="citus_restore", **options)
+
+
+def read_start_times(cluster):
+    return {name: node.started() for name, node in cluster.items()}
+
+
+@contextlib.contextmanager
+def password_rotated(playbook, cluster):
+    """Rotate the application's password for the duration of the block."""
+    playbook.run({"citus_rotate": "chat", "citus_rotate_grace_seconds": 1, **ROTATED}, name="citus_rotate")
+    try:
+        yield
+    finally:
+        for node in cluster.values():
+            reset = f"ALTER ROLE chat_app PASSWORD '{node.vars['citus_password']}'; DROP ROLE {ROTATED_ROLE}"
+            node.execute(reset, "postgres")
+
+
+def assert_only_rotated_login_works(cluster):
+    for node in cluster.values():
+        with node.connect(user=ROTATED_ROLE, password=ROTATED_PASSWORD) as connection:
+            assert connection.execute("SELECT current_user").fetchone() == ("chat_app",)
+        for password in (node.vars["citus_password"], ROTATED_PASSWORD):
+            with pytest.raises(psycopg.OperationalError, match="password authentication failed"):
+                node.connect(password=password)
+
+
+@contextlib.contextmanager
+def distributed_transactions(worker):
+    """Update a reference table through a worker in four sessions. Each update is a two-phase commit."""
+    stop = threading.Event()
+
+    def update(session):
+        with worker.connect(connect_timeout=60) as connection:
+            for count in itertools.count():
+                connection.execute("UPDATE countries SET name = %s WHERE code = 'XX'", [f"{session} {count}"])
+                if count > 50 and stop.is_set():
+                    break
+                time.sleep(0.02)
+
+    worker.execute("INSERT INTO countries VALUES ('XX', '') ON CONFLICT DO NOTHING")
+    with ThreadPoolExecutor(4) as pool:
+        sessions = pool.map(update, range(4))
+        try:
+            yield
+        finally:
+            stop.set()
+        list(sessions)
+
+
+def test_restores_exactly_to_restore_point_and_rolls_back(base_backups, playbook, cluster, coordinator, worker):
+    point = f"noon-{time.time():.0f}"
+    # The stand-in for Citus has no distributed transactions.
+    is_real_citus = not chat_tables.is_stand_in(coordinator)
+    transactions = distributed_transactions(worker) if is_real_citus else contextlib.nullcontext()
+    with citus_load.Load(coordinator.place()) as load, transactions:
+        earlier = set(load.acknowledged)
+        playbook.run({"citus_backup_now": "chat", "citus_backup_restore_point": point}, name="citus_backup")
+        created_at = time.monotonic()
+        load.wait_steady()
+    later = {number for number, at in load.acknowledged.items() if at > created_at}
+    coordinator.execute("DELETE FROM messages WHERE conversation_id < 32")
+    damaged = chat_tables.checksum_messages(coordinator)
+
+    planned = restore(playbook, point, options=["--check"])
+    assert chat_tables.checksum_messages(coordinator) == damaged
+
+    with password_rotated(playbook, cluster):
+        run = restore(playbook, point, ROTATED)
+        # The converge at the end of the playbook added no steps, so the login worked as soon as clients were allowed.
+        for name in cluster:
+            assert run.steps(name) == planned.steps(name) != []
+        assert_only_rotated_login_works(cluster)
+        restored = set(coordinator.value("SELECT array_agg(message_id) FROM messages"))
+        assert earlier <= restored and later and not later & restored
+        if is_real_citus:
+            first, second = coordinator.rows(REFERENCE_ROW_COPIES)
+            assert first == second != {"result": ""}
+    assert playbook.run().changed == 0
+
+    with citus_load.Load(coordinator.place(), writers=1, rate=10) as clients:
+        restore(playbook, "former")
+        clients.wait_steady(writes=5)
+    coordinator.execute(f"DELETE FROM messages WHERE message_id >= {clients.first}")
+    assert chat_tables.checksum_messages(coordinator) == damaged
+
+
+def test_resumes_after_kill_in_each_phase(backed_up, playbook, cluster, coordinator, backups):
+    coordinator.execute("DELETE FROM messages WHERE conversation_id >= 48")
+    assert chat_tables.checksum_messages(coordinator) != backed_up
+    request = {"citus_restore": "chat", "citus_restore_to": "latest", **ROTATED}
+    with password_rotated(playbook, cluster):
+        for state in ("fetching", "closed", "replaced"):
+            with backups[coordinator.name].watching_for(state) as is_reached:
+                playbook.kill_when(is_reached, request, name="citus_restore")
+            faults.kill_modules(cluster.values())
+            if state != "fetching":
+                assert Message("CITUS_RESTORE_IN_PROGRESS", coordinator.name) in playbook.run(fails=True).messages
+        restore(playbook, variables=ROTATED)
+        assert_only_rotated_login_works(cluster)
+    assert chat_tables.checksum_messages(coordinator) == backed_up
+
+
+def run_nft(node, *arguments, rules=""):
+    return subprocess.check_output([*faults.build_netns_prefix(node), "nft", *arguments], input=rules, text=True)
+
+
+def test_copy_in_another_environment_never_contacts_source(backed_up, playbook, cluster, coordinator):
+    scratch, scratch_playbook = nodes.read(SCRATCH_INVENTORY), type(playbook)(SCRATCH_INVENTORY)
+    scratch_playbook.run(name="citus")
+    copy, addresses = nodes.coordinator_of(scratch), ", ".join(node.address for node in scratch.values())
+    with contextlib.ExitStack() as cleanup:
+        for node in cluster.values():
+            run_nft(node, "-f", "-", rules=PACKET_COUNTER.format(addresses=addresses, port=node.vars["citus_port"]))
+            cleanup.callback(run_nft, node, "delete", "table", "inet", "seen")
+        run = restore(scratch_playbook, variables={"citus_restore_backup": coordinator.vars["citus_backup"]})
+        # The restore sets this environment's password before it allows clients, not in the converge that follows.
+        assert Message("CITUS_PASSWORD_SET") not in run.messages
+        healthy_pairs = copy.value("SELECT count(*) AS n FROM citus_check_cluster_node_health() WHERE result")
+        assert healthy_pairs == len(scratch) ** 2
+        for node in cluster.values():
+            assert "counter packets 0 bytes 0" in run_nft(node, "list", "table", "inet", "seen")
+    assert chat_tables.checksum_messages(copy) == backed_up
+    assert scratch_playbook.run(name="citus").changed == 0
+
+
+def test_missing_wal_fails_before_any_node_stops(backed_up, playbook, cluster, coordinator, worker, backups, store):
+    store.remove(max(name for name in store.objects(f"archive/{worker.name}/") if re.search(r"/[0-9A-F]{24}-", name)))
+    start_times = read_start_times(cluster)
+    run = restore(playbook, fails=True)
+    # Only a new backup makes later restore points usable.
+    backups[worker.name].run("differential")
+    backups[coordinator.name].run("point")
+    assert Message("RESTORE_ROLLED_BACK") in run.messages
+    assert Message("RESTORE_WAL_INCOMPLETE", worker.name) in run.messages
+    assert read_start_times(cluster) == start_times
+    assert all(node.run(f"ls -d {node.vars['citus_data_dir']}.restore* || true") == "" for node in cluster.values())
+
+
+def test_invalid_request_fails_before_any_node_stops(backed_up, playbook, cluster):
+    start_times = read_start_times(cluster)
+    assert Message("RESTORE_POINT_NOT_FOUND", "yesterday") in restore(playbook, "yesterday", fails=True).messages
+    run = restore(playbook, variables={"citus_restore": "chta"}, fails=True)
+    assert Message("RESTORE_TARGET_INVALID", "citus_restore", "chat") in run.messages
+    assert read_start_times(cluster) == start_times

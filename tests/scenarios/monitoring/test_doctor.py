@@ -1,0 +1,174 @@
+"""Doctor findings that need systemd, SSH or the playbook. Independent faults share a run.
+
+Findings that only need a server process are in tests/integration/doctor.
+"""
+
+import contextlib
+import functools
+import subprocess
+
+import doctor_run
+import faults
+import instances
+import pytest
+from waiting import wait_for
+
+pytestmark = pytest.mark.usefixtures("app_env", "primary")
+WRONG_PASSWORD = "an-incorrect-password"
+CLOCK_HOOK = "/usr/lib/python3/dist-packages/zz-clock.pth"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def clear_earlier_faults(all_instances):
+    for instance in all_instances.values():
+        instance.run("systemctl reset-failed")
+        # Data from earlier tests would not fit on the small disk.
+        if instance.role() == "master":
+            instance.redis().flushall()
+        instance.redis().slowlog_reset()
+
+
+@pytest.fixture
+def replicas(all_instances, primary):
+    return [each for each in all_instances.values() if each is not primary]
+
+
+@pytest.fixture
+def diagnose(playbook, inventory, tmp_path):
+    return functools.partial(
+        doctor_run.run_doctor, playbook, inventory, tmp_path / "doctor.json", hidden=[WRONG_PASSWORD]
+    )
+
+
+@pytest.fixture
+def cleanup():
+    with contextlib.ExitStack() as stack:
+        yield stack
+
+
+def preserve_file(cleanup, host, path):
+    """Copy a file to /root/original and restore it after the test."""
+    host.run(f"cp -a {path} /root/original")
+    cleanup.callback(host.run, f"mv /root/original {path}")
+
+
+def break_config_file(cleanup, instance):
+    preserve_file(cleanup, instance, instance.conf)
+    instance.run(f"echo 'requirepass \"{WRONG_PASSWORD}' >> {instance.conf}")
+
+
+def read_state(hosts, app_env):
+    """Return the files and processes that the doctor must not change."""
+    command = (
+        f"md5sum /etc/redis/*.conf {app_env} 2> /dev/null;"
+        " systemctl show --property MainPID redis-server redis-sentinel;"
+        " ls -A /tmp /run /var/lib/redis | grep -v systemd-private-"  # Timers create and remove these.
+    )
+    return {each.name: each.host.run(command).stdout for each in hosts}
+
+
+def test_healthy_deployment_has_no_problems_and_is_not_changed(diagnose, all_instances, prometheus_host, app_env):
+    hosts = [*all_instances.values(), prometheus_host]
+    before = read_state(hosts, app_env)
+    found = diagnose()
+    assert found.code == 0 and found.critical == set(), found.output
+    # Whether the distribution's packages are patched is outside the collection's control.
+    assert {name for name, _host in found.of("warning")} <= {"redis-holes"}, found.output
+    assert found.document["hosts"][prometheus_host.name] == "told"
+    checked = diagnose(["--check"], doctor_strict=True)
+    assert checked.code == (2 if found.of("warning") else 0)
+    assert checked.document["findings"] == found.document["findings"]
+    assert read_state(hosts, app_env) == before
+
+
+def test_clock_skew_and_pending_restart_fail_only_in_strict_mode(diagnose, replicas, cleanup):
+    skewed, upgraded = replicas
+    # Containers share one clock, so shift it inside Python.
+    skewed.run(f"echo 'import time; time.time = lambda real=time.time: real() + 300' > {CLOCK_HOOK}")
+    cleanup.callback(skewed.run, f"rm {CLOCK_HOOK}")
+    # Replace the binary as apt does.
+    upgraded.run("f=$(readlink -f /usr/bin/redis-server); cp -a $f $f.new; mv $f.new $f")
+    cleanup.callback(upgraded.run, "systemctl restart redis-server redis-sentinel")
+    for strict, exit_code in ((False, 0), (True, 2)):
+        found = diagnose(doctor_strict=strict)
+        assert found.code == exit_code and found.critical == set(), found.output
+        assert ("[DOCTOR_CHECK_FAILED]" in found.output) is strict
+        assert {host for name, host in found.of("warning") if name == "clock-differs"} == {skewed.name}
+        assert ("redis-restart-pending", upgraded.name) in found.of("warning")
+
+
+def test_reports_stopped_server_and_bad_files_with_working_fixes(
+    diagnose, replicas, coordinator, prometheus_host, app_env, cleanup
+):
+    stopped, misconfigured = replicas
+    stopped.run("systemctl stop redis-server")
+    cleanup.callback(stopped.run, "systemctl start redis-server")
+    break_config_file(cleanup, misconfigured)
+    preserve_file(cleanup, prometheus_host, app_env)
+    prometheus_host.run(f"sed -i 's/^REDIS_PASSWORD=.*/REDIS_PASSWORD={WRONG_PASSWORD}/' {app_env}")
+    certificate, key = (coordinator.value(f"SELECT current_setting('ssl_{each}_file')") for each in ("cert", "key"))
+    with contextlib.ExitStack() as restore:
+        reload = f"systemctl reload {coordinator.unit}"
+        restore.callback(coordinator.run, reload)
+        preserve_file(restore, coordinator, certificate)
+        coordinator.run(f"openssl x509 -in /root/original -signkey {key} -days 0 -out {certificate}; {reload}")
+        found = diagnose()
+    assert found.code == 2 and {("env-differs", prometheus_host.name), ("redis-stopped", stopped.name)} <= found.of(
+        "warning"
+    )
+    # With an expired certificate, the coordinator also cannot connect to the nodes.
+    assert {finding for finding in found.critical if finding[0] != "citus-node-unreachable"} == {
+        ("redis-conf-broken", misconfigured.name),
+        ("env-password-refused", prometheus_host.name),
+        ("certificate-ended", coordinator.name),
+        ("env-database-certificate", prometheus_host.name),
+    }
+
+    command = found.mend("redis-stopped", stopped.name)
+    assert "redis-server.service" in command and command in found.output
+    stopped.run(command)
+    assert wait_for(stopped.role, 60) == "slave"
+    subprocess.run(found.mend("env-differs", prometheus_host.name), shell=True, cwd=instances.ROOT, check=True)
+    prometheus_host.run(f"cmp {app_env} /root/original")
+
+
+def test_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
+    failed, full = replicas
+    full.run("systemctl stop redis-server")
+    cleanup.callback(full.run, "systemctl start redis-server")
+    cleanup.enter_context(faults.small_disk(full, "/var/lib/redis", "8m"))
+    # Redis refuses to shut down while it cannot save.
+    cleanup.callback(full.run, "rm -f /var/lib/redis/filler; systemctl stop redis-server")
+    full.run("systemctl start redis-server")
+    wait_for(lambda: full.redis().info("replication")["master_link_status"] == "up", 60)
+    full.run("head -c 8M /dev/zero > /var/lib/redis/filler || true")
+    full.redis().bgsave()
+    wait_for(lambda: full.redis().info("persistence")["rdb_last_bgsave_status"] == "err", 60)
+
+    cleanup.callback(faults.revive, failed)
+    break_config_file(cleanup, failed)
+    faults.kill(failed, stays_down=True)
+    failed.run("systemctl restart redis-server || true")
+
+    found = diagnose()
+    assert {("redis-failed", failed.name), ("save-failed", full.name)} <= found.of("warning")
+    assert found.critical == {("redis-conf-broken", failed.name), ("disk-full", full.name)}
+    # diagnose() has verified that the password on this line is masked.
+    assert "requirepass" in found.output
+
+
+def test_reports_partitioned_replica_and_frozen_host(diagnose, primary, replicas, machines, cleanup):
+    isolated, other = replicas
+    frozen = machines["worker1"]
+    faults.partition(isolated, [primary, other])
+    cleanup.callback(faults.heal, isolated)
+    # Otherwise the replica notices only after repl-timeout.
+    isolated.redis().execute_command("CLIENT", "KILL", "TYPE", "master")
+    sentinel = isolated.sentinel()
+    wait_for(lambda: str(sentinel.execute_command("SENTINEL", "SENTINELS", "cache")).count("s_down") >= 2, 60)
+    faults.freeze(frozen)
+    cleanup.callback(faults.thaw, frozen)
+    found = diagnose(doctor_seconds=20)
+    finding = {"unreachable": "host-unreachable", "failed": "host-silent"}[found.document["hosts"][frozen.name]]
+    assert found.code == 2 and ("replication-link-down", isolated.name) in found.of("warning")
+    assert found.critical == {(finding, frozen.name)}, found.output

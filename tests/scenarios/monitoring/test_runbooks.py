@@ -1,0 +1,102 @@
+"""Every command in the alert runbooks works as written on the host that the alert names."""
+
+import os
+import re
+import shlex
+import subprocess
+
+import instances
+import plays
+import pytest
+
+PAGES = instances.ROOT / "docs/alerts"
+# Commands that cannot run on a lab host, with the reason.
+UNSUPPORTED_COMMANDS = {
+    "timedatectl timesync-status": "containers use the host's clock and run no time synchronization service",
+    "journalctl --boot -1": "lab hosts have no persistent journal",
+    "ping": "ping is not installed on lab hosts",
+    "journalctl --dmesg": "containers cannot read the kernel log",
+}
+# These commands search for symptoms, so they may exit with a nonzero status on a healthy host.
+MAY_FIND_NOTHING = re.compile(r"\bgrep\b|--grep|systemctl status .* 2> /dev/null")
+
+
+def collect_commands():
+    """Return {command: names of the runbooks that contain it} for all indented code lines."""
+    pages_by_command = {}
+    for page in sorted(PAGES.glob("*.md")):
+        for line in re.findall(r"^    (.+)$", page.read_text(encoding="utf-8"), re.MULTILINE):
+            pages_by_command.setdefault(re.sub(r"\s{2,}# .*$", "", line), []).append(page.stem)
+    return pages_by_command
+
+
+RUNBOOKS_BY_COMMAND = collect_commands()
+PLAYBOOKS = [command for command in RUNBOOKS_BY_COMMAND if command.startswith("ansible-playbook ")]
+HOST_COMMANDS = [command for command in RUNBOOKS_BY_COMMAND if command not in PLAYBOOKS]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def sample_data(app_env, all_instances, ensure_redis_backups):
+    """Provide keys, backups and the application's .env for the commands to inspect."""
+    [primary] = instances.primaries(all_instances)
+    primary.redis().mset({f"user_profile:{number}": "x" for number in range(20)})
+    ensure_redis_backups()
+    yield
+    primary.redis().flushall()
+
+
+@pytest.fixture(scope="module")
+def hosts(machines, prometheus_host):
+    """Return {prefix of the alert name: host on which the runbook's commands run}."""
+    return {
+        "CertificateExpiring": machines["coordinator"],
+        **dict.fromkeys(("Redis", "Cache", "Node"), machines["redis1"]),
+        **dict.fromkeys(("Citus", "Postgresql"), machines["coordinator"]),
+        **dict.fromkeys(("Alertmanager", "Prometheus", "Monitoring", "Watchdog"), prometheus_host),
+    }
+
+
+@pytest.mark.parametrize("command", HOST_COMMANDS)
+def test_runbook_command_succeeds_on_its_host(hosts, prometheus_host, command):
+    reason = next((reason for prefix, reason in UNSUPPORTED_COMMANDS.items() if command.startswith(prefix)), None)
+    if reason:
+        pytest.skip(reason)
+    page = RUNBOOKS_BY_COMMAND[command][0]
+    host = next(host for name, host in hosts.items() if page.startswith(name))
+    if command.startswith("promtool"):
+        host = prometheus_host
+    done = run_runbook_command(host, command)
+    allowed_exit_codes = (0, 1, 3, 4) if MAY_FIND_NOTHING.search(command) else (0,)
+    assert done.returncode in allowed_exit_codes and not done.stderr.strip(), f"{page}: {done}"
+
+
+def run_runbook_command(host, command):
+    """Substitute the placeholders of a runbook command and run it with the password in REDISCLI_AUTH.
+
+    This avoids sudo, which would log the password in the journal.
+    """
+    filled = command.replace("ssh <address> ", "").replace("<address>", host.address)
+    filled = filled.replace("<deployment>", "cache").replace("<database>", "chat").replace("<unit>", "redis-server")
+    filled = filled.replace("<pattern of the family>", "user_profile:*")
+    filled = filled.replace("<path of the alert>", "/etc/ssl/cistern-citus/node.crt")
+    assert not re.search(r"<[a-z ]+>", filled), f"unknown placeholder in: {filled}"
+    if filled.startswith("psql"):
+        filled = f"cd /; runuser -u postgres -- {filled}"
+    password = host.vars.get("redis_sentinel_password" if "-p 26379" in filled else "redis_password", "")
+    arguments = ["exec", "--env", "REDISCLI_AUTH", host.vars["lab_container"], "sh", "-c", filled]
+    environment = {**os.environ, "REDISCLI_AUTH": password}
+    return subprocess.run(
+        [instances.ROOT / "lab/podman", *arguments], env=environment, capture_output=True, text=True, check=False
+    )
+
+
+@pytest.mark.parametrize("command", PLAYBOOKS)
+def test_runbook_playbook_succeeds(inventory, command, tmp_path):
+    arguments = shlex.split(
+        command.replace("inventories/<environment>", inventory)
+        .replace("<deployment>", "cache")
+        .replace("<database>", "chat")
+    )
+    play = plays.Play([*arguments[1:], "-e", f"cache_report_dir={tmp_path}"])
+    output = play.communicate(timeout=300)[0]
+    assert play.returncode == 0, output

@@ -1,0 +1,166 @@
+"""The playbooks operate a Redis Cluster without losing writes. `make drill` limits the write gaps of these events."""
+
+from concurrent.futures import ThreadPoolExecutor
+
+import faults
+import instances
+import pytest
+import redis
+from application import Application
+from backups import Backups
+from cluster_load import SLOTS
+from messages import Message
+from waiting import wait_for
+
+JOINED = ["--inventory", str(instances.ROOT / "molecule/redis_cluster/joined.yml")]
+WITH_APP = ["--inventory", str(instances.ROOT / "molecule/redis_cluster/app.yml")]
+LIBRARY = "#!lua name=numbers\nredis.register_function('one', function() return 1 end)"
+
+
+def server_info(cluster, field):
+    return {cluster.call(node, "INFO", "server")[field] for node in cluster.nodes}
+
+
+@pytest.mark.smoke
+def test_live_change_and_switchover_lose_no_writes(playbook, cluster):
+    run_ids = server_info(cluster, "run_id")
+    replica = cluster.replica_of(cluster.primaries()[0])
+    with cluster.load() as load:
+        load.wait_steady()
+        playbook.run({"redis_config": {"hz": 20}})
+        assert server_info(cluster, "configured_hz") == {20}
+        run = playbook.run({"redis_failover": "feed", "redis_failover_to": replica.name}, name="redis_failover")
+        assert run.changed == 1 and replica in cluster.primaries()
+        playbook.run()
+        load.wait_steady()
+    assert load.verify() == []
+    assert server_info(cluster, "configured_hz") == {10}
+    assert server_info(cluster, "run_id") == run_ids
+    assert len({node.address for node in cluster.primaries()}) == 3
+
+
+@pytest.mark.smoke
+def test_backup_restores_all_shards(playbook, cluster, spare):
+    data, rules = cluster.populate(600), cluster.acl_rules()
+    repository = Backups(cluster.nodes[0], spare)
+    earlier_snapshots = set(repository.snapshots())
+    playbook.run({"redis_backup_now": "feed", "cistern_confirm": "feed"}, name="redis_backup")
+    assert len(set(repository.snapshots()) - earlier_snapshots) == 3
+    cluster.flush()
+    cluster.client().set("stray", 1)
+    run = playbook.run({"redis_restore": "feed", "redis_restore_to": "latest"}, name="redis_restore")
+    cluster.assert_data(data)
+    assert cluster.acl_rules() == rules
+    assert Message("RESTORE_ROLLBACK_BACKUP", "redis_restore_to=") in run.messages
+
+
+def test_cache_invalidation_fails_if_a_primary_is_excluded(playbook, cluster):
+    excluded = cluster.primaries()[0]
+    run = playbook.run({"family": "message"}, ["--limit", f"!{excluded.name}"], name="cache_invalidate", fails=True)
+    assert Message("CACHE_NO_PRIMARY", len(cluster.slots(excluded))) in run.messages
+
+
+def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluster):
+    joined = instances.read([inventory, JOINED[1]])
+    for primary in cluster.primaries():
+        cluster.call(primary, "FUNCTION", "LOAD", "REPLACE", LIBRARY)
+    with cluster.load() as load:
+        load.wait_steady()
+        playbook.run(options=JOINED)
+        assert sorted(len(cluster.slots(node)) for node in joined.values()) == [0] * 4 + [SLOTS // 4] * 4
+        assert [cluster.call(node, "FCALL", "one", 0) for node in joined.values() if cluster.slots(node)] == [1] * 4
+        playbook.run({"redis_remove": "feed7,feed8"}, JOINED, name="redis_remove")
+        assert not joined["feed7"].role() and not joined["feed8"].role()
+        load.wait_steady()
+    assert load.verify() == []
+    playbook.run(name="firewall")
+
+
+def test_rebalance_reports_a_balanced_cluster(playbook, cluster):
+    run = playbook.run({"redis_rebalance": "feed"}, name="redis_rebalance")
+    assert run.changed == 0
+    for primary in cluster.primaries():
+        assert Message("CLUSTER_SHARD_USAGE", primary.name, len(cluster.slots(primary))) in run.messages
+
+
+def test_rolling_restart_loses_no_writes(playbook, cluster):
+    run_ids = server_info(cluster, "run_id")
+    with cluster.load() as load:
+        load.wait_steady()
+        playbook.run({"redis_restart": "feed"}, name="redis_restart")
+        load.wait_steady()
+    assert load.verify() == []
+    assert not run_ids & server_info(cluster, "run_id")
+
+
+def test_password_rotation_rejects_no_client(playbook, cluster, spare):
+    first = cluster.nodes[0]
+    passwords = [first.vars["redis_password"], "another#throw-away$`x`"]
+    backups = Backups(cluster.replica_of(cluster.primaries()[0]), spare)
+    playbook.run(options=WITH_APP, name="app_env")
+    for old, new in (passwords, reversed(passwords)):
+        with Application(first.host, first.encrypted()) as application:
+            rotation = {"redis_password": new, "redis_rotate": "feed", "redis_rotate_grace_seconds": 5}
+            playbook.run(rotation, WITH_APP, name="redis_rotate")
+            wait_for(lambda: application.connections > 20, 60)
+        assert application.errors == []
+        for node in cluster.nodes:
+            options = {"host": node.address, "port": node.port, "username": node.user, **node.encrypted()}
+            assert redis.Redis(password=new, **options).ping()
+            with pytest.raises(redis.AuthenticationError):
+                redis.Redis(password=old, retry=None, **options).ping()
+        assert backups.run("take")["took"]
+    assert playbook.run().changed == 0
+
+
+def test_primary_that_restarts_empty_does_not_wipe_its_replica(cluster):
+    data, primary = cluster.populate(600), cluster.primaries()[0]
+    replica = cluster.replica_of(primary)
+    # Restart at once, before cluster-node-timeout expires.
+    commands = [
+        f"systemctl kill --signal=KILL {primary.unit}",
+        f"rm -f {primary.direct().config_get('dir')['dir']}/dump.rdb",
+        f"systemctl restart {primary.unit}",
+    ]
+    faults.run_on_host(primary, " && ".join(commands))
+    cluster.wait_until_healthy()
+    assert replica in cluster.primaries()
+    cluster.assert_data(data)
+
+
+def test_cluster_returns_unattended_with_its_newest_data_after_a_power_failure(cluster):
+    cluster.populate(300)
+    stale = cluster.primaries()[0]
+    cluster.call(stale, "SAVE")
+    with cluster.client() as client:
+        for number in range(60):
+            client.set(f"recent:{number}", number)
+    cluster.wait_for_replication()
+    data = cluster.dump()
+    for node in cluster.nodes:
+        if node is not stale:
+            cluster.call(node, "SAVE")
+    machines = {node.address: node for node in cluster.nodes}.values()
+    with ThreadPoolExecutor(len(machines)) as pool:
+        list(pool.map(faults.power_off, machines))
+        list(pool.map(faults.power_on, machines))
+    cluster.wait_until_healthy()
+    cluster.assert_data(data)
+
+
+def test_cluster_survives_the_loss_of_a_machine(playbook, cluster):
+    # After earlier failovers, one machine may have most of the primaries.
+    addresses = [node.address for node in cluster.primaries()]
+    lost = min(cluster.primaries(), key=lambda node: addresses.count(node.address))
+    survivors = [node for node in cluster.nodes if node.address != lost.address]
+    with cluster.load() as load:
+        load.wait_steady()
+        faults.power_off(lost)
+        try:
+            wait_for(lambda: sum(len(cluster.slots(node)) for node in survivors) == SLOTS, 120)
+            load.wait_steady()
+        finally:
+            faults.power_on(lost)
+        load.wait_steady()
+    playbook.run()
+    assert len({node.address for node in cluster.primaries()}) == 3

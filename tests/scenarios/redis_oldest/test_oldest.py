@@ -1,0 +1,90 @@
+"""Configuration changes and operations work with Redis 6.0, Python 3.9 and systemd 247."""
+
+import doctor_run
+import exposure
+import pytest
+import sentinels
+from application import Application
+from waiting import wait_for
+
+
+def test_hosts_run_the_oldest_supported_versions(all_instances):
+    for instance in all_instances.values():
+        assert instance.redis().info("server")["redis_version"].startswith("6.0.")
+        assert instance.run("python3 --version").startswith("Python 3.9")
+
+
+def test_unit_exposure_matches_the_documentation(all_instances):
+    """tests/testinfra relies on the documented score, because this systemd cannot analyze units offline."""
+    instance, unit = next(iter(all_instances.values())), "redis-server.service"
+    scores = (exposure.measure_packaged_copy(instance.run, unit), exposure.measure(instance.run, unit))
+    assert exposure.read_documented_scores()[exposure.read_release(instance.run)] == scores and scores[1] < scores[0]
+
+
+@pytest.fixture(scope="module")
+def app_env(playbook):
+    playbook.run(name="app_env")
+
+
+def test_doctor_reports_only_known_vulnerabilities(playbook, inventory, all_instances, app_env, tmp_path):
+    """Debian 11 no longer patches its Redis package."""
+    found = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json")
+    assert found.code == 0 and found.critical == set(), found.output
+    assert found.of("warning") == {("redis-holes", name) for name in all_instances}, found.output
+
+
+def test_changes_passwords_and_settings_without_restart(inventory, all_instances, playbook, app_env):
+    pids = {name: each.pid() for name, each in all_instances.items()}
+    changed = {
+        "redis_password": "another#1-for-a-while",
+        "redis_sentinel_password": "another#2-for-a-while",
+        "redis_config": {"maxmemory": "90mb", "slowlog-log-slower-than": 4321},
+    }
+    try:
+        # Sentinel 6.0 accepts only one password, so the Sentinels temporarily have different ones.
+        with Application(all_instances["redis1"].host, {}, seconds=4) as application:
+            rotation = {"redis_rotate": "cache", "redis_rotate_grace_seconds": 5}
+            playbook.run({**changed, **rotation}, name="redis_rotate")
+        assert application.errors == [] and application.connections > 20
+        found = sentinels.read(inventory)
+        for sentinel in found.values():
+            wait_for(lambda each=sentinel: each.has_quorum("cache", password=changed["redis_sentinel_password"]))
+        for name, instance in all_instances.items():
+            client = instance.redis(password=changed["redis_password"], username=instance.user)
+            assert client.config_get("maxmemory") == {"maxmemory": str(90 * 1024**2)}
+            assert client.config_get("slowlog-log-slower-than") == {"slowlog-log-slower-than": "4321"}
+            assert instance.pid() == pids[name], "the instance was restarted"
+        assert playbook.run(changed).changed == 0
+    finally:
+        playbook.run()
+
+
+def test_switchover_loses_no_writes(playbook, load, primary):
+    before = primary()
+    with load:
+        load.wait_steady()
+        playbook.run({"redis_failover": "cache"}, name="redis_failover")
+        load.wait_steady()
+    assert load.verify() == []
+    assert primary() is not before
+
+
+def test_rolling_restart_loses_no_writes(all_instances, playbook, load):
+    pids = {name: each.pid() for name, each in all_instances.items()}
+    with load:
+        load.wait_steady()
+        playbook.run({"redis_restart": "cache"}, name="redis_restart")
+        load.wait_steady()
+    assert load.verify() == []
+    assert not [name for name, each in all_instances.items() if each.pid() == pids[name]]
+
+
+def test_warms_reports_and_invalidates_cache(playbook, primary, tmp_path):
+    primary().redis().flushall()
+    assert playbook.run({"cache_warm": "cache"}, name="cache_warm").changed
+    assert primary().redis().dbsize() == 3
+    assert playbook.run({"cache_warm": "cache"}, name="cache_warm").changed == 0
+    run = playbook.run({"cache_report_dir": str(tmp_path)}, name="cache_report")
+    assert "user_profile" in next(tmp_path.glob("*.html")).read_text(encoding="utf-8"), run.output
+    playbook.run({"family": "user_profile", "cache_invalidate": "cache"}, name="cache_invalidate")
+    assert primary().redis().dbsize() == 0

@@ -1,0 +1,136 @@
+"""Redis from a custom APT repository: pinning, holds, known vulnerabilities and upgrades.
+
+The tests run in file order, because the upgrade from 7.0.15 to 7.0.16 cannot be undone.
+"""
+
+import re
+
+import doctor_run
+import pytest
+import redis_archive
+from messages import Message
+
+KEYS = 1000
+OLD, NEW = "5:7.0.15-1archive", "5:7.0.16-1archive"
+# Exploitable through a TLS port. molecule/redis_repository/prepare.yml removes it from the old package's changelog.
+CVE = "CVE-2026-81934"
+# Upgrade all packages, using only the test repository.
+UPGRADE = """
+mkdir -p /root/sources && cp /etc/apt/sources.list.d/cistern-redis.sources /root/sources
+DEBIAN_FRONTEND=noninteractive apt-get -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/root/sources \\
+    dist-upgrade -qy
+"""
+# Run unattended-upgrades and needrestart against the test repository, with the package holds released.
+UNATTENDED_UPGRADE = """
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+apt-get install -qy --no-install-recommends needrestart unattended-upgrades
+cat > /etc/apt/apt.conf.d/99night << END
+#clear Unattended-Upgrade::Origins-Pattern;
+Unattended-Upgrade::Origins-Pattern { "site=127.0.0.1"; };
+END
+apt-mark unhold redis-server redis-tools
+unattended-upgrade --verbose
+apt-get install -qy --reinstall "$(dpkg-query --search '*/libssl.so.3' | cut -d: -f1 | head -1)"
+unset NEEDRESTART_SUSPEND
+needrestart -r a
+apt-mark hold redis-server redis-tools
+"""
+
+
+def list_installed_versions(instance):
+    return instance.run(
+        "dpkg-query --show --showformat '${Version} ${db:Status-Want}\\n' redis-server redis-tools"
+    ).splitlines()
+
+
+def snapshot(all_instances):
+    return {name: (list_installed_versions(instance), instance.pid()) for name, instance in all_instances.items()}
+
+
+@pytest.fixture(scope="module", autouse=True)
+def restore_pin(playbook):
+    """Restore the inventory's pin once, after the last test."""
+    yield
+    playbook.run()
+
+
+@pytest.fixture(scope="module")
+def machine(all_instances):
+    """The host of both instances, whose repository now offers a newer version."""
+    host = all_instances["pinned"]
+    redis_archive.publish(host, "7.0.16")
+    host.run("apt-get update -q")
+    return host
+
+
+@pytest.fixture(scope="module")
+def repeated_run(machine, playbook):
+    return playbook.run(options=["-vvv"])
+
+
+def test_hold_blocks_dist_upgrade(machine):
+    assert list_installed_versions(machine) == [f"{OLD} hold"] * 2
+    machine.run(UPGRADE)
+    assert list_installed_versions(machine) == [f"{OLD} hold"] * 2
+
+
+def test_key_is_trusted_for_this_repository_only(machine):
+    source = machine.run("cat /etc/apt/sources.list.d/cistern-redis.sources")
+    assert "Signed-By: /etc/apt/keyrings/cistern-redis.asc" in source
+    assert not machine.host.run("ls /etc/apt/trusted.gpg.d | grep -i cistern").stdout
+
+
+def test_repeated_run_only_observes(repeated_run):
+    assert repeated_run.changed == 0
+    assert {*re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output)} == {"observe"}
+
+
+def test_reports_known_vulnerability(repeated_run, playbook, inventory, tmp_path):
+    assert Message("REDIS_KNOWN_VULNERABILITIES", "redis-server", OLD, CVE) in repeated_run.messages
+    assert ("redis-holes", "pinned") in doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json").of(
+        "warning"
+    )
+
+
+def test_rejects_downgrade_and_tls_on_vulnerable_package(all_instances, playbook):
+    before = snapshot(all_instances)
+    run = playbook.run({"redis_tls": "both", "redis_version": "6.2"}, fails=True)
+    assert Message("TLS_VULNERABLE_REDIS", "redis_tls", OLD, CVE, "--only-upgrade") in run.messages, run.output
+    assert Message("REDIS_DOWNGRADE_REFUSED", ["6.2", "7.0.15"]) in run.messages, run.output
+    assert snapshot(all_instances) == before
+    for instance in all_instances.values():
+        assert instance.redis().config_get("tls-port") == {"tls-port": "0"}
+
+
+def test_unattended_upgrades_neither_upgrade_nor_restart_redis(all_instances, machine, playbook):
+    before = snapshot(all_instances)
+    output = machine.run(UNATTENDED_UPGRADE)
+    assert "Package redis-server is blacklisted" in output and "restart redis-server.service" in output, output
+    run = playbook.check()
+    assert snapshot(all_instances) == before
+    for name, instance in all_instances.items():
+        restarts = [Message("UNIT_RESTART", instance.unit, library) for library in ("libssl.so.3", "libcrypto.so.3")]
+        assert run.steps(name)[-1] in restarts, run.output
+
+
+def test_upgrade_restarts_instances_and_keeps_keys(all_instances, machine, playbook):
+    for instance in all_instances.values():
+        instance.redis().mset({f"message:{number}": number for number in range(KEYS)})
+    pids = {name: instance.pid() for name, instance in all_instances.items()}
+    run = playbook.run({"redis_version": "7.0.16"})
+    assert list_installed_versions(machine) == [f"{NEW} hold"] * 2
+    for name, instance in all_instances.items():
+        # The reason is now the executable rather than a library.
+        assert run.steps(name)[-1] == Message("UNIT_RESTART", instance.unit) and ".so" not in run.steps(name)[-1]
+        assert instance.pid() != pids[name]
+        assert instance.redis().dbsize() == KEYS
+    run = playbook.run({"redis_version": "7.0.16"})
+    assert run.changed == 0 and CVE not in run.output
+    assert playbook.check({"redis_version": "7.0.16", "redis_tls": "both"}).changed
+
+
+def test_rejects_unavailable_version(all_instances, playbook):
+    before = snapshot(all_instances)
+    run = playbook.run({"redis_version": "7.0.77"}, fails=True)
+    assert Message("APT_VERSION_UNAVAILABLE", "7.0.77") in run.messages, run.output
+    assert snapshot(all_instances) == before

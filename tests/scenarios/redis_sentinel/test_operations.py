@@ -1,0 +1,284 @@
+"""The playbooks under Sentinel with TLS. tests/integration/sentinel covers the modules' edge cases."""
+
+import itertools
+import subprocess
+
+import faults
+import instances
+import pytest
+import redis
+from contents import contents, fill
+from messages import Message, codes_in
+from sentinel_health import QuorumProbe, has_quorum, is_healthy, read_monitors
+from sentinels import UNIT
+from waiting import wait_for
+
+JOINED = ["--inventory", str(instances.ROOT / "molecule/redis_sentinel/joined.yml")]
+MONITORS = ("cache", "Sessions.Prod")
+BLOCK_SENTINEL_PORT = """
+table inet fault {{
+  chain in {{ type filter hook input priority 0; iif != "lo" tcp dport {port} drop; }}
+  chain out {{ type filter hook output priority 0; oif != "lo" tcp dport {port} drop; }}
+}}
+"""
+
+
+def find_primary(members):
+    [primary] = instances.primaries(members)
+    return primary
+
+
+def read_pids(servers):
+    return {name: server.pid() for name, server in servers.items()}
+
+
+def override_cache_config(config):
+    """Return extra variables that change the cache but not the sessions."""
+    return {"redis_host_config": f"{{{{ {config} if redis_deployment == 'cache' else dict() }}}}"}
+
+
+@pytest.mark.smoke
+def test_switchover_loses_no_writes(playbook, cache, load):
+    target = cache["redis2" if find_primary(cache).name == "redis3" else "redis3"]
+    with load:
+        load.wait_steady()
+        run = playbook.run({"redis_failover": "cache", "redis_failover_to": target.name}, name="redis_failover")
+        load.wait_steady()
+    assert load.verify() == []
+    assert run.changed == 1
+    assert Message("SWITCHOVER_START_FAILOVER", target.name) in run.messages
+    assert find_primary(cache) is target
+
+
+@pytest.mark.smoke
+def test_restores_backup_without_failover(playbook, cache):
+    primary = find_primary(cache)
+    client = primary.redis()
+    client.flushall()
+    fill(client, 200)
+    assert client.wait(2, 30000) == 2
+    saved = contents(client)
+    playbook.run({"redis_backup_now": "cache", "cistern_confirm": "cache"}, name="redis_backup")
+    client.flushall()
+    client.set("written-after-backup", 1)
+
+    playbook.run({"redis_restore": "cache", "redis_restore_to": "latest"}, name="redis_restore")
+
+    wait_for(lambda: all(contents(instance.redis()) == saved for instance in cache.values()), 60)
+    assert find_primary(cache) is primary
+    for instance in cache.values():
+        assert read_monitors(instance.sentinel())["cache"]["down-after-milliseconds"] == "5000"
+    wait_for(lambda: primary.redis().set("written-after-restore", 1), 60)
+
+
+@pytest.mark.smoke
+def test_changes_settings_and_sentinel_password_live(playbook, cache, sentinels):
+    pids, primary = (read_pids(cache), read_pids(sentinels)), find_primary(cache)
+    old, new = primary.vars["redis_sentinel_password"], r"another\one#of$the%Sentinels{}ä|=!"
+    change = {
+        **override_cache_config({"slowlog-max-len": 321}),
+        "redis_sentinel_config": {"parallel-syncs": 2},
+        "redis_sentinel_password": new,
+    }
+    clients = {name: [sentinel.redis(old), sentinel.redis(new)] for name, sentinel in sentinels.items()}
+    try:
+        with QuorumProbe(clients, MONITORS) as probe:
+            run = playbook.run(change, ["-vvv", "--diff"])
+        assert probe.checks > 0 and probe.failures == []
+        assert old not in run.output and new not in run.output
+        for name, sentinel in sentinels.items():
+            assert Message("SENTINEL_ADD_PASSWORD") in run.steps(name)
+            assert run.steps(name)[-1] == Message("SENTINEL_REMOVE_OLD_PASSWORDS")
+            assert cache[name].redis().config_get("slowlog-max-len") == {"slowlog-max-len": "321"}
+            assert [monitor["parallel-syncs"] for monitor in read_monitors(sentinel.redis(new)).values()] == ["2", "2"]
+            with pytest.raises(redis.AuthenticationError):
+                sentinel.redis(old).ping()
+    finally:
+        playbook.run()
+    assert (read_pids(cache), read_pids(sentinels)) == pids
+    assert find_primary(cache) is primary
+
+
+def test_adds_and_removes_host(playbook, cache, load):
+    primary, added = find_primary(cache), instances.read([playbook.inventory, JOINED[1]])["redis4"]
+    clients = [instance.sentinel(seconds=10) for instance in cache.values()]
+
+    def is_known():
+        return added.address in str([client.execute_command("SENTINEL", "REPLICAS", "cache") for client in clients])
+
+    with load:
+        load.wait_steady()
+        playbook.run(options=JOINED)
+        assert added.direct().execute_command("ROLE")[1:4] == [primary.address, primary.port, "connected"]
+        wait_for(is_known, 60)
+
+        refused = playbook.run({"redis_remove": primary.name}, JOINED, fails=True, name="redis_remove")
+        assert Message("REDIS_REMOVAL_IS_PRIMARY", "cache") in refused.messages
+        assert refused.changed == 0
+
+        faults.power_off(added)
+        try:
+            playbook.run({"redis_remove": "redis4"}, JOINED, name="redis_remove")
+            assert not is_known()
+        finally:
+            faults.power_on(added)
+
+        # The unreachable host kept its configuration, so it rejoins after booting.
+        wait_for(is_known, 60)
+        playbook.run({"redis_remove": "redis4"}, JOINED, name="redis_remove")
+        assert not is_known() and added.pid() == 0
+        load.wait_steady()
+    assert load.verify() == []
+    # The following tests' runs remove the host from the firewall rules and backup jobs of the others.
+
+
+def test_failed_sentinel_restart_stops_the_others(playbook, sentinels):
+    pids, directory = read_pids(sentinels), f"/etc/systemd/system/{UNIT}.d"
+    fail_once = "[Service]\nExecStartPre=+/bin/sh -c '! rm /run/fail-once'"
+    for sentinel in sentinels.values():
+        sentinel.run(f'echo "{fail_once}" > {directory}/fault.conf; touch /run/fail-once {directory}/cistern.conf')
+    try:
+        run = playbook.run(fails=True, name="redis")
+        assert "SENTINEL_ROLLED_BACK" in codes_in(run.output)
+        [new_pid] = [pid for name, pid in read_pids(sentinels).items() if pid != pids[name]]
+        assert new_pid
+    finally:
+        for sentinel in sentinels.values():
+            sentinel.run(
+                f"rm -f {directory}/fault.conf /run/fail-once; systemctl daemon-reload; systemctl restart {UNIT}"
+            )
+
+
+def read_downtime(sentinel):
+    """Return when the unit last stopped and started. All lab hosts share one monotonic clock."""
+    properties = ("InactiveEnterTimestampMonotonic", "ActiveEnterTimestampMonotonic")
+    return [int(sentinel.run(f"systemctl show --property {name} --value {UNIT}")) for name in properties]
+
+
+class TestChangeThatNeedsRestarts:
+    """One change from start to finish. To save playbook runs, each test continues from the previous one."""
+
+    HOOKS = ("notification", "reconfig")
+    DATABASES = override_cache_config({"databases": 24})
+
+    @pytest.fixture
+    def hooks(self, tmp_path):
+        for name in self.HOOKS:
+            (tmp_path / name).write_text(f'#!/bin/sh\necho "$@" >> /var/lib/redis/{name}\n', encoding="utf-8")
+        return {f"redis_sentinel_{name}_script": str(tmp_path / name) for name in self.HOOKS}
+
+    def test_report_policy_defers_sentinel_restarts(self, playbook, sentinels, hooks):
+        pids = read_pids(sentinels)
+        run = playbook.run(hooks | {"redis_restart_policy": "report"})
+        for name, sentinel in sentinels.items():
+            assert Message("SENTINEL_RESTART_PENDING", UNIT, "notification-script") in run.steps(name)
+            assert is_healthy(sentinel.redis(), "cache")
+        assert read_pids(sentinels) == pids
+
+    def test_restarts_one_server_at_a_time(self, playbook, cache, sentinels, load, hooks):
+        pids = read_pids(cache)
+        with load:
+            load.wait_steady()
+            run = playbook.run(hooks | self.DATABASES)
+            load.wait_steady()
+        assert load.verify() == []
+        assert all(instance.pid() != pids[name] for name, instance in cache.items())
+        assert "REDIS_SWITCH_OVER" in codes_in(run.output)
+        for name in sentinels:
+            assert run.steps(name)[-1] == Message("UNIT_RESTART", UNIT, "notification-script")
+        downtimes = sorted(map(read_downtime, sentinels.values()))
+        assert all(earlier[1] < later[0] for earlier, later in itertools.pairwise(downtimes)), downtimes
+
+    def test_run_waits_for_failover_and_hooks_are_executed(self, playbook, cache, sentinels, load, hooks):
+        for sentinel in sentinels.values():
+            sentinel.run("cd /var/lib/redis; rm -f notification reconfig")
+        old = find_primary(cache)
+        with load:
+            load.wait_steady()
+            faults.kill(old, stays_down=True)
+            try:
+                run = playbook.run(hooks | self.DATABASES)
+                assert old.role() == "slave", run.output
+            finally:
+                faults.revive(old)
+            load.wait_steady()
+        new = find_primary(cache)
+        assert run.steps(new.name) == []
+
+        def has_executed_hooks(sentinel):
+            lines = sentinel.run("cd /var/lib/redis; cat notification reconfig || true").splitlines()
+            endpoints = f"{old.address} {old.port} {new.address} {new.port}"
+            reconfigured = any(f"cache {role} start {endpoints}" in lines for role in ("leader", "observer"))
+            return reconfigured and f"+switch-master cache {endpoints}" in lines
+
+        wait_for(lambda: all(map(has_executed_hooks, sentinels.values())), 60)
+
+    def test_reverting_resets_stale_address_and_removes_hooks_last(self, playbook, cache, sentinels):
+        replica = next(instance for instance in cache.values() if instance.role() == "slave")
+        replica.redis().config_set("replica-announce-port", 9)
+        replica.redis().client_kill_filter(_type="master")
+
+        def list_stale_sentinels():
+            return [
+                name for name, each in sentinels.items() if (replica.address, 9) in each.others("REPLICAS", "cache")
+            ]
+
+        wait_for(lambda: list_stale_sentinels() == list(sentinels), 60)
+        run = playbook.run()
+        assert list_stale_sentinels() == []
+        paths = [f"/usr/local/lib/cistern/sentinel-{name}" for name in self.HOOKS]
+        for name, sentinel in sentinels.items():
+            assert run.steps(name)[-2:] == [Message("FILE_REMOVE", path) for path in paths]
+            assert "sentinel-" not in sentinel.run("ls /usr/local/lib/cistern")
+
+
+def test_rejects_sentinel_port_in_use(playbook, sentinels):
+    pids = read_pids(sentinels)
+    run = playbook.run({"redis_sentinel_tls_port": 22, "cistern_firewall": False}, fails=True)
+    for name in sentinels:
+        assert Message("HOST_PORT_IN_USE", name, 22, "ssh.service") in run.messages
+        assert Message("SENTINEL_TLS_PORT_CHANGED", name) in run.messages
+    assert run.changed == 0
+    assert read_pids(sentinels) == pids
+
+
+def test_broken_deployment_does_not_block_another(playbook, cache, sessions):
+    pids, primary = read_pids(cache), find_primary(cache)
+    configured = primary.redis().config_get("slowlog-log-slower-than")
+    for instance in cache.values():
+        instance.redis().config_set("slowlog-log-slower-than", 4321)
+    sentinel = primary.sentinel(seconds=10)
+    for monitor in MONITORS:
+        sentinel.execute_command("SENTINEL", "SET", monitor, "parallel-syncs", 7)
+    try:
+        for instance in sessions.values():
+            instance.run(f"systemctl mask --runtime --now {instance.unit}")
+        run = playbook.run(fails=True)
+        for name, instance in cache.items():
+            assert instance.redis().config_get("slowlog-log-slower-than") == configured
+            assert Message("REDIS_SET_CONFIG", "slowlog-log-slower-than", 4321) in run.steps(name)
+        assert read_pids(cache) == pids and find_primary(cache) is primary
+        assert [read_monitors(sentinel)[monitor]["parallel-syncs"] for monitor in MONITORS] == ["1", "7"]
+        assert playbook.run({"redis_failover": "cache"}, name="redis_failover").changed == 1
+    finally:
+        for instance in sessions.values():
+            instance.run(f"systemctl unmask --runtime {instance.unit}; systemctl start {instance.unit}")
+        sentinel.execute_command("SENTINEL", "SET", MONITORS[1], "parallel-syncs", 1)
+
+
+def test_reboot_causes_no_change_and_lost_quorum_is_reported(playbook, cache, sentinels, wait_until_healthy):
+    for instance in cache.values():
+        faults.reboot(instance)
+        wait_for(instance.role, 60)
+    wait_until_healthy()
+    isolated, deployments = cache["redis1"], ("cache", "sessions")
+    client, rules = sentinels[isolated.name].redis(), BLOCK_SENTINEL_PORT.format(port=isolated.sentinel_port)
+    subprocess.run([*faults.build_netns_prefix(isolated), "nft", "-f", "-"], input=rules, text=True, check=True)
+    try:
+        wait_for(lambda: not any(has_quorum(client, name) for name in MONITORS), 60)
+        run = playbook.run()
+    finally:
+        faults.heal(isolated)
+    assert run.changed == 0, run.output
+    for name in deployments:
+        assert Message("SENTINEL_ISOLATED", name, isolated.name) in run.messages

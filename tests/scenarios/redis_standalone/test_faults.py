@@ -1,0 +1,124 @@
+"""Conflicts on the host, failed starts, reboots and interrupted runs."""
+
+import json
+import subprocess
+
+import faults
+import instances
+import pytest
+from keys import count_keys, expected_counts, fill, read_config_values, save
+from messages import Message
+from waiting import wait_for
+
+OTHER_UNIT = "other-server.service"
+LISTENER = "python3 -c 'import socket, time; s = socket.create_server((\"0.0.0.0\", 6400)); time.sleep(600)'"
+
+
+@pytest.fixture
+def instance(all_instances):
+    return all_instances["ubuntu-facts"]
+
+
+@pytest.fixture
+def occupied_port(instance):
+    instance.run(f"systemd-run --unit {OTHER_UNIT} --uid nobody --working-directory /var/lib {LISTENER}")
+    wait_for(lambda: ":6400 " in instance.run("ss --listening --tcp --numeric"))
+    yield 6400
+    instance.run(f"systemctl stop {OTHER_UNIT}")
+
+
+@pytest.mark.parametrize("options", [["--check"], []], ids=["check", "run"])
+def test_rejects_occupied_port_missing_address_and_data_loss(instance, occupied_port, playbook, options, tmp_path):
+    before = instance.run(f"cat {instance.conf}"), instance.pid()
+    change = {
+        "redis_port": occupied_port,
+        "redis_bind": ["127.0.0.1", "203.0.113.11"],
+        "redis_host_config": {"save": ""},
+    }
+    instance.redis().set("key", "value")
+    overrides = tmp_path / "overrides.json"  # Extra variables would apply to all hosts.
+    overrides.write_text(json.dumps({"all": {"hosts": {instance.name: change}}}))
+    run = playbook.run({}, ["--inventory", str(overrides), "--limit", instance.name, *options], fails=True)
+    remedy = f"systemctl disable --now {OTHER_UNIT}"
+    assert Message("HOST_PORT_IN_USE", occupied_port, instance, "/var/lib", remedy, "redis_port") in run.messages
+    remedy = f"redis_bind: [127.0.0.1, {instance.address}]"
+    assert Message("HOST_ADDRESS_MISSING", instance, "203.0.113.11", remedy) in run.messages
+    assert Message("REDIS_SETTING_REDUCES_DURABILITY", "save", instance, "cistern_confirm=cache") in run.messages
+    assert (instance.run(f"cat {instance.conf}"), instance.pid()) == before and run.changed == 0
+
+
+def test_stops_a_server_that_fails_to_start_and_reports_its_log(instance, playbook):
+    snapshot, limit = "/var/lib/redis/dump.rdb", ["--limit", instance.name]
+    instance.run(f"systemctl stop {instance.unit}; echo 'no snapshot' > {snapshot}; chown redis: {snapshot}")
+    assert "Wrong signature trying to load DB" in playbook.run({}, limit, fails=True).output
+    assert instance.host.run(f"systemctl is-active {instance.unit}").stdout.strip() == "inactive"
+    instance.run(f"rm {snapshot}")
+    playbook.run({}, limit)
+    assert instance.redis().ping()
+
+
+def test_rolls_back_a_restart_that_fails(instance, playbook):
+    selected = {instance.name: instance}
+    fill(selected)
+    unit = instance.run(f"systemctl cat {instance.unit}")
+    change = {"unixsocket": "/var/lib/redis/missing/{{ inventory_hostname }}.sock", "maxclients": 70000}
+    run = playbook.run({"redis_host_config": change}, ["--limit", instance.name], fails=True)
+    assert Message("REDIS_CONFIG_ROLLED_BACK", instance.conf) in run.messages and "Unix socket" in run.output
+    assert count_keys(selected) == expected_counts(selected) and read_config_values(selected, "maxclients") == {"10000"}
+    assert instance.run(f"systemctl cat {instance.unit}") == unit
+
+
+def test_keys_survive_a_reboot(all_instances, standalone):
+    fill(standalone)
+    for instance in standalone.values():
+        save(instance)
+    instances.close(all_instances)
+    for container in {instance.vars["lab_container"] for instance in standalone.values()}:
+        command = [instances.ROOT / "lab/podman", "restart", "--time", "30", container]
+        subprocess.run(command, check=True, capture_output=True)
+
+    def is_up():
+        try:
+            return all(instance.redis().ping() for instance in all_instances.values())
+        except RuntimeError:  # SSH is not available yet.
+            return False
+
+    wait_for(is_up, 120)
+    assert count_keys(standalone) == expected_counts(standalone)
+
+
+def test_completes_an_interrupted_change(all_instances, playbook):
+    """The integration tests interrupt the module after each step. This test kills the whole run, once per phase."""
+    instance = all_instances["debian13"]
+    selected, limit = {instance.name: instance}, ["--limit", instance.name]
+    change = {"redis_host_config": {"maxmemory": "80mb", "databases": 24, "appendonly": True, "maxclients": 12000}}
+    fill(selected)
+    pid = instance.pid()
+    for has_reached_phase in (
+        lambda: read_config_values(selected, "maxclients") == {"12000"},
+        lambda: instance.pid() != pid,
+    ):
+        playbook.kill_when(has_reached_phase, change, limit)
+        faults.kill_modules([instance])
+        leftovers = instance.host.run("pgrep --list-full --full '[c]istern-shadow'; cat /tmp/cistern-shadow-*/*.conf")
+        assert "requirepass" not in leftovers.stdout and "redis-server" not in leftovers.stdout
+    playbook.run(change, limit)
+    assert count_keys(selected) == expected_counts(selected)
+    assert read_config_values(selected, "databases") == {"24"} and read_config_values(selected, "appendonly") == {"yes"}
+    assert Message("REDIS_DATA_KEPT") in playbook.run({"cistern_confirm": "cache"}, limit).messages
+    assert count_keys(selected) == expected_counts(selected) and read_config_values(selected, "appendonly") == {"no"}
+
+
+def test_completes_an_interrupted_installation(all_instances, playbook):
+    first, second = all_instances["debian12"], all_instances["debian12-sessions"]
+    limit = ["--limit", f"{first},{second}"]
+    first.run(f"systemctl disable --now {first.unit} {second.unit} && apt-get purge -qy redis-server redis-tools")
+    first.run("rm -rf /etc/redis /var/lib/redis /etc/systemd/system/redis*; systemctl daemon-reload")
+    # The first run is killed during apt, which continues on the host; the second while it writes the configuration.
+    playbook.kill_when(lambda: first.host.run("pgrep -x apt-get || test -e /usr/bin/redis-cli").succeeded, {}, limit)
+    playbook.kill_when(lambda: first.host.file(f"/etc/systemd/system/{first.unit}.d").exists, {}, limit)
+    playbook.run({}, limit)
+    assert playbook.check({}, limit).changed == 0
+    for instance in (first, second):
+        assert instance.redis().ping()
+        assert not instance.host.file(f"{instance.conf}.before-cistern").exists, "the packaged file needs no backup"

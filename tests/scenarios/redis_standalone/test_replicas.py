@@ -1,0 +1,128 @@
+"""The playbooks on a replicated deployment: health, audit, adding a replica, rolling restart and removal."""
+
+import json
+from types import SimpleNamespace
+
+import instances
+import pytest
+import redis
+from keys import count_keys, expected_counts, fill
+from leaks import LEAK_SOURCES, count_occurrences
+from messages import Message
+from waiting import wait_for
+
+JOINED = str(instances.ROOT / "molecule/redis_standalone/joined.yml")
+LIMIT = ["--limit", "feed"]
+WITH_NEW_REPLICA = [*LIMIT, "--inventory", JOINED]
+OLD_PASSWORD, NEW_PASSWORD = "throw-away of the $cart", "another throw-away of the $cart"
+BLOCK_FOR_200_MS = """
+local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
+local start = now()
+while now() - start < 200 do end
+"""
+
+
+def is_linked(replica):
+    return replica.redis().info("replication")["master_link_status"] == "up"
+
+
+def test_audit_reports_users_denials_and_latency(all_instances, playbook, tmp_path):
+    instance, path = all_instances["feed1"], tmp_path / "audit.json"
+    with pytest.raises(redis.exceptions.NoPermissionError):
+        instance.redis(username="cart", password=OLD_PASSWORD).flushall()
+    instance.redis().keys("nothing:*")
+    instance.redis().get("nothing")
+    instance.redis().eval(BLOCK_FOR_200_MS, 0)
+    run = playbook.run({"redis_audit_json": str(path)}, LIMIT, name="redis_audit")
+    report = json.loads(path.read_text())["feed"]
+    assert report["instances"] == 2 and report["differ"] == []
+    assert {"cart", "chat", "default"} <= {user["name"] for user in report["users"]}
+    assert ("cart", "flushall") in {(denial["user"], denial["what"]) for denial in report["refused"]}
+    assert report["loses"]["keys"] and "get" not in report["loses"]
+    assert "+flushall" in report["proposed"]["cart"].split() and report["latency"][instance.name]["command"] >= 100
+    assert run.changed == 0 and instance.vars["redis_password"] not in run.output + path.read_text()
+
+
+def test_broken_replication_login_fails_the_run_and_remains_a_health_problem(all_instances, playbook):
+    replica, primary = all_instances["feed1"], all_instances["feed2"]
+    change = {"redis_group_config": {"masteruser": "nobody"}}
+    run = playbook.run(change, LIMIT, fails=True)
+    assert run.changed
+    for peer in (replica, primary):
+        assert Message("REDIS_CONNECTION_CHECK_FAILED", peer.address, peer.port) in run.messages
+
+    primary.redis().client_kill_filter(_type="replica")
+    wait_for(lambda: not is_linked(replica))
+    link_down = Message("REDIS_REPLICA_LINK_DOWN", "feed", [replica, primary])
+    run = playbook.run(change, LIMIT)
+    assert run.changed == 0 and link_down in run.messages
+    run = playbook.run({**change, "health_strict": True}, LIMIT, fails=True)
+    assert run.changed == 0 and Message("HEALTH_CHECK_FAILED") in run.messages
+
+    run = playbook.run({}, LIMIT)
+    assert run.changed and link_down not in run.messages and "[WARNING]" not in run.output
+    assert is_linked(replica)
+
+
+@pytest.fixture(scope="module")
+def joined(inventory, playbook):
+    """The `members` of the deployment after a verbose `run` that added feed3 and a second password for a user."""
+    members = instances.read([inventory, JOINED], "feed")
+    chat, cart = members["feed1"].vars["redis_users"]
+    change = {"redis_users": [chat, {**cart, "password": NEW_PASSWORD, "former_password": OLD_PASSWORD}]}
+    run = playbook.run(change, [*WITH_NEW_REPLICA, "-vvv", "--diff"])
+    yield SimpleNamespace(members=members, change=change, run=run)
+    instances.close(members)
+    playbook.run({}, LIMIT)
+
+
+def test_user_passwords_do_not_leak(joined):
+    for password in (OLD_PASSWORD, NEW_PASSWORD):
+        assert all(member.redis(username="cart", password=password).ping() for member in joined.members.values())
+        assert password not in joined.run.output
+        assert [
+            place
+            for place, command in LEAK_SOURCES.items()
+            if count_occurrences(joined.members["feed1"], password, command)
+        ] == []
+
+
+def test_rolling_restart_stops_at_the_first_failure(joined, playbook):
+    members, restart = joined.members, {**joined.change, "redis_restart": "feed"}
+    broken, primary = members["feed1"], members["feed2"]
+    fill({primary.name: primary})
+    wait_for(lambda: count_keys(members) == expected_counts(members), 60)
+    pids = {name: member.pid() for name, member in members.items()}
+    drop_in = f"/etc/systemd/system/{broken.unit}.d/broken.conf"
+    broken.run(f"printf '[Service]\\nExecStartPre=/bin/false\\n' > {drop_in}; systemctl daemon-reload")
+    try:
+        playbook.run(restart, WITH_NEW_REPLICA, fails=True, name="redis_restart")
+        assert [name for name, member in members.items() if member.pid() != pids[name]] == [broken.name]
+    finally:
+        broken.run(f"rm {drop_in}; systemctl daemon-reload; systemctl restart {broken.unit}")
+
+    pids[broken.name] = broken.pid()
+    playbook.run(restart, WITH_NEW_REPLICA, name="redis_restart")
+    assert all(member.pid() != pids[name] for name, member in members.items())
+    assert instances.primaries(members) == [primary]
+    wait_for(lambda: count_keys(members) == expected_counts(members), 60)
+
+
+def test_removes_a_replica_but_not_the_primary(joined, playbook):
+    def remove(name, *options, fails=False, **variables):
+        return playbook.run({"redis_remove": name, **variables}, [*WITH_NEW_REPLICA, *options], fails, "redis_remove")
+
+    replica, remaining = joined.members["feed3"], {name: joined.members[name] for name in ("feed1", "feed2")}
+    snapshot = replica.host.file(f"{replica.vars['redis_data_dir']}/dump.rdb")
+    fill({"feed2": remaining["feed2"]})
+    assert Message("REDIS_REMOVAL_IS_PRIMARY", "feed") in remove("feed2", fails=True).messages
+    assert remove("feed3", "--check").changed == len(joined.members)
+    remove("feed3")
+    assert replica.host.run(f"systemctl is-active {replica.unit}").stdout.strip() == "inactive"
+    assert replica.host.file(f"{replica.conf}.removed").mode == 0o640 and not replica.host.file(replica.conf).exists
+    assert snapshot.exists
+    assert remove("feed3").changed == 0
+    remove("feed3", redis_remove_data=True)
+    assert not snapshot.exists
+    assert playbook.run(joined.change, LIMIT).changed == 0
+    assert count_keys(remaining) == expected_counts(remaining)

@@ -1,0 +1,136 @@
+"""Settings that involve the role's restart policy, the unit's sandbox, logging or the Redis version."""
+
+import contextlib
+import hashlib
+
+import exposure
+import pytest
+import redis
+from keys import count_keys, expected_counts, fill, read_config_values, restart, save
+from messages import Message
+from waiting import wait_for
+from writer import Writer
+
+NEW_PASSWORD = "new \"password\" with 'all' of \\ # it, äöü"
+# A named instance of Redis 7.0 and an unnamed one of Redis 8.0.
+NAMES = ("debian12-sessions", "debian13")
+LIMIT = ["--limit", ",".join(NAMES)]
+
+
+@pytest.fixture(scope="module")
+def selected(all_instances):
+    """Each test's first run reverts the previous test's settings, and the last test restores the inventory."""
+    return {name: all_instances[name] for name in NAMES}
+
+
+def assert_log_rotates(instance, log):
+    def has_content():
+        instance.redis().ping()
+        return instance.host.run(f"test -s {log}").succeeded
+
+    instance.redis().config_set("loglevel", "verbose")  # Logs every connection.
+    wait_for(has_content)
+    instance.run(f"rm -f {log}.1; logrotate --force /etc/logrotate.conf")
+    wait_for(has_content)
+    instance.redis().config_set("loglevel", "notice")
+    assert instance.host.file(f"{log}.1").size > 0
+
+
+def test_logging_continues_after_rotation(standalone):
+    for instance in standalone.values():
+        assert_log_rotates(instance, instance.vars["redis_log_file"])
+
+
+def test_unit_exposure_matches_the_documentation(selected):
+    for instance in selected.values():
+        scores = exposure.measure_packaged(instance.run, instance.unit), exposure.measure(instance.run, instance.unit)
+        assert scores == exposure.read_documented_scores()[exposure.read_release(instance.run)]
+
+
+def test_report_policy_applies_live_changes_and_defers_the_restart(selected, playbook):
+    pids = {name: instance.pid() for name, instance in selected.items()}
+    settings = {"databases": 32, "hz": 20, "maxmemory": "96mb", "client-output-buffer-limit": ["pubsub 16mb 4mb 30"]}
+    change = {"redis_host_config": settings, "redis_restart_policy": "report"}
+    with contextlib.ExitStack() as stack:
+        writers = [stack.enter_context(Writer(instance)) for instance in selected.values()]
+        first = playbook.run({**change, "redis_password": NEW_PASSWORD}, [*LIMIT, "-vvv", "--diff"])
+    assert all(writer.written and not writer.errors for writer in writers)
+    assert first.changed == len(selected)
+    for instance in selected.values():
+        assert instance.redis(password=NEW_PASSWORD).ping()
+        assert NEW_PASSWORD not in first.output and instance.vars["redis_password"] not in first.output
+
+    second = playbook.run(change, LIMIT)
+    for name, instance in selected.items():
+        pending = Message("REDIS_RESTART_PENDING", instance.unit, ["databases", 16, 32])
+        assert pending in first.steps(name) and pending in second.steps(name)
+        assert instance.pid() == pids[name]
+    assert read_config_values(selected, "hz") == {"20"} and read_config_values(selected, "databases") == {"16"}
+
+
+def test_restarts_as_predicted_by_check_mode(selected, playbook):
+    fill(selected)
+    pids = {name: instance.pid() for name, instance in selected.items()}
+    change = {"redis_host_config": {"databases": 20, "hz": 30}}
+    planned, run = playbook.check(change, LIMIT), playbook.run(change, LIMIT)
+    for name, instance in selected.items():
+        assert run.steps(name) == planned.steps(name)
+        assert run.steps(name)[-1] == Message("UNIT_RESTART", instance.unit, ["databases", 16, 20])
+        assert instance.pid() != pids[name]
+    assert read_config_values(selected, "databases") == {"20"} and read_config_values(selected, "hz") == {"30"}
+    assert count_keys(selected) == expected_counts(selected)
+
+
+def test_installs_redis_py_on_an_existing_host_without_a_restart(selected, playbook):
+    host = selected["debian13"]
+    limit = ["--limit", host.name]
+    playbook.run({}, limit)
+    fill(selected)
+    pid = host.pid()
+    host.run("dpkg --remove --force-depends python3-redis")
+    assert "[REDIS_NOT_INSPECTED]" in playbook.run({}, [*limit, "--check"], fails=True).output
+    assert not host.host.package("python3-redis").is_installed
+    assert playbook.run({}, limit).steps(host.name) == [Message("REDIS_LIBRARY_INSTALL")]
+    assert host.pid() == pid and count_keys(selected) == expected_counts(selected)
+
+
+def test_sandbox_allows_custom_data_log_and_acl_paths(selected, playbook):
+    for name, instance in selected.items():
+        digest, acl = hashlib.sha256(instance.vars["redis_password"].encode()).hexdigest(), f"/etc/redis/{name}.acl"
+        instance.run(f"echo 'user default on #{digest} ~* &* +@all' > {acl}; chown redis: {acl}; chmod 0640 {acl}")
+        instance.run("ln -sfn /srv /link")
+    change = {
+        "redis_data_dir": "/link/{{ inventory_hostname }}/data/",
+        "redis_log_file": "/srv/{{ inventory_hostname }}/log/server.log",
+        "redis_host_config": {"aclfile": "/etc/redis/{{ inventory_hostname }}.acl"},
+    }
+    playbook.run(change, LIMIT)
+    for name, instance in selected.items():
+        save(instance)
+        assert instance.host.file(f"/srv/{name}/data/dump.rdb").exists
+        assert_log_rotates(instance, f"/srv/{name}/log/server.log")
+        assert instance.host.file(f"/srv/{name}/log/server.log").user == "redis"
+        assert instance.redis().acl_save()
+    restart(selected)
+    for instance in selected.values():
+        with pytest.raises(redis.AuthenticationError):
+            instance.redis(password="").ping()
+    assert playbook.run(change, LIMIT).changed == 0
+
+
+def test_logs_to_journal_and_syslog(selected, playbook):
+    playbook.run({"redis_log_file": "", "redis_host_config": {"syslog-enabled": True, "syslog-ident": "custom"}}, LIMIT)
+    for instance in selected.values():
+        for source in ("--identifier custom", f"--unit {instance.unit}"):
+            assert "Ready to accept connections" in instance.run(f"journalctl --no-pager {source} --since -10min")
+
+
+def test_takeover_keeps_a_private_backup_and_allows_config_rewrite(selected, playbook):
+    for instance in selected.values():
+        instance.run(f"sed -i '/^#/d; s/^timeout .*/timeout 5/' {instance.conf}")
+        instance.run("chown root: /etc/redis; chmod 0755 /etc/redis")
+    playbook.run({}, LIMIT)
+    for instance in selected.values():
+        backup = instance.host.file(f"{instance.conf}.before-cistern")
+        assert "timeout 5" in backup.content_string and (backup.user, backup.mode) == ("redis", 0o640)
+        assert instance.redis().config_rewrite()

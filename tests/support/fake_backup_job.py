@@ -1,0 +1,46 @@
+"""A Citus backup job with a fake repository and a fake database connection."""
+
+import contextlib
+import types
+
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import job as jobs
+
+NODES = [
+    {"host": f"db{number}", "address": f"10.0.0.{number}", "port": 5432, "stanza": f"db{number}"} for number in (1, 2)
+]
+DEFAULT_JOB_SETTINGS = {
+    "deployment": "chat",
+    "stanza": "db1",
+    "config": "/etc/x.conf",
+    "binaries": "/usr/lib/postgresql/15/bin",
+    "port": 5432,
+    "coordinates": True,
+    "coordinator": {"address": "10.0.0.1", "port": 5432},
+    "nodes": NODES,
+    "shown": "s3:backups/chat",
+    "full": "weekly",
+    "differential": "daily",
+    "restore_point": "hourly",
+    "verify": "weekly",
+    "pause_workers": False,
+    "metrics": "",
+}
+
+
+class Job(jobs.Job):
+    """Uses the real code for state files, locks and requests. database() yields a stub connection."""
+
+    def __init__(self, directory, repository, operation="full", **overrides):
+        (directory / "state").mkdir(exist_ok=True)
+        settings = {
+            **DEFAULT_JOB_SETTINGS,
+            "stanza": repository.stanza,
+            "data_dir": str(directory / "data"),
+            **overrides,
+        }
+        super().__init__(settings, str(directory), str(directory / "state"))
+        self.pgbackrest, self.operation = repository, operation
+
+    @contextlib.contextmanager
+    def database(self):
+        yield types.SimpleNamespace(close=lambda: None, autocommit=True)

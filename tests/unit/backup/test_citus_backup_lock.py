@@ -1,0 +1,71 @@
+"""The cluster-wide lock that allows one Citus node's backup at a time."""
+
+import types
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import nodes
+from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
+from fake_backup_job import Job
+from messages import Message, raises
+from pgbackrest_fakes import Repository
+
+
+@pytest.fixture
+def coordinator(monkeypatch):
+    """Return a fake coordinator. `answers` are the results of lock attempts; `reached` records connections."""
+    found = types.SimpleNamespace(answers=[True], reached=[], waited=[], closed=0)
+
+    def connect(_local, *where):
+        found.reached.append(where)
+        if not found.answers:
+            raise nodes.client.Error("no route to host")
+        return types.SimpleNamespace(close=lambda: setattr(found, "closed", found.closed + 1))
+
+    monkeypatch.setattr(nodes, "connect", connect)
+    monkeypatch.setattr(nodes.client, "fetch_value", lambda *_words: found.answers.pop(0))
+    monkeypatch.setattr(nodes.time, "sleep", found.waited.append)
+    return found
+
+
+def test_worker_waits_for_lock_on_coordinator(tmp_path, coordinator):
+    coordinator.answers = [False, False, True]
+    with nodes.cluster_backup_lock(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
+        # The lock is held while the connection is open.
+        assert (note, len(coordinator.waited), coordinator.closed) == ("", 2, 0)
+    assert coordinator.reached == [("10.0.0.1", 5432, "chat")] and coordinator.closed == 1
+
+
+def test_coordinator_locks_over_local_connection(tmp_path, coordinator):
+    with nodes.cluster_backup_lock(Job(tmp_path, Repository("db1"))) as note:
+        assert note == "" and coordinator.reached == []
+
+
+def test_backup_proceeds_if_coordinator_is_unreachable(tmp_path, coordinator):
+    coordinator.answers = []
+    with nodes.cluster_backup_lock(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
+        assert note == Message("BACKUP_COORDINATOR_UNREACHABLE", "no route to host")
+
+
+def test_backup_error_is_not_reported_as_unreachable_coordinator(tmp_path, coordinator):
+    with (
+        pytest.raises(nodes.client.Error, match="in the backup"),
+        nodes.cluster_backup_lock(Job(tmp_path, Repository("db1"))),
+    ):
+        raise nodes.client.Error("in the backup")
+
+
+def test_cluster_lock_wait_times_out(tmp_path, coordinator, monkeypatch):
+    monkeypatch.setattr(nodes, "BACKUP_LOCK_TIMEOUT_SECONDS", -1)
+    coordinator.answers = [False]
+    with raises(BackupFailed, "BACKUP_CLUSTER_LOCK_TIMEOUT"):
+        nodes.cluster_backup_lock(Job(tmp_path, Repository("db1"))).__enter__()
+
+
+def test_query_on_all_nodes_names_unreachable_node(monkeypatch):
+    row = {"nodename": "10.0.0.2", "nodeport": 5432, "groupid": 1, "success": True, "result": '{"a": 1}'}
+    rows = [row]
+    monkeypatch.setattr(nodes.client, "fetch_rows", lambda *_words: rows)
+    assert nodes.query_all_nodes(None, "SELECT") == {("10.0.0.2", 5432): (1, {"a": 1})}
+    rows[0] = {**row, "success": False, "result": "connection\nrefused"}
+    with raises(BackupFailed, "BACKUP_NODE_UNREACHABLE", "10.0.0.2 5432", "connection refused"):
+        nodes.query_all_nodes(None, "SELECT")

@@ -1,0 +1,176 @@
+"""The stanza, backup and check jobs of a Citus node."""
+
+import contextlib
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import check, nodes, retention, stanza, take
+from ansible_collections.cistern.core.plugins.module_utils.backup.errors import (
+    BackupFailed,
+    Damaged,
+    NotReachable,
+    OtherCluster,
+)
+from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
+from fake_backup_job import Job
+from messages import Message, raises
+from pgbackrest_fakes import NOON, Repository, backup
+from pgbackrest_fakes import stanza as stanza_of
+
+FULL, LATER = backup("20261128-120000F"), backup("20261129-120000F", at=NOON + 86400)
+UNREACHABLE = NotReachable("the repository does not answer")
+
+
+def failure(code):
+    found = Failure(f"pgbackrest: [0{code}]")
+    found.code = code
+    return found
+
+
+@pytest.fixture(autouse=True)
+def free_backup_lock(monkeypatch):
+    """Make the cluster's backup lock available immediately."""
+    monkeypatch.setattr(nodes, "cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
+    monkeypatch.setattr(retention, "_read_required", lambda _job: [])
+
+
+def commands(job):
+    return [call[0] for call in job.pgbackrest.calls]
+
+
+# -- Stanza
+
+
+def test_creates_stanza_and_checks_archiving(tmp_path):
+    job = Job(tmp_path, Repository("db1"))
+    assert stanza.main(job)["text"] == Message("BACKUP_WAL_ARCHIVING_OK", "s3:backups/chat", "db1")
+    assert commands(job) == ["stanza-create", "check"]
+
+
+@pytest.mark.parametrize(
+    ("fails", "text"),
+    [
+        # archive_mode is off until the restart.
+        ({"check": failure(stanza.NO_ARCHIVE)}, Message("BACKUP_ARCHIVING_NEEDS_RESTART", "db1")),
+        # A locked stanza already exists.
+        ({"stanza_create": failure(LOCKED)}, Message("BACKUP_WAL_ARCHIVING_OK", "db1")),
+    ],
+)
+def test_stanza_job_tolerates_pending_restart_and_running_backup(tmp_path, fails, text):
+    assert stanza.main(Job(tmp_path, Repository("db1", **fails)))["text"] == text
+
+
+@pytest.mark.parametrize(
+    "fails", [{"stanza_create": failure(32)}, {"check": failure(82)}, {"stanza_create": UNREACHABLE}]
+)
+def test_records_failed_stanza_job(tmp_path, fails):
+    job = Job(tmp_path, Repository("db1", **fails))
+    with pytest.raises(BackupFailed):
+        stanza.main(job)
+    facts = job.load_state()
+    assert (facts["check"]["ok"], facts["reachable"]) == (False, UNREACHABLE not in fails.values())
+
+
+def test_rejects_stanza_of_other_cluster_except_after_restore(tmp_path):
+    repository = Repository("db1", stanza_create=OtherCluster("it has others"))
+    job = Job(tmp_path, repository)
+    with raises(BackupFailed, "BACKUP_STANZA_MISMATCH", "--config=/etc/x.conf --stanza=db1 stanza-upgrade"):
+        stanza.main(job)
+    assert commands(job) == ["stanza-create"]
+    (tmp_path / "state/request.json").write_text('{"upgrade": true}', "utf-8")
+    stanza.main(job)
+    assert commands(job)[1:] == ["stanza-create", "stanza-upgrade", "check"]
+
+
+# -- Backup
+
+
+@pytest.mark.parametrize(("operation", "kind"), [("full", "full"), ("differential", "diff"), ("check", "full")])
+def test_takes_and_records_backup(tmp_path, operation, kind):
+    job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), operation)
+    found = take.main(job)
+    assert job.pgbackrest.calls[0] == ("backup", f"--type={kind}", "--no-expire-auto")
+    assert found["label"] == FULL["label"] and found["text"] == Message("BACKUP_CREATE", "db1", 22, "20261128-120000F")
+    assert job.load_state()["run"]["ok"] is True
+
+
+def test_backup_result_includes_coordinator_warning(tmp_path, monkeypatch):
+    monkeypatch.setattr(
+        nodes, "cluster_backup_lock", lambda _job: contextlib.nullcontext("the coordinator did not answer")
+    )
+    found = take.main(Job(tmp_path, Repository("db1", stanza_of("db1", FULL))))
+    assert found["text"] == Message("BACKUP_CREATE", "the coordinator did not answer")
+
+
+@pytest.mark.parametrize("error", [UNREACHABLE, BackupFailed("the repository is full")])
+def test_failed_backup_keeps_last_good_backup_in_state(tmp_path, error):
+    job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)))
+    take.main(job)
+    job.pgbackrest.fails["backup"] = error
+    with pytest.raises(type(error)):
+        take.main(job)
+    facts = job.load_state()
+    assert (facts["run"]["ok"], facts["reachable"]) == (False, error is not UNREACHABLE) and "seconds" in facts["run"]
+    assert [each["label"] for each in facts["backups"]] == [FULL["label"]]
+
+
+def test_does_not_report_previous_backup_if_info_fails(tmp_path):
+    job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), coordinates=False)
+    take.main(job)
+    job.pgbackrest.fails["info"] = UNREACHABLE
+    found = take.main(job)
+    assert found["label"] == "" and FULL["label"] not in found["text"]
+
+
+def test_page_checksum_errors_fail_the_backup(tmp_path):
+    job = Job(tmp_path, Repository("db1", stanza_of("db1", {**FULL, "error": True})))
+    with raises(Damaged, "BACKUP_PAGE_CHECKSUM_ERRORS", "20261128-120000F"):
+        take.main(job)
+    assert job.load_state()["run"]["ok"] is False
+
+
+# -- Hourly check
+
+
+def test_records_successful_archiving_check(tmp_path):
+    job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), "check")
+    job.remember(reachable=False)
+    assert check.main(job)["text"] == Message("BACKUP_WAL_ARCHIVING_OK", "db1", "s3:backups/chat")
+    facts = job.load_state()
+    assert commands(job) == ["check"] and (facts["check"]["ok"], facts["reachable"]) == (True, True)
+
+
+def test_check_takes_first_backup(tmp_path):
+    job = Job(tmp_path, Repository("db1", stanza_of("db1", code=2)), "check")
+    check.main(job)
+    assert job.pgbackrest.calls == [("check",), ("backup", "--type=full", "--no-expire-auto")]
+
+
+def test_check_skips_first_backup_taken_concurrently(tmp_path, monkeypatch):
+    job = Job(tmp_path, Repository("db1", stanza_of("db1", code=2)), "check")
+
+    @contextlib.contextmanager
+    def locked(*_words, **_more):
+        job.pgbackrest.found = [stanza_of("db1", LATER)]
+        yield
+
+    monkeypatch.setattr(job, "locked", locked)
+    check.main(job)
+    assert commands(job) == ["check"]
+
+
+@pytest.mark.parametrize("error", [UNREACHABLE, failure(82)])
+def test_records_failed_archiving_check(tmp_path, error):
+    job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL), check=error), "check")
+    with pytest.raises(BackupFailed):
+        check.main(job)
+    facts = job.load_state()
+    assert (facts["check"]["ok"], facts["reachable"]) == (False, error is not UNREACHABLE)
+
+
+@pytest.mark.parametrize(("point_at", "full", "differential"), [(1, 3, 5), (2, 3, 4), (3, 2, 3), (5, 1, 2)])
+def test_retention_extends_to_the_backup_of_a_required_point(point_at, full, differential):
+    kinds = ("full", "diff", "full", "full", "diff")
+    backups = [{"type": kind, "at": at, "timeline": 1, "lsn": f"0/{at}"} for at, kind in enumerate(kinds, 1)]
+    point = {"at": point_at, "nodes": {"0": ["db1", 1, f"0/{point_at}", []], "1": ["db2", 1, "0/1", []]}}
+    options = retention.retention_options({"full": 1, "differential": 2}, backups, [point], "db1")
+    assert options == [f"--repo1-retention-full={full}", f"--repo1-retention-diff={differential}"]

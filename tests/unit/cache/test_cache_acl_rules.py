@@ -1,0 +1,19 @@
+"""The ACL rules that an application gets for its key families."""
+
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules, policy
+
+
+def test_application_acl_covers_only_the_keys_and_types_of_its_families():
+    text, hashes = {"type": "string", "key": "a:{id}", "ttl": 1}, {"type": "hash", "key": "b:{<id>}", "ttl": 1}
+    no_baseline = dict.fromkeys(policy.resolve_families({}))
+    rules = acl_rules.build_application_rules({**no_baseline, "a": text, "b": hashes}, divided=False).split()
+    assert [rule for rule in rules if rule[0] == "~"] == ["~a:*", "~b:{*}"]
+    assert "+@string" in rules and "+@hash" in rules and "+@list" not in rules and "+@read" not in rules
+    assert rules.index("+@string") < rules.index("-@dangerous") < rules.index("+info")
+    assert "+@list" in acl_rules.build_application_rules({**no_baseline, "a": {**text, "type": "any"}}, divided=False)
+    assert "+cluster|slots" in acl_rules.build_application_rules({}, divided=True)
+    assert (
+        acl_rules.build_application_rules(None, divided=False)
+        == ""
+        == acl_rules.build_application_rules(no_baseline, divided=False)
+    )

@@ -1,0 +1,306 @@
+"""Invalidation, warming and reports on a Redis Cluster, where each server holds only the keys of its slots."""
+
+import random
+import types
+
+import pytest
+import redis
+from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
+from ansible_collections.cistern.core.plugins.module_utils.cache import node as cache_node
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import metrics
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
+from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
+from ansible_collections.cistern.core.plugins.module_utils.redis import election
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import nodes
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.modules import cache_invalidate
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import hash_tags, shards
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
+from messages import Message, codes_in
+from redis.crc import key_slot
+from test_cache_events import POLICY as GUIDE
+from test_cache_report import POLICY, TEMPLATE, Text, healthy_observations
+
+CLUSTER_NODES = """\
+aaa 192.0.2.1:6379@16379,name myself,master - 0 0 1 connected 0-5460 [7->-bbb] [9000-<-bbb]
+bbb 192.0.2.2:6379@16379 master - 0 1 2 connected 5461-10922
+ccc 192.0.2.3:6379@16379 master,fail - 0 1 3 disconnected 10923-16383
+ddd 192.0.2.2:6380@16380 slave aaa 0 1 1 connected
+eee 192.0.2.3:6380@16380 slave bbb 0 1 2 connected
+"""
+REPLICA_VIEW = CLUSTER_NODES.replace("myself,", "").replace("slave aaa", "myself,slave aaa")
+
+# -- Slots
+
+
+@pytest.mark.parametrize(
+    "key",
+    [
+        *(
+            "",
+            "a",
+            "{a}b",
+            "x{a}",
+            "{}a",
+            "a{}{b}",
+            "{a",
+            "a}b{",
+            "{{a}}",
+            "{a}{b}",
+            "foo{{bar}}zap",
+            "a{b}c}",
+            "größe:{ü}",
+        ),
+        *("message:7", "message:{7}", "{7}:message"),
+    ],
+)
+def test_key_slot_matches_redis_py_for_hash_tags(key):
+    assert redis_slots.compute_key_slot(key.encode()) == key_slot(key.encode())
+
+
+def test_key_slot_matches_redis_py_for_random_bytes():
+    rng = random.Random(7)
+    for _number in range(2000):
+        key = bytes(rng.choice([0, 10, 13, 32, 123, 123, 125, 125, 200, 255]) for _each in range(rng.randint(0, 9)))
+        assert redis_slots.compute_key_slot(key) == key_slot(key), key
+
+
+def test_parses_shard_members_and_slot_ownership():
+    expected = nodes.Shard("192.0.2.1 6379", ["192.0.2.1 6379", "192.0.2.2 6380"], ["0-5460"])
+    assert nodes.parse_shard(CLUSTER_NODES) == expected == nodes.parse_shard(REPLICA_VIEW)
+    ownership = nodes.parse_slot_ownership(CLUSTER_NODES)
+    assert (len(ownership.own), ownership.giving, ownership.getting) == (5461, {7}, {9000})
+    assert nodes.parse_slot_ownership(REPLICA_VIEW).own == set()
+
+
+def test_scan_candidates_are_limited_to_the_local_shard():
+    where = [("a1", 1, 6379), ("a2", 2, 6379), ("b1", 2, 6380), ("b2", 3, 6380)]
+    deployment = [{"host": host, "address": f"192.0.2.{n}", "port": port} for host, n, port in where]
+    assert [node["host"] for node in election.select_shard_nodes(deployment, nodes.parse_shard(CLUSTER_NODES))] == [
+        "a1",
+        "b1",
+    ]
+    assert election.select_shard_nodes(deployment, None) == deployment
+
+
+# -- Invalidation
+
+
+class Client:
+    """A fake redis-py client for the local node of CLUSTER_NODES. Keys of other slots get MOVED or ASK."""
+
+    def __init__(self, *keys):
+        self.keys, self.calls = set(keys), []
+
+    def pipeline(self, transaction):
+        assert not transaction
+        return self
+
+    def execute_command(self, *words):
+        self.calls.append(words)
+
+    def execute(self, raise_on_error):
+        assert not raise_on_error
+        calls, self.calls = self.calls, []
+        return [self.answer(calls[number - 1][0] if number else "", words) for number, words in enumerate(calls)]
+
+    def answer(self, before, words):
+        if len(words) == 1:
+            return True
+        ownership, slot = nodes.parse_slot_ownership(CLUSTER_NODES), redis_slots.compute_key_slot(words[1])
+        if slot not in ownership.own and not (slot in ownership.getting and before == "ASKING"):
+            return redis.exceptions.MovedError(f"{slot} 192.0.2.2:6379")
+        if slot in ownership.giving and words[1] not in self.keys:
+            return redis.exceptions.AskError(f"{slot} 192.0.2.2:6379")
+        here = words[1] in self.keys
+        if words[0] == "UNLINK":
+            self.keys.discard(words[1])
+        return int(here)
+
+    def scan(self, cursor, match, count):
+        assert cursor == 0 and match and count
+        return 0, sorted(self.keys)
+
+
+def key_in(slots):
+    return next(
+        key for key in (b"message:%d" % number for number in range(10**6)) if redis_slots.compute_key_slot(key) in slots
+    )
+
+
+OWN, MIGRATING, IMPORTING, STRAY = (key_in(slots) for slots in (range(100, 5000), {7}, {9000}, range(12000, 16000)))
+
+
+def test_invalidates_keys_in_owned_and_importing_slots():
+    """Keys that a migration left in other slots are not counted or deleted."""
+    client = Client(OWN, MIGRATING, IMPORTING, STRAY)
+    node = cache_node.Node(client, nodes.parse_slot_ownership(CLUSTER_NODES))
+    target = {"family": "message", "pattern": "message:{message_id}", "values": {}}
+    assert invalidate.count_keys(node, target)[0] == 3
+    assert invalidate.delete_keys(node, target)[0] == 3 and client.keys == {STRAY}
+
+
+@pytest.mark.parametrize(("key", "count"), [(OWN, 1), (MIGRATING, 1), (IMPORTING, 1), (STRAY, 0)])
+def test_invalidates_a_single_key_only_in_owned_or_importing_slots(key, count):
+    target = {"family": "message", "pattern": "message:{id}", "values": {"id": key.decode().partition(":")[2]}}
+    assert (
+        invalidate.delete_keys(cache_node.Node(Client(key), nodes.parse_slot_ownership(CLUSTER_NODES)), target)[0]
+        == count
+    )
+    assert invalidate.delete_keys(cache_node.Node(Client(), nodes.parse_slot_ownership(CLUSTER_NODES)), target)[0] == 0
+
+
+@pytest.mark.parametrize("moved", [False, True])
+def test_reports_slots_that_moved_during_invalidation(monkeypatch, moved):
+    views = iter(
+        [
+            nodes.parse_slot_ownership(CLUSTER_NODES),
+            nodes.parse_slot_ownership(CLUSTER_NODES.replace("[7->-bbb] ", "") if moved else CLUSTER_NODES),
+        ]
+    )
+    client = types.SimpleNamespace(execute_command=lambda _word: [b"master"], dbsize=lambda: 0)
+    monkeypatch.setattr(cache_invalidate.connection, "connect", lambda *_words, **_more: client)
+    monkeypatch.setattr(cache_node, "query_slot_ownership", lambda _client: next(views))
+    summary = {}
+    params = {"targets": [], "flush": True, "addresses": ["a"], "port": 1, "password": "secret"}
+    cache_invalidate.run(types.SimpleNamespace(params=params, check_mode=False, exit_json=summary.update))
+    assert (summary["moved"], summary["slots"]) == (moved, ["0-5460"])
+
+
+def test_invalidation_propagates_cluster_errors():
+    client = Client()
+    client.answer = lambda _before, _words: redis.exceptions.ClusterDownError("The cluster is down")
+    with pytest.raises(redis.exceptions.ClusterDownError):
+        cache_node.Node(client, nodes.parse_slot_ownership(CLUSTER_NODES)).exists(OWN)
+
+
+# -- Warming
+
+
+def connection(text, enabled="1"):
+    return types.SimpleNamespace(info=lambda _section: {"cluster_enabled": enabled}, call=lambda *_words: text.encode())
+
+
+def test_warming_writes_only_keys_of_owned_slots():
+    slots = Slots(connection(CLUSTER_NODES))
+    assert [slots.have(key) for key in (OWN, MIGRATING, IMPORTING, STRAY)] == [True, True, False, False]
+    assert slots.moved("MOVED 7 192.0.2.2:6379") and slots.moved("ASK 7 a:1") and not slots.moved("OOM of memory")
+    assert slots.texts() == ["0-5460"]
+    source = types.SimpleNamespace(digest="x")
+    assert slots.digest(source) != Slots(connection(REPLICA_VIEW)).digest(source)
+    alone = Slots(connection("", enabled="0"))
+    assert alone.have(STRAY) and alone.digest(source) == "x" and alone.texts() == ["0-16383"]
+    assert not alone.moved("MOVED 7 192.0.2.2:6379")
+
+
+# -- Reports
+
+
+def scan_result(*keys, slots, primary, seconds=1.0):
+    tally = Tally(POLICY, Families(POLICY))
+    tally.add(keys)
+    scan_stats = {
+        "keys": len(keys),
+        "pages": 1,
+        "rate": 5,
+        "seconds": seconds,
+        "server_seconds": 0.1,
+        "page_seconds": 0.1,
+    }
+    facts = {**healthy_observations()["instance"], "role": "replica"}
+    return {
+        "role": "replica",
+        "walked": True,
+        "why": "it is a replica",
+        "facts": facts,
+        "shard": {"primary": primary, "members": [], "slots": slots},
+        "found": {"walk": {**scan_stats, "by": "script"}, "databases": [{"db": 0, **tally.summary()}]},
+    }
+
+
+def shard_results(**more):
+    return {
+        "a": scan_result((b"user_profile:1", -1, 100, "string"), (b"x:1", 5, 10, "set"), slots=["0-5460"], primary="1"),
+        "b": scan_result(
+            (b"user_profile:2", 1, 700, "hash"), (b"x:2", 5, 10, "set"), slots=["5461-10922"], primary="2", seconds=3
+        ),
+        # A second replica of the same shard, which could not reach the first.
+        "c": scan_result((b"user_profile:2", 1, 700, "hash"), slots=["5461-10922"], primary="2"),
+        **more,
+    }
+
+
+def test_report_merges_one_scan_per_shard():
+    last = scan_result((b"x:3", 5, 10, "set"), slots=["10923-16383"], primary="3")
+    report = cache_pages.build_report("feed", POLICY, shard_results(d=last))
+    assert report["total"] == {"keys": 5, "bytes": 830, "without_ttl": 1}
+    [database] = report["databases"]
+    family = database["families"]["user_profile"]
+    assert (family["keys"], family["bytes"], family["wrong_type"], sum(family["tenths"])) == (2, 800, 1, 1)
+    assert family["types"] == {"string": 1, "hash": 1}
+    assert [each["key"] for each in family["biggest"]] == ["user_profile:2", "user_profile:1"]
+    assert database["unknown"]["patterns"] == [{"pattern": "x:<n>", "keys": 3, "bytes": 30, "example": "x:1"}]
+    scan = report["walked"]
+    assert (scan["host"], codes_in(scan["why"]), scan["seconds"]) == ("a, b, d", [], 3)
+    assert Text("a, b, d", scan["why"], "3.0 s") in cache_pages.format_report(report)
+    assert scan["why"] in cache_html.render_page(report, TEMPLATE)
+
+
+def test_report_lists_the_slots_that_were_not_scanned():
+    unreachable = {"walked": False, "why": "the server does not answer"}
+    report = cache_pages.build_report("feed", POLICY, shard_results(d=unreachable))
+    assert report["walked"]["why"] == Message("CACHE_SLOTS_NOT_SCANNED", 5461, "10923-16383")
+
+
+@pytest.mark.parametrize(
+    ("found", "text"),
+    [
+        ([["0-16383"]], ""),
+        ([["0-9"], ["10-16383"], []], ""),
+        ([["0-9"], ["11-16383"]], Text(1, 10)),
+        ([], Text(16384, "0-16383")),
+    ],
+)
+def test_finds_slots_that_no_shard_reported(found, text):
+    assert shards.format_uncovered_slots(found) == text
+
+
+def test_cache_metrics_have_a_shard_label():
+    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["found"]
+    lines = metrics.text(found, {**POLICY, "deployment": "feed"}, 1, "feed1").splitlines()
+    assert 'cistern_cache_family_keys{deployment="feed",family="user_profile",shard="feed1"} 1.0' in lines
+    assert 'cistern_cache_scan_keys{deployment="feed",shard="feed1"} 1.0' in lines
+
+
+# -- Events that delete keys in several slots
+
+
+def policy(**rules):
+    families = {name: {"invalidated_by": {"changed": texts}} for name, texts in rules.items()}
+    return {"deployment": "feed", "events": {"changed": ["id", "other"]}, "families": families}
+
+
+@pytest.mark.parametrize(
+    ("rules", "scattered"),
+    [
+        ({"a": ["a:{id}"]}, False),
+        ({"a": ["online"]}, False),
+        ({"a": ["a:{id}"], "b": ["b:{id}"]}, True),
+        ({"a": ["a:{id}", "a:{other}"]}, True),
+        ({"a": ["a:{id}:*"]}, True),
+        ({"a": ["a:{<id>}:*"]}, False),
+        ({"a": ["a:{<id>}:*"], "b": ["b:{other}:{<id>}"]}, False),
+        ({"a": ["a:{<id>}"], "b": ["b:{<other>}"]}, True),
+        ({"a": ["a:{<id>}"], "b": ["b:{id}"]}, True),
+    ],
+)
+def test_detects_events_that_delete_keys_in_several_slots(rules, scattered):
+    assert hash_tags.find_cross_slot_events(policy(**rules)) == (["changed"] if scattered else [])
+    assert bool(hash_tags.describe_cross_slot_events(policy(**rules))) == scattered
+
+
+def test_cross_slot_events_of_the_baseline_produce_one_warning():
+    text = hash_tags.describe_cross_slot_events({**GUIDE, "deployment": "feed"})
+    assert text == Message("CACHE_EVENT_CROSS_SLOT", "feed", "user_deleted, message_sent", "{<user_id>}")

@@ -1,0 +1,116 @@
+"""Two nodes never serve different points in time, regardless of interruptions and failures."""
+
+import shutil
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply, journal
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.modules import citus_restore
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore
+from fake_citus_node import Killed, Node, Steps
+from pgbackrest_fakes import NOON
+
+HOSTS = ("db1", "db2")
+POINTS = [
+    {"name": name, "at": at, "of": "db1", "nodes": {"0": ["db1", 1, "0/9000000", []], "1": ["db2", 1, "0/9000000", []]}}
+    for name, at in (("evening", NOON + 21600), ("noon", NOON))
+]
+BACKUP = {"label": "20261128-110000F", "at": NOON - 3600, "timeline": 1, "lsn": "0/2000000", "bytes": 9}
+FOUND = {"points": POINTS, "backups": dict.fromkeys(HOSTS, [BACKUP])}
+WHERE = [{"host": host, "address": host, "port": 5432, "coordinates": host == "db1", "stanza": host} for host in HOSTS]
+
+
+class Cluster:
+    """Fake nodes, and a simulation of the restore playbook."""
+
+    def __init__(self, directory, monkeypatch):
+        shutil.rmtree(directory, ignore_errors=True)
+        self.steps, self._monkeypatch, self.lacks = Steps(), monkeypatch, []
+        monkeypatch.setattr(apply.Restore, "prove", lambda _restore: self.lacks)
+        self.nodes = {host: Node(directory / host, self.steps) for host in HOSTS}
+
+    def play(self, to):
+        """Run all phases and return the problems."""
+        journals = {host: journal.read(node.state) for host, node in self.nodes.items()}
+        plan = restore.plan(to, FOUND, WHERE, journals)
+        role = next(filter(None, [node.role() for node in self.nodes.values()]), "")
+        assert plan["errors"] == []
+        problems, ended = [], []
+        for phase in ("fetch", "close", "replace", "prove", "finish"):
+            so_far = list(problems)
+            hosts = ["db1"] if phase == "prove" else HOSTS
+            for host in hosts if phase == "finish" or not so_far else ():
+                node = self.nodes[host]
+                node.act(self._monkeypatch)
+                wanted = {**plan["nodes"][host], "role": role}
+                params = {**node.params, "phase": phase, "plan": wanted, "source": {}, "problems": so_far}
+                try:
+                    _steps, _notes, problem = citus_restore.run_phase(params, node)
+                    problems += [f"{host}: {problem}"] if problem else []
+                except (Refused, RuntimeError, Failed) as error:
+                    (ended if phase == "finish" else problems).append(f"{host}: {error}")
+        return problems + ended
+
+    def kill(self, steps, to):
+        """Run a restore that is killed after `steps` steps. Return False if it finished first."""
+        self.steps.left = steps
+        try:
+            self.play(to)
+        except Killed:
+            return True
+        finally:
+            self.steps.left = -1
+        return False
+
+    def moments(self):
+        """Return the points in time served by the nodes that admit clients."""
+        return {node.has()[0] for node in self.nodes.values() if node.serves()}
+
+    def is_consistent(self):
+        return all(node.serves() for node in self.nodes.values()) and len(self.moments()) == 1
+
+
+@pytest.fixture
+def make_cluster(tmp_path, monkeypatch):
+    return lambda: Cluster(tmp_path / "cluster", monkeypatch)
+
+
+def test_restores_all_nodes_to_same_point(make_cluster):
+    cluster = make_cluster()
+    assert cluster.play("noon") == [] and cluster.is_consistent() and cluster.moments() == {"noon"}
+    assert cluster.play("former") == [] and cluster.is_consistent() and cluster.moments() == {"now"}
+
+
+@pytest.mark.parametrize(("fails", "error"), [("fetch", Refused("no room")), ("start", RuntimeError("it ended"))])
+def test_failure_on_one_node_keeps_nodes_consistent(make_cluster, fails, error):
+    cluster = make_cluster()
+    cluster.nodes["db2"].fails = {fails: error}
+    found = cluster.play("noon")
+    assert found[0] == f"db2: {error}"
+    cluster.nodes["db2"].fails = {}
+    if fails == "start":  # Its previous data could not be started either.
+        cluster.play("noon")
+    assert cluster.is_consistent() and cluster.moments() == {"now" if fails == "fetch" else "noon"}
+
+
+def test_rerun_after_interruption_makes_nodes_consistent(make_cluster):
+    steps = 1
+    while (cluster := make_cluster()).kill(steps, "noon"):
+        assert len(cluster.moments()) < 2, steps
+        assert cluster.play("latest") == [] and cluster.is_consistent(), steps
+        steps += 1
+    assert steps > 25
+
+
+@pytest.mark.parametrize("what", ["start", "prove"])
+def test_failure_during_rerun_keeps_nodes_consistent(make_cluster, what):
+    steps = 1
+    while (cluster := make_cluster()).kill(steps, "noon"):
+        cluster.nodes["db2"].fails = {"start": RuntimeError("it ended")} if what == "start" else {}
+        cluster.lacks = ["nodes do not reach each other"] if what == "prove" else []
+        cluster.play("latest")
+        assert len(cluster.moments()) < 2, steps
+        cluster.nodes["db2"].fails, cluster.lacks = {}, []
+        assert cluster.play("latest") == [] and cluster.is_consistent(), steps
+        steps += 1
+    assert steps > 25

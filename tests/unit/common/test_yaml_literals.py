@@ -1,0 +1,77 @@
+"""Detection of values that YAML parses differently from how they were written."""
+
+import datetime
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
+from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_yaml_misreadings
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from messages import Message
+
+
+def read(tmp_path, text):
+    path = tmp_path / "vars.yml"
+    path.write_text(text, encoding="utf-8")
+    return DataLoader().load_from_file(str(path))
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("a: 0770", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 504, "'0770'")),
+        ("b: 1\nc: 2\na: 0770", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 504, "'0770'")),
+        ("{a: 0660}", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 432, "'0660'")),
+        ("a: 22:30  # a time", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 1350, "'22:30'")),
+        ("a: {b: [x, 1_000]}", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a: b", 1000, "'1_000'")),
+        ("a: 0x10", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 16, "'0x10'")),
+        ("a: 2026-01-02", Message("VAR_YAML_UNQUOTED_DATE", "a:", "2026-01-02")),
+        ("a: 190:20:30.15", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 685230.15, "'190:20:30.15'")),
+    ],
+)
+def test_rejects_ambiguous_yaml_numbers_and_dates(tmp_path, text, message):
+    assert list(find_yaml_misreadings(read(tmp_path, text))) == [message]
+
+
+@pytest.mark.parametrize(
+    "text", ["a: '0770'", "a: 770", "a: -1", "a: 0", "a: 0.25", "a: 0.90", "a: 1e3", "a: [1, 2]", "a: on"]
+)
+def test_accepts_unambiguous_yaml_values(tmp_path, text):
+    assert list(find_yaml_misreadings(read(tmp_path, text))) == []
+
+
+def test_skips_the_ambiguity_check_if_the_source_line_is_gone(tmp_path):
+    gone, short = read(tmp_path, "a: 0770"), tmp_path / "short.yml"
+    (tmp_path / "vars.yml").unlink()
+    assert list(find_yaml_misreadings(gone)) == []
+    short.write_text("b: 1\na: 0770\n", encoding="utf-8")
+    value = DataLoader().load_from_file(str(short))
+    short.write_text("b: 1\n", encoding="utf-8")
+    assert list(find_yaml_misreadings(value)) == []
+
+
+def test_rejects_date_value_without_a_source_location():
+    message = Message("VAR_YAML_UNQUOTED_DATE", "2026-01-02")
+    assert list(find_yaml_misreadings([datetime.date(2026, 1, 2), 7, True])) == [message]
+
+
+def test_file_mode_without_a_source_location_must_be_a_string(tmp_path):
+    def message(value):
+        found = redis_directives.find_problems({"unixsocketperm": value}, redis_schema.load(), "7.0.15")
+        return [problem.message for problem in found]
+
+    assert message(504) == [Message("VAR_YAML_AMBIGUOUS_NUMBER", 504)]
+    assert message("0770") == message("770") == message(read(tmp_path, "a: 770")["a"]) == []
+
+
+def test_rejects_mapping_keys_that_are_not_strings(tmp_path):
+    errors = list(find_yaml_misreadings(read(tmp_path, "{on: {column: x}, 12: y, 'no': 2}")))
+    assert errors == [Message("VAR_YAML_KEY_NOT_STRING", True), Message("VAR_YAML_KEY_NOT_STRING", 12)]
+
+
+def test_type_name_ignores_ansible_tagged_subclasses():
+    class Tagged(datetime.date):
+        """Like the subclasses in which Ansible records a value's origin."""
+
+    assert variables.describe_type(Tagged(2026, 1, 2)) == variables.describe_type(datetime.date(2026, 1, 2)) != "date"

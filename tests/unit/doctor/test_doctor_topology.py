@@ -1,0 +1,179 @@
+"""Findings that depend on the desired state: Redis mode, shared machines and --limit."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks as doctor_judgement
+from deep_merge import deep_merge
+from doctor_evidence import DISK, HOSTS, PLAY, STOPPED, assert_finding, evaluate_changes, make_healthy_deployment
+
+REPLICA = {
+    "role": "slave", "master_host": "192.0.2.12", "master_port": 6379, "master_link_status": "up", "slave0": "gone",
+    "slave1": "gone",
+}  # fmt: skip
+PRIMARY = {"role": "master", "min_slaves_good_slaves": 1}
+PRIMARY_WITH_REPLICA = {**PRIMARY, "connected_slaves": 1}
+BAD_KERNEL_SETTINGS = {"kernel": {"vm.overcommit_memory": "0", "transparent_hugepage": "always"}}
+CONVERGE = f"{PLAY}/redis.yml --limit redis1,redis2,redis3"
+ONE_MACHINE = {"hosts": {host: {"machine": "192.0.2.11 22"} for host in HOSTS[:2]}}
+
+
+def with_mode(mode, **deployment):
+    hosts = {host: {"redis": {"mode": mode}} for host in HOSTS}
+    return {"deployments": {"cache": {"mode": mode, **deployment}}, "hosts": hosts}
+
+
+@pytest.mark.parametrize(
+    ("want", "have", "name", "expected"),
+    [
+        (
+            with_mode("standalone"),
+            {"redis1": {"redis": {"installed": "7.0.16"}}},
+            "redis-restart-pending",
+            ("redis1", f"{PLAY}/redis.yml -e redis_restart_policy=rolling --limit redis1"),
+        ),
+        (with_mode("standalone"), {"redis1": {"redis": {"later": REPLICA}}}, "replication-no-primary", None),
+        # A Sentinel-only host never forks.
+        (
+            {"hosts": {"watch1": {"sentinel": {}}}},
+            {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
+            "kernel-overcommit",
+            None,
+        ),
+        (
+            {"hosts": {"watch1": {"sentinel": {}}}},
+            {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
+            "kernel-hugepages",
+            None,
+        ),
+        (
+            {"hosts": {"watch1": {"redis": {"deployment": "other"}}}},
+            {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
+            "kernel-overcommit",
+            ("watch1", f"{PLAY}/redis.yml --limit watch1"),
+        ),
+        # Two instances share a machine. Each limit fits, but their sum does not.
+        (
+            ONE_MACHINE,
+            {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]},
+            "memory-over-machine",
+            ("redis1", "redis-cli config set maxmemory 1536mb"),
+        ),
+        ({}, {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]}, "memory-over-machine", None),
+        (
+            ONE_MACHINE,
+            {"redis1": {"redis": {"info": {"maxmemory": 4 << 30}}}, "redis2": {"redis": STOPPED}},
+            "memory-over-machine",
+            None,
+        ),
+        (
+            ONE_MACHINE,
+            {host: {"machine": {"memory": {"available": 0}}} for host in HOSTS[:2]},
+            "machine-memory-low",
+            ("redis1", "ps -eo rss,pid,comm --sort=-rss | head"),
+        ),
+        # No primary, with and without Sentinel.
+        (
+            with_mode("replication", sentinels=[]),
+            {"redis1": {"redis": {"later": REPLICA}}},
+            "replication-no-primary",
+            ("redis1", CONVERGE),
+        ),
+        (
+            with_mode("replication"),
+            {"redis1": {"redis": {"later": REPLICA}}},
+            "replication-no-primary",
+            ("redis1", CONVERGE),
+        ),
+        (
+            with_mode("sentinel", sentinels=[]),
+            {"redis1": {"redis": {"later": REPLICA}}},
+            "replication-no-primary",
+            ("redis1", CONVERGE),
+        ),
+        ({}, {"redis1": {"redis": {"later": REPLICA}}, "redis3": "gone"}, "replication-no-primary", None),
+        ({}, dict.fromkeys(HOSTS, "gone"), "replication-no-primary", None),
+        # Split brain is reported on the primary without replicas, or on the second if both have replicas.
+        (
+            with_mode("replication", sentinels=[]),
+            {"redis2": {"redis": {"later": PRIMARY}}},
+            "replication-two-primaries",
+            ("redis2", CONVERGE),
+        ),
+        (
+            with_mode("replication", sentinels=[]),
+            {
+                "redis1": {"redis": {"later": {"connected_slaves": 0}}},
+                "redis2": {"redis": {"later": PRIMARY_WITH_REPLICA}},
+            },
+            "replication-two-primaries",
+            ("redis1", CONVERGE),
+        ),
+        (
+            with_mode("replication", sentinels=[]),
+            {"redis2": {"redis": {"later": PRIMARY_WITH_REPLICA}}},
+            "replication-two-primaries",
+            ("redis2", CONVERGE),
+        ),
+        # The coordinator is not in the inventory.
+        (
+            {"cluster": {"coordinator": "gone"}},
+            {"watch1": {"app": {"database": {"connects": False, "why": "timed out"}}}},
+            "env-database-unreachable",
+            ("watch1", "nc -vz 192.0.2.15 5432"),
+        ),
+        (
+            {"limits": {"replica_behind_mb": 2}},
+            {"redis2": {"redis": {"later": {"slave_repl_offset": 5000 - (3 << 19)}}}},
+            "replication-lag",
+            None,
+        ),
+    ],
+)
+def test_findings_depend_on_the_desired_state(want, have, name, expected):
+    found = [each for each in evaluate_changes({"want": want, "have": have})[0] if each.id == name]
+    assert [(each.host, each.fix) for each in found] == ([expected] if expected else [])
+
+
+@pytest.mark.parametrize("mode", ["replication", "sentinel"])
+def test_deployment_without_sentinels_has_no_sentinel_findings(mode):
+    change = {"mode": mode, "sentinels": []}
+    found = evaluate_changes({"want": {"deployments": {"cache": change}}})[0]
+    assert [each.id for each in found if each.id.startswith("sentinel-")] == []
+
+
+def test_two_hosts_are_enough_to_compare_clocks():
+    off = {"clock": {"least": 4.0, "most": 5.0}}
+    rest = dict.fromkeys(("redis3", "watch1", "db1"), {"clock": "gone"})
+    assert [(each.id, each.host) for each in evaluate_changes({"have": {"redis2": off, **rest}})[0]] == [
+        ("clock-differs", "redis2")
+    ]
+    assert evaluate_changes({"have": {"redis2": off, "redis1": {"clock": "gone"}, **rest}})[0] == []
+
+
+def test_checks_each_directory_once_per_machine():
+    want, evidence = make_healthy_deployment()
+    want["hosts"]["db1"]["machine"] = want["hosts"]["redis1"]["machine"]
+    for host, directories in (("redis1", ["/srv"]), ("db1", ["/srv", "/var/lib/postgresql"])):
+        evidence[host]["machine"]["disks"] = {directory: {**DISK, "free": 0} for directory in directories}
+    found = [each for each in doctor_judgement.collect_findings(want, evidence) if each.id == "disk-full"]
+    assert len(found) == 2
+    assert_finding(found[0], host="redis1", evidence=["/srv"])
+    assert_finding(found[1], host="db1", evidence=["/var/lib/postgresql"])
+
+
+@pytest.mark.parametrize(
+    ("have", "found"),
+    [
+        ({"redis": {"info": {"maxmemory": 5 << 30}, "later": {"maxmemory": 5 << 30}}}, "memory-over-machine"),
+        ({"machine": {"kernel": {"vm.overcommit_memory": "0"}}}, "kernel-overcommit"),
+    ],
+)
+@pytest.mark.parametrize("part", ["app", "sentinel"])
+def test_checks_redis_machine_even_if_another_host_on_it_comes_first(part, have, found):
+    want, evidence = make_healthy_deployment()
+    evidence["redis1"] = deep_merge(evidence["redis1"], have)
+    machine = evidence["redis1"]["machine"]
+    want["hosts"] = {"first": {"machine": want["hosts"]["redis1"]["machine"], part: {}}, **want["hosts"]}
+    evidence = {"first": {"machine": machine}, **evidence}
+    assert [f"{each.host} {each.id}" for each in doctor_judgement.collect_findings(want, evidence)] == [
+        f"redis1 {found}"
+    ]

@@ -1,0 +1,82 @@
+"""Login by client certificate, against a real server.
+
+REDIS_TEST_SERVER is the path of a redis-server of 8.6 or later, which Debian does not have yet.
+"""
+
+import os
+import socket
+import subprocess
+import time
+
+import certificates
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
+from ansible_collections.cistern.core.plugins.module_utils.redis import trust, users
+
+SERVER = os.environ.get("REDIS_TEST_SERVER")
+pytestmark = pytest.mark.skipif(not SERVER, reason="REDIS_TEST_SERVER is not set to a redis-server 8.6 or later")
+HOST = "127.0.0.1"
+CONF = """
+port 0
+save ""
+tls-port {port}
+tls-cert-file {pair[sslcert]}
+tls-key-file {pair[sslkey]}
+tls-ca-cert-file {ca}
+tls-auth-clients yes
+tls-auth-clients-user CN
+requirepass sixteen-letters-secret
+user default {default}
+{chat}
+"""
+
+
+@pytest.fixture(scope="module")
+def authority():
+    return certificates.Authority.unknown()
+
+
+@pytest.fixture(params=["on", "off"])
+def default(request):
+    return request.param
+
+
+@pytest.fixture
+def whoami(authority, default, tmp_path, monkeypatch):
+    """Return a function that connects with a certificate for a name, and returns the result of ACL WHOAMI."""
+    with socket.create_server((HOST, 0)) as free:
+        port = free.getsockname()[1]
+    (tmp_path / "ca.crt").write_text(authority.pem())
+    monkeypatch.setattr(trust, "find_ca_file", lambda *_endpoint: str(tmp_path / "ca.crt"))
+    chat = users.format_line({"name": "chat", "path": "", "digests": [], "rules": "+acl|whoami"})
+    pair = authority.certificate_for(tmp_path / "server", "redis1", address=HOST)
+    text = CONF.format(
+        port=port, pair=pair, ca=tmp_path / "ca.crt", default=f"{default} #{'0' * 64} ~* &* +@all", chat=chat
+    )
+    (tmp_path / "redis.conf").write_text(text)
+    server = subprocess.Popen([SERVER, "redis.conf"], cwd=tmp_path, stdout=subprocess.DEVNULL)
+
+    def query(name, by=authority):
+        files = by.certificate_for(tmp_path / f"client-{time.monotonic_ns()}", name)
+        monkeypatch.setattr(redis_connection.Connection, "client_certificate", (files["sslcert"], files["sslkey"]))
+        with redis_connection.Connection(HOST, port) as connection:
+            return redis_connection.decode_reply(connection.call("ACL", "WHOAMI"))
+
+    for _attempt in range(100):
+        try:
+            socket.create_connection((HOST, port)).close()
+            break
+        except ConnectionRefusedError:
+            time.sleep(0.05)
+    yield query
+    server.kill()
+    server.wait()
+
+
+def test_certificate_logs_in_as_the_user_in_its_common_name(whoami, default):
+    assert whoami("chat") == "chat"
+    for name in ("programs of redis1", "redis1", *(["default"] if default == "off" else [])):
+        with pytest.raises(redis_connection.ErrorReply, match="NOAUTH"):
+            whoami(name)
+    with pytest.raises(OSError):
+        whoami("chat", by=certificates.Authority.unknown())

@@ -1,0 +1,198 @@
+"""Externally issued certificates for Redis."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA, ROTATION_REQUESTED
+from ansible_collections.cistern.core.plugins.plugin_utils.common import external_certificates
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, inventory, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
+from issued_certificates import create_authority, issue_certificate
+from messages import Message
+
+
+@pytest.fixture
+def directory(tmp_path):
+    (tmp_path / "issued").mkdir()
+    create_authority(tmp_path, "ca")
+    return tmp_path
+
+
+@pytest.fixture
+def certificate_errors(directory):
+    def validate(address="192.0.2.1", **more):
+        values = {"redis_tls": "required", "redis_address": address, **more}
+        instance = Instance("redis1", (address, 22), values, {}, {}, {}, authority=str(directory))
+        return [text.replace(str(directory), "") for text in certificates.find_certificate_errors(instance)]
+
+    return validate
+
+
+def test_host_without_an_external_certificate_uses_the_generated_one(directory, certificate_errors):
+    assert certificate_errors() == []
+    found = certificates.describe_server_certificate(
+        {"dir": str(directory), "host": "redis1"}, "cache", "redis", [], signed="by us"
+    )
+    assert (found["issued"], found["certificate_content"]) == (False, "by us")
+
+
+def test_external_certificate_is_used_only_for_its_host(directory, certificate_errors):
+    issue_certificate(directory, "ca")
+    assert certificate_errors() == []
+    text = (directory / "issued/redis1.crt").read_text()
+    for host, expected in {"redis1": (True, text), "redis2": (False, "")}.items():
+        found = certificates.describe_server_certificate({"dir": str(directory), "host": host}, "cache", "redis", [])
+        assert (found["issued"], found["certificate_content"]) == expected
+
+
+def warnings(directory, **values):
+    instance = Instance("redis1", ("192.0.2.1", 22), values, {}, {}, {}, authority=str(directory))
+    return [text for refuse, text, _names in certificates.find_certificate_warnings([instance]) if not refuse]
+
+
+def test_warns_about_unused_certificate_only_while_a_host_has_none(directory):
+    assert Message("TLS_CERT_UNUSED") not in warnings(directory, redis_tls="both")
+    issue_certificate(directory, "ca", host="redis1.example.org")
+    assert Message("TLS_CERT_UNUSED", "redis1.example.org.crt") in warnings(directory, redis_tls="both")
+    # The unused certificate may belong to another inventory.
+    issue_certificate(directory, "ca")
+    assert Message("TLS_CERT_UNUSED") not in warnings(directory, redis_tls="both")
+
+
+@pytest.mark.parametrize(
+    "tls, clients, warned", [("off", "both", True), ("off", "password", False), ("required", "both", False)]
+)
+def test_warns_about_client_certificates_without_tls(directory, tls, clients, warned):
+    assert (
+        Message("TLS_CLIENT_AUTH_INACTIVE") in warnings(directory, redis_tls=tls, redis_tls_clients=clients)
+    ) == warned
+
+
+@pytest.mark.parametrize(
+    "reason, left_out, refused",
+    [(OTHER_CA, "b", True), (OTHER_CA, "s", True), (OTHER_CA, "elsewhere", False), (ROTATION_REQUESTED, "b", False)],
+)
+def test_refuses_ca_change_on_part_of_a_deployment(reason, left_out, refused):
+    declared = {"cache": {"tls": "required", "nodes": [{"host": "a"}, {"host": "b"}], "sentinels": [{"host": "s"}]}}
+    found = certificates.check_partial_ca_change(declared, {"a": {"instance": {"certificate": reason}}}, {left_out})
+    assert [*found] == [Message("TLS_CA_CHANGE_PARTIAL", "--limit", left_out)] * refused
+
+
+def test_intermediate_ca_must_be_appended_to_the_certificate(directory, certificate_errors):
+    create_authority(directory, "between", by="ca")
+    issue_certificate(directory, "between")
+    assert certificate_errors() == [Message("TLS_CERT_UNTRUSTED", "/ca.crt")]
+    with open(directory / "issued/redis1.crt", "a") as file:
+        file.write((directory / "between.crt").read_text())
+    assert certificate_errors() == []
+
+
+@pytest.mark.parametrize(
+    "names, address, is_valid",
+    [
+        ("DNS:*.example.org", "redis1.example.org", True),
+        ("DNS:Redis1.example.org", "redis1.example.org", True),
+        ("DNS:*.example.org", "redis1.dc.example.org", False),
+        ("DNS:192.0.2.1", "192.0.2.1", False),
+        ("IP:2001:db8::1", "2001:db8:0::1", True),
+    ],
+)
+def test_certificate_must_match_the_server_address(directory, certificate_errors, names, address, is_valid):
+    issue_certificate(directory, "ca", names)
+    assert certificate_errors(address) == [Message("TLS_CERT_NAME_MISMATCH", address)] * (not is_valid)
+
+
+@pytest.mark.parametrize(
+    ("mode", "clients", "is_valid"),
+    [
+        ("standalone", "both", True),
+        ("replication", "password", True),
+        ("replication", "both", False),
+        ("cluster", "password", False),
+    ],
+)
+def test_server_certificate_needs_client_auth_for_mtls_between_servers(
+    directory, certificate_errors, mode, clients, is_valid
+):
+    issue_certificate(directory, "ca", more=["extendedKeyUsage=serverAuth"])
+    found = certificate_errors(redis_mode=mode, redis_tls_clients=clients)
+    assert found == [Message("TLS_CERT_NO_CLIENT_AUTH")] * (not is_valid)
+
+
+def test_rejects_certificate_without_server_auth(directory, certificate_errors):
+    issue_certificate(directory, "ca", more=["extendedKeyUsage=clientAuth"])
+    assert certificate_errors() == [Message("TLS_CERT_NO_SERVER_AUTH")]
+
+
+def test_rejects_certificate_that_is_not_yet_valid(directory, certificate_errors, monkeypatch):
+    issue_certificate(directory, "ca")
+    real = external_certificates.datetime.datetime
+
+    class Earlier(real):
+        @classmethod
+        def now(cls, tz=None):
+            return real.now(tz) - external_certificates.datetime.timedelta(days=2)
+
+    monkeypatch.setattr(external_certificates.datetime, "datetime", Earlier)
+    assert certificate_errors() == [Message("TLS_CERT_NOT_YET_VALID", "issued/redis1.crt")]
+
+
+def test_rejects_misnamed_certificate_and_certificate_containing_a_key(directory, certificate_errors):
+    issue_certificate(directory, "ca")
+    path = directory / "issued/redis1.crt"
+    path.rename(path.with_suffix(".pem"))
+    assert certificate_errors() == [Message("TLS_FILE_MISNAMED", "issued/redis1.pem", "redis1.crt", "redis1.key")]
+    path.write_text(path.with_suffix(".pem").read_text() + path.with_suffix(".key").read_text())
+    assert certificate_errors() == [Message("TLS_CERT_CONTAINS_KEY")]
+
+
+def test_reports_one_error_per_key_or_ca_problem(directory, certificate_errors):
+    issue_certificate(directory, "ca")
+    key = directory / "issued/redis1.key"
+    original_key = key.read_text()
+    key.unlink()
+    assert certificate_errors() == [
+        Message("TLS_KEY_PAIR_INCOMPLETE", "redis_ca_dir", "/issued/redis1.key", "redis1.crt")
+    ]
+    key.write_text((directory / "ca.key").read_text())
+    assert certificate_errors() == [Message("TLS_CERT_KEY_MISMATCH", "redis1.key")]
+    key.write_text("$ANSIBLE_VAULT;1.1;AES256\n6161\n")
+    assert certificate_errors() == []
+    key.write_text("no key")
+    assert certificate_errors() == [Message("TLS_CERT_UNREADABLE")]
+    key.write_text(original_key)
+    (directory / "ca.crt").unlink()
+    assert certificate_errors() == [Message("TLS_CA_MISSING", "/ca.crt")]
+
+
+@pytest.mark.parametrize(
+    ("address", "clients", "expected_error"),
+    [
+        ("192.0.2.1", "password", ""),
+        ("192.0.2.9", "password", Message("TLS_CERT_NAME_MISMATCH", "192.0.2.9", "[redis1]")),
+        ("192.0.2.1", "both", Message("TLS_CERT_NO_CLIENT_AUTH", "[redis1]")),
+    ],
+)
+def test_certificate_of_sentinel_only_host_is_checked_against_the_deployment_ca(
+    directory, address, clients, expected_error
+):
+    issue_certificate(directory, "ca", more=["extendedKeyUsage=serverAuth"])
+    common = {"redis_password": "long enough for all"}
+    deployment = {"redis_deployment": "cache", "redis_mode": "sentinel", "redis_tls": "required"}
+    values = {**common, **deployment, "redis_tls_clients": clients}
+    usual = schema.load_baselines()
+    servers = [
+        Instance(name, (name, 22), values, {}, {}, **usual, authority=str(directory)) for name in ("cache1", "cache2")
+    ]
+    sentinel_hosts = [*servers, Instance("redis1", (address, 22), common, {}, {}, **usual, authority="elsewhere")]
+    errors, _warnings = inventory.validate_inventory(servers, schema.load_options(), schema.load(), sentinel_hosts)
+    assert [error for error in errors if "redis_ca_dir" in error] == ([expected_error] if expected_error else [])
+
+
+def test_inventory_check_rejects_truncated_trusted_ca(directory):
+    (directory / "trusted").mkdir()
+    (directory / "trusted/new.crt").write_text((directory / "ca.crt").read_text()[:300])
+    values = {"redis_deployment": "cache", "redis_password": "long enough for all", "redis_tls": "required"}
+    instance = Instance(
+        "redis1", ("192.0.2.1", 22), values, {}, {}, **schema.load_baselines(), authority=str(directory)
+    )
+    errors, _warnings = inventory.validate_inventory([instance], schema.load_options(), schema.load())
+    assert errors == [Message("TLS_CA_UNREADABLE", "redis_ca_dir", "trusted/new.crt")]

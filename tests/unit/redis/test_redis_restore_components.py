@@ -1,0 +1,443 @@
+"""Components of a restore: the journal, observation, backup jobs, and the temporary server that loads the backup."""
+
+import io
+import json
+import os
+import shutil
+import subprocess
+import time
+import types
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
+from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply, server
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
+from messages import Message, raises
+
+R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
+S1, S2, S3, S4 = (f"192.0.2.1{number} 26379" for number in (1, 2, 3, 4))
+JOURNAL = {"snapshot": "3810fb4c", "way_back": "4e00c3e7"}
+
+# -- Journal
+
+
+def test_journal_is_written_read_and_deleted(tmp_path):
+    assert restore_observe.read_journal(tmp_path) is None
+    restore_observe.write_journal(tmp_path, {"snapshot": "0", "way_back": ""})
+    restore_observe.write_journal(tmp_path, JOURNAL)
+    assert restore_observe.read_journal(tmp_path) == JOURNAL
+    [file] = tmp_path.iterdir()
+    assert file.name == "journal.json" and file.stat().st_mode & 0o777 == 0o600
+    for _each in range(2):
+        restore_observe.delete_journal(tmp_path)
+        assert restore_observe.read_journal(tmp_path) is None and list(tmp_path.iterdir()) == []
+
+
+# -- Observation
+
+
+class Servers:
+    """Two fake instances, and Sentinels that return their settings or raise an error."""
+
+    def __init__(self, answers, sentinels=(), own_answers=True):
+        nodes = [{"host": f"redis{number}", "address": f"192.0.2.1{number}", "port": 6379} for number in (1, 2)]
+        self.deployment = {"name": "cache", "me": None, "initial": R1, "nodes": nodes, "sentinels": []}
+        self.answers, self.connected, self.running = answers, [], {"maxmemory": "0", "min-replicas-to-write": "1"}
+        own = {"answers": True, "role": "primary", "of": None, "replicas": [R2], "keys": 1, "history": ["a", "b"]}
+        other = {**own, "role": "replica", "of": R1, "replicas": []}
+        own = own if own_answers else {"answers": False, "why": "nothing answers"}
+        sentinel_state = {"answers": True, "primary": R1, "flags": ["master"], "replicas": [R2]}
+        self.view = {"nodes": {R1: own, R2: other}, "sentinels": dict.fromkeys(sentinels, sentinel_state)}
+
+    def look(self):
+        return self.view
+
+    def connect(self, endpoint, seconds):
+        self.connected.append((endpoint, seconds))
+        return self
+
+    def sentinel(self, endpoint, *words):
+        assert words == ("MASTER", "cache")
+        answer = self.answers[endpoint]
+        if isinstance(answer, Exception):
+            raise answer
+        return answer
+
+
+def test_observes_primary_settings_sentinels_and_journal(tmp_path, monkeypatch):
+    monkeypatch.setattr(redis_server, "read_running_settings", lambda client: client.running)
+    restore_observe.write_journal(tmp_path, JOURNAL)
+    errors = (redis_server.RedisError("No such master"), ConnectionError("gone"), redis_server.WrongPassword("no"))
+    answers = dict(zip((S2, S3, S4), errors))
+    servers = Servers(
+        {S1: ["name", "cache", "down-after-milliseconds", "1000005000"], **answers}, sentinels=[S1, S2, S3, S4]
+    )
+    found = restore_observe.observe(servers, R1, str(tmp_path), 0)
+    assert (found["primary"], found["settled"]) == (R1, True) and found["why"]
+    assert found["settings"] == servers.running and [endpoint for endpoint, _seconds in servers.connected] == [R1]
+    assert found["timeout"] == {S1: 1000005000, S2: None, S3: None, S4: None}
+    assert found["journal"] == JOURNAL and found["nodes"] is servers.view["nodes"]
+
+
+def test_unreachable_instance_has_no_observed_settings(tmp_path):
+    servers = Servers({}, own_answers=False)
+    found = restore_observe.observe(servers, R1, str(tmp_path), 0)
+    assert (found["settings"], servers.connected, found["timeout"], found["journal"]) == ({}, [], {}, None)
+
+
+def test_failover_resumes_only_after_sentinel_sees_the_primary_role(monkeypatch):
+    """Otherwise Sentinel would fail over at once: the server was a replica for longer than down-after-milliseconds."""
+    commands = []
+
+    class FakeSentinels:
+        deployment, reported = {"name": "cache", "me": R1}, ["slave", "slave", "master"]
+
+        def sentinel(self, _endpoint, *words):
+            commands.append(words[0])
+            return ["role-reported", self.reported.pop(0)] if words[0] == "MASTER" else "OK"
+
+    monkeypatch.setattr(time, "sleep", lambda _seconds: None)
+    want = {"deployment": FakeSentinels.deployment}
+    restore = apply.Restore(FakeSentinels(), None, want, {"journal": None}, None)
+    restore.release({"do": "release", "endpoint": S1, "to": 5000})
+    assert commands == ["MASTER", "MASTER", "MASTER", "SET"]
+
+
+# -- Backup jobs
+
+SECRET = "open-sesame-open"
+SOURCE = {"repository": "s3:https://s3.example.net/x", "repository.password": f"{SECRET}\n"}
+
+
+@pytest.fixture
+def unit(tmp_path, monkeypatch):
+    """Return a fake job unit that records its request, writes `found` as its result and raises `failure`."""
+
+    class Unit:
+        state, found, failure = tmp_path / "state", {"ok": True, "text": "3 backups"}, None
+        started, request, mode, owner = [], None, None, None
+
+        def __init__(self):
+            self.state.mkdir()
+            self.programs = BackupJobRunner("cistern-redis-backup-redis", str(self.state))
+
+        def start(self, operation, *units, seconds=None):
+            self.started.append((operation, *units))
+            path = self.state / "request.json"
+            state = path.stat()
+            self.request, self.mode = json.loads(path.read_text("utf-8")), state.st_mode & 0o777
+            self.owner = (state.st_uid, state.st_gid)
+            if self.found:
+                [name] = units
+                file = self.state / f"{name.split('@')[1].removesuffix('.service')}.json"
+                file.write_text(json.dumps(self.found), "utf-8")
+                path.unlink()
+            if self.failure:
+                raise self.failure
+
+    found = Unit()
+    monkeypatch.setattr(systemd, "run_systemctl", found.start)
+    return found
+
+
+def test_backup_job_receives_its_request_and_returns_its_result(unit):
+    if os.geteuid() == 0:
+        os.chown(unit.state, 12345, 12346)
+    owner = unit.state.stat()
+    assert unit.programs.run("fetch", {"from": "3810fb4c", "source": SOURCE}) == unit.found
+    assert unit.started == [("start", "cistern-redis-backup-redis@fetch.service")]
+    assert unit.request.pop("id") and unit.request == {"from": "3810fb4c", "source": SOURCE} and unit.mode == 0o600
+    assert unit.owner == (owner.st_uid, owner.st_gid)
+    unit.programs.run("store")
+    assert unit.request == {}
+
+
+def test_failed_backup_job_raises_its_error_message(unit):
+    unit.found, unit.failure = {"ok": False, "text": "the repository does not answer"}, RuntimeError("systemctl failed")
+    with pytest.raises(Refused, match="^the repository does not answer$"):
+        unit.programs.run("list")
+    # The job failed, but systemctl reported success.
+    unit.failure = None
+    with pytest.raises(Refused, match="^the repository does not answer$"):
+        unit.programs.run("list")
+
+
+def test_systemctl_timeout_fails_the_job_despite_a_successful_result(unit):
+    unit.failure = RuntimeError("systemctl start x failed: Job timed out.")
+    with pytest.raises(Refused, match=r"^systemctl start x failed: Job timed out\.$"):
+        unit.programs.run("list")
+
+
+@pytest.mark.parametrize(
+    ("failure", "outcome"),
+    [
+        (RuntimeError("systemctl start x failed: Unit x not found."), "systemctl start x failed: Unit x not found."),
+        (None, Message("BACKUP_JOB_NO_RESULT", "journalctl -u cistern-redis-backup-redis@list.service")),
+    ],
+)
+@pytest.mark.parametrize("seconds", [3600, 1.5, 0.5, 0])
+def test_ignores_the_job_result_of_an_earlier_run(unit, failure, outcome, seconds):
+    earlier = unit.state / "list.json"
+    earlier.write_text(json.dumps({"ok": True, "text": "9 backups", "snapshots": []}), "utf-8")
+    os.utime(earlier, (time.time() - seconds,) * 2)
+    unit.found, unit.failure = None, failure
+    with pytest.raises(Refused) as refused:
+        unit.programs.run("list", {"source": SOURCE})
+    assert str(refused.value) == outcome and SECRET not in str(refused.value)
+
+
+@pytest.mark.parametrize("failure", [RuntimeError("Unit x not found."), KeyboardInterrupt(), None])
+def test_unread_job_request_is_deleted(unit, failure):
+    """The request can contain repository secrets, and the next job would execute it."""
+    unit.found, unit.failure = None, failure
+    with pytest.raises((Refused, KeyboardInterrupt)):
+        unit.programs.run("fetch", {"from": "3810fb4c", "source": SOURCE})
+    assert [file for file in unit.state.iterdir() if SECRET in file.read_text("utf-8")] == []
+    assert unit.request["source"] == SOURCE and not (unit.state / "request.json").exists()
+
+
+@pytest.mark.parametrize(
+    ("first", "is_retried"),
+    [
+        ({"ok": True, "asked": "that of a module that was killed"}, True),
+        ({"ok": False, "asked": "that of a module that was killed"}, True),
+        # Started by its timer.
+        ({"ok": True, "asked": ""}, True),
+        # It timed out waiting for another job and read no request.
+        ({"ok": False, "asked": ""}, False),
+        # An older version of the job, which reports no request ID.
+        ({"ok": True}, False),
+    ],
+)
+def test_job_is_started_again_if_it_answered_another_request(unit, monkeypatch, first, is_retried):
+    answers = [{"text": "first", **first}, {"ok": True, "text": "second"}]
+
+    def start(*words, seconds):
+        unit.found = answers.pop(0)
+        unit.start(*words)
+
+    monkeypatch.setattr(systemd, "run_systemctl", start)
+    if is_retried or first["ok"]:
+        assert unit.programs.run("fetch", {"from": "3810fb4c"})["text"] == ("second" if is_retried else "first")
+    else:
+        with pytest.raises(Refused, match="^first$"):
+            unit.programs.run("fetch", {"from": "3810fb4c"})
+
+
+def test_missing_backup_setup_error_names_the_playbook(tmp_path, unit):
+    programs = BackupJobRunner("cistern-redis-backup-redis", str(tmp_path / "none"))
+    with raises(Refused, "BACKUP_NOT_INSTALLED", "/none", "playbooks/redis_backup.yml"):
+        programs.run("list", {"source": SOURCE})
+    assert unit.started == [] and not (tmp_path / "none").exists()
+
+
+def test_current_data_is_copied_with_private_permissions(tmp_path, unit):
+    (tmp_path / "dump.rdb").write_bytes(b"REDIS")
+    unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/dump.rdb")
+    directory = unit.state / "copy"
+    assert (directory / "dump.rdb").read_bytes() == b"REDIS" and (tmp_path / "dump.rdb").exists()
+    assert (directory.stat().st_mode & 0o777, (directory / "dump.rdb").stat().st_mode & 0o777) == (0o700, 0o600)
+
+
+def test_refuses_to_copy_current_data_without_enough_disk_space(tmp_path, unit, monkeypatch):
+    (tmp_path / "dump.rdb").write_bytes(b"REDIS")
+    free = [5 + (256 << 20), 4 + (256 << 20)]
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free.pop(0)))
+    unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/one.rdb")
+    with raises(Refused, "BACKUP_NO_SPACE"):
+        unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/other.rdb")
+    assert [file.name for file in (unit.state / "copy").iterdir()] == ["one.rdb"]
+
+
+# -- Temporary server
+
+
+def test_any_bytes_survive_quoting_for_the_temporary_server():
+    every = [bytes([number]).decode("utf-8", "surrogateescape") for number in range(256)]
+    texts = [*every, "".join(every), "schlüssel €", "# no comment", " a  b ", 'a"b', "a'b", "a\\x41\\n", "", '" x']
+    for text in texts:
+        line = server._quote(text)
+        assert conf.split_arguments(f"requirepass {line}") == ["requirepass", text]
+        # The line contains no line breaks and does not depend on the locale.
+        assert line.isascii() and line.isprintable()
+
+
+@pytest.mark.parametrize(
+    ("key", "include", "exclude", "is_removed"),
+    [
+        (b"a:1", [], [], False),
+        (b"a:1", ["a:[^:]+"], [], False),
+        (b"a:1:2", ["a:[^:]+"], [], True),
+        (b"xa:1", ["a:[^:]+"], [], True),
+        (b"b:1", ["a:[^:]+", "b:[^:]+"], [], False),
+        (b"a:1", [], ["a:[^:]+"], True),
+        (b"a:1:2", [], ["a:[^:]+"], False),
+        # Exclusion takes precedence.
+        (b"a:1", ["a:[^:]+"], ["a:1"], True),
+        (b"a:2", ["a:[^:]+"], ["a:1"], False),
+        # Keys are binary.
+        (b"a:\n\xff", ["a:.+"], [], False),
+        ("a:ü".encode(), ["a:ü"], [], False),
+    ],
+)
+def test_filters_keys_by_include_and_exclude_patterns(key, include, exclude, is_removed):
+    source = server.TemporaryServer.__new__(server.TemporaryServer)
+    source.client = Client({0: [key.decode("utf-8", "surrogateescape")]})
+    source.filter_keys(include, exclude)
+    assert source.client.keys == {0: [] if is_removed else [key.decode("utf-8", "surrogateescape")]}
+
+
+class Client:
+    """A fake server with {database: keys}. SCAN returns two keys per call."""
+
+    def __init__(self, keys):
+        self.keys, self.number, self.done = keys, None, []
+
+    def info(self, section):
+        assert section == "keyspace"
+        return {f"db{number}": {"keys": len(keys), "expires": 0} for number, keys in self.keys.items()}
+
+    def execute_command(self, command, *words):
+        self.done.append((command, *words))
+        if command == "SELECT":
+            self.number = words[0]
+            return "OK"
+        if command == "SCAN":
+            cursor, keys = int(words[0]), sorted(self.pages)
+            return [str(cursor + 2 if cursor + 2 < len(keys) else 0), keys[cursor : cursor + 2]]
+        assert command == "UNLINK" and words
+        self.keys[self.number] = [key for key in self.keys[self.number] if key not in words]
+        return len(words)
+
+    @property
+    def pages(self):
+        """The original keys, so that deletions do not shift the SCAN cursor."""
+        return self.__dict__.setdefault(f"pages{self.number}", list(self.keys[self.number]))
+
+
+def test_filters_keys_in_every_database():
+    source = server.TemporaryServer.__new__(server.TemporaryServer)
+    source.client = Client({0: ["a:1", "a:2", "b:1", "c:1", "a:3"], 12: ["b:2"], 3: ["a:4", "b:\udcff"]})
+    source.filter_keys([], ["a:[^:]+"])
+    assert source.client.keys == {0: ["b:1", "c:1"], 12: ["b:2"], 3: ["b:\udcff"]}
+    # Later commands expect database 0.
+    assert source.client.number == 0
+
+
+def test_does_not_scan_keys_without_filters():
+    source = server.TemporaryServer.__new__(server.TemporaryServer)
+    source.client = Client({0: ["a"]})
+    source.filter_keys([], [])
+    assert {command for command, *_words in source.client.done} <= {"SELECT"}
+
+
+def test_keyspace_returns_the_key_count_per_database():
+    client = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 3, "expires": 1}, "db11": {"keys": 2}})
+    assert server.count_keys_by_database(client) == {0: 3, 11: 2}
+
+
+class Process:
+    """A fake process that records its arguments and standard input."""
+
+    def __init__(self, output=""):
+        self.stdin, self.stdout, self.ended, self.killed = Pipe(), io.StringIO(output), 1 if output else None, 0
+
+    def __call__(self, words, **options):
+        self.words, self.options = words, options
+        return self
+
+    def poll(self):
+        return self.ended
+
+    def kill(self):
+        self.killed += 1
+
+    def wait(self):
+        return self.ended
+
+
+class Pipe(io.StringIO):
+    text = ""
+
+    def close(self):
+        self.text = self.text or self.getvalue()
+        super().close()
+
+
+@pytest.fixture
+def start_server(tmp_path, monkeypatch):
+    """Return a function that starts the temporary server. The function's attributes expose the fakes."""
+    account = types.SimpleNamespace(pw_uid=os.geteuid(), pw_gid=os.getegid())
+    monkeypatch.setattr(server.pwd, "getpwnam", lambda name: account if name == "redis" else None)
+    directory = tmp_path / "restore"
+
+    def begin(login=("", ""), output="", loading=0):
+        directory.mkdir(exist_ok=True)
+        (directory / "dump.rdb").write_bytes(b"REDIS")
+        process = Process(output)
+        monkeypatch.setattr(subprocess, "Popen", process)
+        source = server.TemporaryServer(str(directory), login)
+        client, source.client = source.client, types.SimpleNamespace(info=lambda _section: {"loading": loading})
+        begin.source, begin.process, begin.directory, begin.client = source, process, directory, client
+        return source.__enter__()
+
+    return begin
+
+
+def settings(process):
+    return [conf.split_arguments(line) for line in process.stdin.text.splitlines()]
+
+
+def test_temporary_server_reads_its_configuration_from_stdin(start_server):
+    source = start_server()
+    assert start_server.process.words == ["setpriv", "--pdeathsig", "KILL", "/usr/bin/redis-server", "-"]
+    assert start_server.process.options["user"] == os.geteuid() and start_server.process.options["extra_groups"] == []
+    assert start_server.client._where["password"] is None and 1024 <= source.port < 65536
+    found = {name: words for name, *words in settings(start_server.process)}
+    assert found["bind"] == ["127.0.0.1"] and found["port"] == [str(source.port)] and found["dir"] == [source.directory]
+    assert (found["save"], found["appendonly"], found["maxmemory"]) == ([""], ["no"], ["0"])
+    assert not {"requirepass", "user", "masterauth"} & set(found)
+    source.__exit__()
+    assert start_server.process.killed and start_server.process.stdout.closed and not start_server.directory.exists()
+
+
+@pytest.mark.parametrize("user", ["", "replica", "re'plica ü"])
+def test_temporary_server_password_is_not_in_its_arguments(start_server, user):
+    password = 'ge "heim" \\ \udcff'
+    start_server((user, password))
+    assert start_server.client._where["password"] == password
+    found = settings(start_server.process)
+    assert ["requirepass", password] in found
+    users = [words for name, *words in found if name == "user"]
+    # Only rules that Redis 6.0 supports.
+    assert users == ([[user, "on", f">{password}", "~*", "+@all"]] if user else [])
+    assert "heim" not in f"{start_server.process.words} {start_server.process.options}"
+
+
+def test_temporary_server_failure_is_reported_without_secrets(start_server):
+    line = "requirepass \"geheim\" and user replica on '>geheim'"
+    output = (
+        f"*** FATAL CONFIG FILE ERROR ***\nReading the configuration file, at line 14\n>>> '{line}'\nwrong number\n"
+    )
+    with pytest.raises(Failed) as failed:
+        start_server(("replica", "geheim"), output)
+    assert failed.value == Message("RESTORE_TEMPORARY_SERVER_FAILED", "Reading the configuration file, at line 14")
+    assert str(failed.value).endswith("wrong number") and "geheim" not in str(failed.value)
+    assert start_server.process.killed and not start_server.directory.exists()
+
+
+def test_temporary_server_is_killed_if_loading_times_out(start_server, monkeypatch):
+    monkeypatch.setattr(server, "LOAD_SECONDS", 0.1)
+    with raises(Failed, "RESTORE_TEMPORARY_SERVER_TIMEOUT", 0.1):
+        start_server(loading=1)
+    assert start_server.process.killed and not start_server.directory.exists()
+
+
+def test_reports_temporary_server_that_exits_before_reading_stdin(start_server, monkeypatch):
+    monkeypatch.setattr(Pipe, "write", lambda *_: (_ for _ in ()).throw(BrokenPipeError("Broken pipe")))
+    with raises(Failed, "RESTORE_TEMPORARY_SERVER_FAILED", "setpriv: failed to execute"):
+        start_server(output="setpriv: failed to execute /usr/bin/redis-server\n")

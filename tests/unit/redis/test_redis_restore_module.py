@@ -1,0 +1,400 @@
+"""The redis_restore module, key family filters, the backup list, and value digests."""
+
+import re
+import signal
+import types
+
+import pytest
+import redis
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis import value
+from ansible_collections.cistern.core.plugins.module_utils.redis.client import RedisError, WrongPassword
+from ansible_collections.cistern.core.plugins.modules import redis_restore
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import (
+    describe_source,
+    format_backups,
+    select_families,
+)
+from messages import Message, raises
+
+NOON = 1795867200  # 2026-11-28 12:00 UTC
+R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
+S1 = "192.0.2.11 26379"
+SECRETS = {"password": "geheim-one", "sentinel_password": "geheim-two"}
+
+# -- Module
+
+
+class ModuleExit(Exception):
+    """Raised by the fake exit_json and fail_json, with the module result."""
+
+
+def deployment():
+    nodes = [{"host": f"redis{number}", "address": f"192.0.2.1{number}", "port": 6379} for number in (1, 2)]
+    return {
+        "name": "cache",
+        "mode": "sentinel",
+        "me": R1,
+        "initial": R1,
+        "nodes": nodes,
+        "sentinels": [{**nodes[0], "port": 26379}],
+    }
+
+
+def observed():
+    node = {"answers": True, "role": "replica", "of": R1, "link": True, "syncs": False, "loading": False, "offset": 1}
+    return {
+        "primary": R1,
+        "settled": True,
+        "why": "the Sentinels say so",
+        "nodes": {R1: {**node, "role": "primary"}, R2: node},
+        "sentinels": {S1: {"answers": True, "primary": R1, "flags": ["master"], "replicas": [R2]}},
+        "settings": {"min-replicas-to-write": "1", "min-replicas-max-lag": "10"},
+        "timeout": {S1: 5000},
+        "journal": None,
+    }
+
+
+@pytest.fixture
+def module(monkeypatch, tmp_path):
+    """Return a function that runs the module. It records job requests in `.requests` and applied steps in `.taken`."""
+
+    def run(have=None, check=False, programs=None, take=None, **options):
+        run.requests, run.taken, run.signals = [], [], {}
+
+        class Programs:
+            def __init__(self, unit, state):
+                assert (unit, state) == ("cistern-redis-backup-redis", str(tmp_path))
+                self.state = state
+
+            def run(self, operation, request):
+                run.requests.append((operation, request))
+                if programs:
+                    raise programs
+                found = {"id": request.get("from", ""), "at": NOON, "keys": 7}
+                return {"ok": True, "snapshots": [found, found], "snapshot": found if found["id"] else None}
+
+        class Restore:
+            def __init__(self, servers, _programs, want, _have, report):
+                self.servers, self.want, self.report, self.way_back = servers, want, report, ""
+
+            def take(self, steps, _check_keys):
+                for step in steps:
+                    if take and step["do"] == "load":
+                        raise take
+                    run.taken.append(step["do"])
+                    self.report(step["do"])
+                self.way_back = "4e00c3e7"
+
+        def observe(_servers, me, state):
+            assert (me, state) == (R1, str(tmp_path))
+            if isinstance(have, Exception):
+                raise have
+            return {**observed(), **(have or {})}
+
+        given = {"deployment": deployment(), "unit": "cistern-redis-backup-redis", "state": str(tmp_path), **SECRETS}
+        params = {
+            name: {**given, **options}.get(name, spec.get("default")) for name, spec in redis_restore.SPEC.items()
+        }
+        fake = types.SimpleNamespace(
+            params=params, check_mode=check, exit_json=make_exit(False), fail_json=make_exit(True)
+        )
+        for name, stand_in in (
+            ("Programs", Programs),
+            ("Restore", Restore),
+            ("observe", observe),
+            ("AnsibleModule", lambda **_: fake),
+        ):
+            monkeypatch.setattr(redis_restore, name, stand_in)
+        monkeypatch.setattr(redis_restore.signal, "signal", run.signals.__setitem__)
+        monkeypatch.setattr(redis_restore.os, "umask", lambda _mask: None)
+        with pytest.raises(ModuleExit) as ended:
+            redis_restore.main()
+        [result] = ended.value.args
+        assert not [secret for secret in SECRETS.values() if secret in str(result)]
+        return result
+
+    return run
+
+
+def make_exit(failed):
+    def end(**result):
+        raise ModuleExit({"failed": failed, **result})
+
+    return end
+
+
+def test_lists_backups_if_none_is_specified(module):
+    source = {"repository": "/srv/other", "repository.password": "geheim"}
+    for check in (False, True):
+        # Listing works even if no server responds.
+        result = module(ConnectionError("nothing answers"), check, source=source, series="other")
+        assert module.requests == [("list", {"source": {**source, "series": "other"}})] and module.taken == []
+        assert (result["failed"], result["changed"], result["steps"], result["acted"]) == (False, False, [], True)
+        assert [each["keys"] for each in result["snapshots"]] == [7, 7]
+
+
+def test_restore_is_skipped_on_hosts_other_than_the_primary(module):
+    result = module({"primary": R2}, backup="latest")
+    assert module.requests == [] and module.taken == []
+    assert (result["failed"], result["changed"], result["acted"]) == (False, False, False)
+    assert (result["why"], result["way_back"]) == (Message("RESTORE_ON_OTHER_HOST", "redis2"), "")
+    result = module({"primary": None, "settled": False, "why": "a failover is in progress"}, backup="latest")
+    assert (result["acted"], result["why"]) == (False, "a failover is in progress")
+
+
+def test_restore_in_check_mode_lists_steps_without_applying_them(module):
+    result = module(check=True, backup="3810fb4c", only=["a"])
+    assert module.taken == [] and module.requests == [("list", {"from": "3810fb4c", "source": None})]
+    assert (result["failed"], result["changed"], result["acted"], result["way_back"]) == (False, True, True, "")
+    assert result["steps"] == [
+        Message("RESTORE_FETCH", "3810fb4c", 7, "redis1"),
+        Message("RESTORE_SUSPEND_FAILOVER", "redis1"),
+        Message("RESTORE_BLOCK_WRITES", "redis1"),
+        Message("RESTORE_SAVE_CURRENT_DATA", "redis1"),
+        Message("RESTORE_LOAD_FILTERED", "3810fb4c", 7, "redis1"),
+        Message("RESTORE_WAIT_FOR_REPLICAS", "redis2"),
+        Message("RESTORE_VERIFY", "redis1", "redis2"),
+        Message("RESTORE_ALLOW_WRITES", "redis1"),
+        Message("RESTORE_RESUME_FAILOVER", "redis1"),
+    ]
+
+
+def test_restore_applies_steps_and_returns_the_rollback_point(module):
+    result = module(backup="latest")
+    taken = ["fetch", "hold", "close", "save", "load", "follow", "compare", "open", "release"]
+    assert module.taken == taken and result["steps"] == taken
+    assert (result["failed"], result["changed"], result["acted"], result["way_back"]) == (False, True, True, "4e00c3e7")
+    assert module.requests == [("list", {"from": "latest", "source": None})]
+
+
+@pytest.mark.parametrize(
+    ("journal", "backup", "resolved"),
+    [
+        (None, "latest", "latest"),
+        # A newer backup may contain the partially restored data.
+        ({"snapshot": "3810fb4c", "way_back": "4e00c3e7"}, "latest", "3810fb4c"),
+        ({"snapshot": "3810fb4c", "way_back": "4e00c3e7"}, "4e00c3e7", "4e00c3e7"),
+        ({"snapshot": "3810fb4c", "way_back": ""}, "2026-11-28 20:15", "2026-11-28 20:15"),
+        ({}, "latest", "latest"),
+    ],
+)
+def test_resumed_restore_resolves_latest_to_the_backup_in_the_journal(module, journal, backup, resolved):
+    for check in (False, True):
+        module({"journal": journal, "primary": None, "settled": False} if journal else {}, check, backup=backup)
+        assert [request["from"] for _operation, request in module.requests] == [resolved]
+
+
+@pytest.mark.parametrize(
+    ("options", "outcome"),
+    [
+        ({"have": {"settled": False, "why": "nobody agrees"}}, Message("RESTORE_FAILED", "nobody agrees")),
+        ({"programs": Refused("[BACKUP_NOT_INSTALLED] /state")}, Message("BACKUP_NOT_INSTALLED", "/state")),
+        ({"have": Failed("[RESTORE_INTERRUPTED] SIGTERM")}, Message("RESTORE_INTERRUPTED", "SIGTERM")),
+        ({"have": ConnectionError("nothing answers")}, Message("RESTORE_FAILED", "nothing answers")),
+        ({"have": WrongPassword("WRONGPASS")}, Message("RESTORE_FAILED", "WRONGPASS")),
+        ({"have": RedisError("NOPERM")}, Message("RESTORE_FAILED", "NOPERM")),
+    ],
+)
+def test_refused_restore_reports_no_change(module, options, outcome):
+    result = module(**options, backup="latest")
+    assert result["failed"] and result["msg"] == outcome and result["steps"] == [] and module.taken == []
+    assert not result.get("changed")
+
+
+def test_failed_restore_returns_the_completed_steps(module):
+    failed = Failed("gone. redis1 takes no writes")
+    result = module(take=failed, backup="latest")
+    assert result["failed"] and result["changed"] and result["msg"] == str(failed)
+    assert result["steps"] == ["fetch", "hold", "close", "save"]
+
+
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP, signal.SIGINT])
+def test_termination_signal_raises_restore_interrupted(module, number):
+    module(backup="latest")
+    with raises(Failed, "RESTORE_INTERRUPTED", number.name):
+        module.signals[number](number, None)
+
+
+# -- Filters and the backup list
+
+DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online_users": None}
+
+
+@pytest.mark.parametrize(
+    ("names", "only", "without"),
+    [
+        ("", [], []),
+        (None, [], []),
+        (" , ,", [], []),
+        ("user_online", ["user_online:[^:]+"], []),
+        ("-user_online", [], ["user_online:[^:]+"]),
+        (" unread_count ,-user_online, ", ["unread_count:[^:]+"], ["user_online:[^:]+"]),
+        ("user_online,unread_count", ["user_online:[^:]+", "unread_count:[^:]+"], []),
+        # A family from the inventory; the dot in its key is escaped.
+        ("pictures", [r"pictures:[^:]+\.[^:]+"], []),
+    ],
+)
+def test_converts_family_names_to_include_and_exclude_patterns(names, only, without):
+    assert select_families(names, DECLARED) == {"only": only, "without": without, "errors": []}
+
+
+@pytest.mark.parametrize(
+    ("names", "error"),
+    [
+        ("user_onlin", ["user_onlin", "user_online"]),
+        ("-user_onlin", ["user_onlin", "user_online"]),
+        ("zzzz", ["zzzz"]),
+        # The inventory removes this family.
+        ("online_users", ["online_users"]),
+        ("user_profile:*", ["user_profile:*", "user_profile"]),
+        ("-", []),
+    ],
+)
+def test_rejects_unknown_key_family(names, error):
+    found = select_families(f"unread_count,{names}", DECLARED)
+    assert found["errors"] == [Message("RESTORE_UNKNOWN_FAMILY", ["redis_restore_families", *error])]
+    assert (found["only"], found["without"]) == (["unread_count:[^:]+"], [])
+
+
+def test_reports_every_unknown_key_family():
+    assert len(select_families("a1b2,-c3d4", None)["errors"]) == 2
+
+
+def test_family_pattern_matches_only_keys_of_the_family():
+    [only] = select_families("pictures", DECLARED)["only"]
+    keys = ("pictures:7.png", "pictures:7xpng", "pictures:7:8.png", "x:pictures:7.png")
+    assert [key for key in keys if re.fullmatch(only, key)] == ["pictures:7.png"]
+
+
+def test_source_repository_includes_its_secrets():
+    declared = {
+        "repository": "sftp:backup@vault.example.net:/srv/cache",
+        "password": "open-sesame-open",
+        "environment": {"A": "b"},
+        "ssh_key": "\n-----BEGIN-----\nx\n-----END-----\n\n",
+        "known_hosts": "vault.example.net ssh-ed25519 x",
+        "schedule": "daily",
+    }
+    assert describe_source(declared) == {
+        "repository": declared["repository"],
+        "environment": {"A": "b"},
+        "known_hosts": declared["known_hosts"],
+        "repository.password": "open-sesame-open\n",
+        "ssh.key": "-----BEGIN-----\nx\n-----END-----\n",
+    }
+
+
+def test_source_repository_needs_no_ssh_key():
+    found = describe_source({"repository": "/srv/backup", "password": "x", "environment": None})
+    assert (found["environment"], found["known_hosts"], found["ssh.key"]) == ({}, "", "")
+    assert found["repository.password"] == "x\n"
+
+
+def test_backup_list_has_one_line_per_backup():
+    taken = {"id": "3810fb4c", "at": NOON, "keys": 7, "bytes": 3 << 19, "redis": "7.0.15", "host": "redis2"}
+    assert format_backups([]) == [Message("BACKUP_REPOSITORY_EMPTY")]
+    [line] = format_backups([taken])
+    assert re.search(r"3810fb4c +2026-11-28 12:00:00 UTC +7 .* 1\.5 .* 7\.0\.15 .*redis2", line)
+    variants = [{**taken, "verified": verified, "kept": kept} for verified in (0, 1.0) for kept in (False, True)]
+    lines = format_backups(variants)
+    assert lines[0] == line and len(set(lines)) == 4 and all(each.startswith(line) for each in lines)
+    # A snapshot from another program has no tags.
+    [untagged] = format_backups([{"id": "3810fb4c", "at": NOON}])
+    assert untagged.startswith("3810fb4c  2026-11-28 12:00:00 UTC") and untagged.count("?") == 3
+
+
+# -- Value digests
+
+
+def digest(kind, reply):
+    """Return the digest of a key of type `kind` whose read command returns `reply`, or raises it if it is an error."""
+
+    def call(command, key, *more):
+        assert key == "a"
+        if command == "TYPE":
+            return kind
+        name = kind.decode() if isinstance(kind, bytes) else kind
+        assert (command, *more) == value.READ_COMMANDS[name]
+        if isinstance(reply, Exception):
+            raise reply
+        return reply
+
+    return value.hash_value(call, "a")
+
+
+@pytest.mark.parametrize(
+    ("kind", "one", "other", "same"),
+    [
+        # Clients return a hash as a flat list or as a mapping.
+        ("hash", {b"a": b"1", b"b": b"2"}, [b"b", b"2", b"a", b"1"], True),
+        ("hash", [b"a", b"1", b"b", b"2"], [b"b", b"2", b"a", b"1"], True),
+        ("hash", {b"a": b"1", b"b": b"2"}, [b"a", b"2", b"b", b"1"], False),
+        ("hash", [b"a", b"1"], [b"a", b"1", b"b", b"2"], False),
+        ("set", {b"a", b"b", b"c"}, [b"c", b"b", b"a"], True),
+        ("set", [b"a", b"b"], [b"a", b"c"], False),
+        ("list", [b"a", b"b"], [b"a", b"b"], True),
+        ("list", [b"a", b"b"], [b"b", b"a"], False),
+        ("list", [b"ab"], [b"a", b"b"], False),
+        ("zset", [b"a", b"1", b"b", b"2"], [b"a", b"1", b"b", b"2"], True),
+        ("zset", [b"a", b"1"], [b"a", b"2"], False),
+        ("stream", [[b"1-0", [b"a", b"1"]]], [[b"1-0", [b"a", b"1"]]], True),
+        ("stream", [[b"1-0", [b"a", b"1"]]], [[b"1-1", [b"a", b"1"]]], False),
+        ("string", b"\x00\xff", b"\x00\xff", True),
+        ("string", b"\x00\xff", b"\x00\xfe", False),
+        ("string", "\udcff", "\udcff", True),
+        ("string", "\udcff", "\udcfe", False),
+    ],
+)
+def test_digest_ignores_order_only_for_unordered_types(kind, one, other, same):
+    assert digest(kind, one) and digest(kind, other)
+    assert (digest(kind, one) == digest(kind, other)) is same
+    # A client may return the type as bytes.
+    assert digest(kind.encode(), one) == digest(kind, one)
+
+
+def test_digest_differs_between_types():
+    found = {digest(kind, [b"a", b"1"]) for kind in ("list", "set", "hash", "zset")}
+    assert len(found) == 4 and all(re.fullmatch("[0-9a-f]{32}", each) for each in found)
+
+
+@pytest.mark.parametrize("empty", [b"", ""])
+def test_empty_string_has_a_digest(empty):
+    assert digest("string", empty) and digest("string", empty) != digest("string", b" ")
+
+
+@pytest.mark.parametrize(
+    ("kind", "found"),
+    [
+        ("none", None),
+        # A module type.
+        (b"ReJSON-RL", b"{}"),
+        # Deleted between TYPE and the read.
+        ("string", None),
+        *((kind, []) for kind in ("list", "set", "zset", "hash", "stream")),
+        ("hash", {}),
+        ("set", set()),
+        # The type changed between TYPE and the read; each client raises its own error.
+        ("string", RedisError("WRONGTYPE Operation against a key holding the wrong kind of value")),
+        (b"hash", redis.ResponseError("WRONGTYPE Operation against a key holding the wrong kind of value")),
+    ],
+)
+def test_missing_or_unsupported_value_has_no_digest(kind, found):
+    assert digest(kind, found) == ""
+
+
+@pytest.mark.parametrize("error", [RedisError("NOPERM"), ConnectionError("gone"), redis.TimeoutError("timed out")])
+def test_digest_propagates_server_errors(error):
+    with pytest.raises(type(error)):
+        digest("string", error)
+
+
+@pytest.mark.parametrize("key", ["ü\udcff", b"\xff\x00"])
+def test_digest_accepts_binary_keys(key):
+    names_read = []
+
+    def call(command, name, *_more):
+        names_read.append(name)
+        return "string" if command == "TYPE" else b"1"
+
+    assert value.hash_value(call, key) == digest("string", b"1") and names_read == [key, key]

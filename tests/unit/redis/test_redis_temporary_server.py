@@ -1,0 +1,33 @@
+"""The version reported by the temporary server that validates a configuration."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server
+
+
+class Server:
+    def __init__(self, answer):
+        self.answer = answer
+
+    def info(self, _section):
+        if isinstance(self.answer, Exception):
+            raise self.answer
+        return self.answer
+
+
+@pytest.mark.parametrize(
+    ("answer", "version"),
+    [
+        # Valkey's binary prints 8.1.1, but INFO reports this redis_version.
+        ({"redis_version": "7.2.4", "valkey_version": "8.1.1"}, "7.2.4"),
+        # The configuration renames INFO.
+        (redis_server.RedisError("ERR unknown command 'INFO'"), "8.1.1"),
+    ],
+)
+def test_installed_version_comes_from_info_with_the_binary_as_fallback(answer, version, tmp_path, monkeypatch):
+    binary = tmp_path / "redis-server"
+    binary.write_text("#!/bin/sh\necho Valkey server v=8.1.1 sha=0\n", encoding="utf-8")
+    binary.chmod(0o755)
+    monkeypatch.setattr(redis_server, "BINARY", str(binary))
+    monkeypatch.setattr(redis_server, "read_running_settings", lambda _client: {"port": "6379"})
+    assert temporary_server._read_settings(Server(answer), {}) == (version, {"port": "6379"})
