@@ -97,7 +97,7 @@ class ActionModule(InventoryCheck):
         leaving = citus_removal.select_hosts(nodes, options, target)
         states = {name: {"state": "absent"} for name in leaving}
         endpoints = [{**node.endpoint(options), **states.get(node.name, {})} for node in nodes]
-        cluster = {key: nodes[0].get(f"citus_{key}", options) for key in ("database", "role")}
+        cluster = {"database": nodes[0].get("citus_database", options), "role": nodes[0].get("citus_user", options)}
         cluster.update(
             nodes=endpoints,
             coordinator=endpoints[0],

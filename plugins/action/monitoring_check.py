@@ -104,7 +104,8 @@ class ActionModule(InventoryCheck):
         address = monitoring_host.format_connect_host(bind if isinstance(bind, list) else [])
         options = redis_schema.load_options()
         if redis_tls.has_tls_links(level):
-            return f"rediss://{_select_certified_address(instance, instance.sentinel_bind())}:{instance.sentinel_tls_port(options)}"
+            address = _select_certified_address(instance, instance.sentinel_bind())
+            return f"rediss://{address}:{instance.sentinel_tls_port(options)}"
         return f"redis://{address}:{instance.get('redis_sentinel_port', options)}"
 
     def _read_host(self, name, instances, sentinels, levels):

@@ -49,7 +49,7 @@ def export(params):
     request, dest = {"from": params["backup"], "moment": params["moment"]}, params["dest"]
     found = BackupJobRunner(params["unit"], params["state"]).run("fetch", request)
     try:
-        path = os.path.join(found["directory"], "dump.rdb")
+        path = os.path.join(found["folder"], "dump.rdb")
         free, needed = shutil.disk_usage(dest).free, os.path.getsize(path) + MIN_FREE_BYTES
         if free < needed:
             raise Refused(
@@ -60,7 +60,7 @@ def export(params):
         with open(path, "rb") as source, open(os.open(dest, os.O_WRONLY | os.O_TRUNC | os.O_NOFOLLOW), "wb") as file:
             shutil.copyfileobj(source, file)
     finally:
-        shutil.rmtree(found["directory"], ignore_errors=True)
+        shutil.rmtree(found["folder"], ignore_errors=True)
     return found["text"]
 
 

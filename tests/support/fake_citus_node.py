@@ -107,7 +107,7 @@ class Node:
         if operation in self.fails:
             raise self.fails[operation]
         if operation == "fetch":
-            (Path(request["directory"]) / "moment").write_text(request["point"], "utf-8")
+            (Path(request["folder"]) / "moment").write_text(request["point"], "utf-8")
         return {"tables": {"messages": 7}}
 
     def restore(self, point="noon", **plan):

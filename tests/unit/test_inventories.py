@@ -102,7 +102,7 @@ INVALID = {
 @pytest.mark.parametrize(
     ("environment", "playbook", "role"),
     [
-        *((name, f"{role}_check.yml", role) for name in ENVIRONMENTS for role in INVALID),
+        *((name, f"{role}_validate.yml", role) for name in ENVIRONMENTS for role in INVALID),
         *(("dev", "site.yml", role) for role in INVALID),
     ],
 )

@@ -47,7 +47,7 @@ def format_metrics(known, found):
 def read_reported_ids(path):
     """Return the advisory IDs that have the value 1 in the existing metrics file."""
     with contextlib.suppress(FileNotFoundError), open(path, encoding="utf-8") as file:
-        return set(re.findall(rf'^{METRIC}{{id="([^"]+)".* 1(?:\.0)?$', file.read(), re.MULTILINE))
+        return set(re.findall(r'^\w+{id="([^"]+)".* 1(?:\.0)?$', file.read(), re.MULTILINE))
     return set()
 
 

@@ -134,7 +134,7 @@ def validate_thresholds(host, variable, known):
             yield f"[VAR_UNKNOWN_KEY] {where}: there is no such threshold{did_you_mean(name, known)}"
         elif isinstance(value, bool) or not isinstance(value, (int, float)):
             yield f"[VAR_WRONG_TYPE] {where}: must be a number, not {value!r}"
-        elif re.search(r"share|hit_rate$", name) and not 0 < value < 1:
+        elif re.search(r"(share|ratio|hit_rate)$", name) and not 0 < value < 1:
             yield f"[VAR_OUT_OF_RANGE] {where}: must be a ratio between 0 and 1, such as 0.9, not {value!r}"
         elif value < 0:
             yield f"[VAR_OUT_OF_RANGE] {where}: must be 0 or more, not {value!r}"

@@ -2,7 +2,34 @@
 
 import functools
 
-REPLACED_VARIABLES = {"redis_failover_force": "-e cistern_confirm=<lost primary>"}
+REPLACED_VARIABLES = {
+    "cache_metrics_every": "cache_metrics_interval",
+    "cache_report_seconds": "cache_report_sample_seconds",
+    "cache_warm_memory": "cache_warm_maxmemory_ratio",
+    "cache_warm_query_seconds": "cache_warm_query_timeout",
+    "cache_warm_seconds": "cache_warm_timeout",
+    "citus_backup_point": "citus_backup_restore_point",
+    "citus_client_connections": "citus_max_client_connections",
+    "citus_clients": "citus_client_networks",
+    "citus_move_seconds": "citus_shard_move_timeout",
+    "citus_role": "citus_user",
+    "citus_rotate_seconds": "citus_rotate_grace_seconds",
+    "firewall_addresses": "firewall_source_addresses",
+    "firewall_strangers": "firewall_on_blocked_clients",
+    "monitoring_node_port": "monitoring_node_exporter_port",
+    "monitoring_postgresql_port": "monitoring_postgresql_exporter_port",
+    "monitoring_redis_port": "monitoring_redis_exporter_port",
+    "monitoring_sentinels": "monitoring_scrape_sentinels",
+    "redis_drill": "redis_restore_test",
+    "redis_drill_source": "redis_restore_test_source",
+    "redis_failover_force": "-e cistern_confirm=<lost primary>",
+    "redis_kernel": "redis_tune_kernel",
+    "redis_memory_headroom": "redis_memory_headroom_percent",
+    "redis_memory_policy": "redis_insufficient_memory_action",
+    "redis_replace": "redis_cluster_replaces",
+    "redis_restore_from": "redis_restore_to",
+    "redis_rotate_seconds": "redis_rotate_grace_seconds",
+}
 # Close to one of our names, but widely used for something else.
 UNRELATED_VARIABLES = ("redis_user", "redis_node")
 

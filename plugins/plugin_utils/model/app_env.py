@@ -41,7 +41,7 @@ class Application(Client):
 
     @functools.cached_property
     def _sources(self):
-        """The arguments of env_file.file() and env_file.errors() after the host."""
+        """The arguments of env_file.build_env_file() and env_file.find_errors() after the host."""
         cluster = self.cluster
         if cluster:
             # Password rotation alternates between two roles. If the server is down, keep the role of the current file.

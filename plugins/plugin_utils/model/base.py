@@ -81,7 +81,7 @@ class Model:
 
 
 def managed_file(path, mode="0644", owner="root", group=None, **options):
-    """Return a file for rendering.rendered(). The group defaults to the owner.
+    """Return a file for rendering.render_files(). The group defaults to the owner.
 
     `options` are `template` and `vars`, `source` or `content`, and those of the modules, such as `absent`.
     Without `template`, `source` and `content`, the entry describes a directory.

@@ -54,7 +54,7 @@ class BackupModel(ClusterModel):
 
     @property
     def paths(self):
-        """The `node` argument of backup.settings()."""
+        """The `node` argument of backup.render_config()."""
         return {
             "stanza": format_stanza(self.host),
             "data_dir": self["citus_data_dir"],

@@ -61,7 +61,7 @@ class PackageModel(ClusterModel):
 
     @property
     def apt(self):
-        """{packages, held, hold} for due.apt_differs()."""
+        """{packages, held, hold} for pending_changes.has_package_drift()."""
         packages = [*self.server_packages, "python3-psycopg2", "python3-cryptography"]
         if self.is_backed_up:
             packages += ["pgbackrest", "acl", "python3-prometheus-client"] if self.is_monitored else ["pgbackrest"]

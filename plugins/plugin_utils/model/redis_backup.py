@@ -67,7 +67,7 @@ class Backup(RedisInstance):
         """The configuration of the jobs, without secrets."""
         is_one_series = self.mode.linked or len(self.deployment["nodes"]) == 1
         aof = {
-            "directory": f"{self['redis_data_dir']}/{self.settings.get('appenddirname') or 'appendonlydir'}",
+            "folder": f"{self['redis_data_dir']}/{self.settings.get('appenddirname') or 'appendonlydir'}",
             "file": self.settings.get("appendfilename") or "appendonly.aof",
         }
         return {
@@ -216,7 +216,7 @@ class Backup(RedisInstance):
         return errors
 
     def validate_drill_request(self):
-        """Return the errors in redis_restore_test and redis_restore_test_source. This needs no result of redis_check."""
+        """Return the errors in redis_restore_test and redis_restore_test_source. Does not need redis_check."""
         target, source = (
             self.variables.get("redis_restore_test", ""),
             self.variables.get("redis_restore_test_source", ""),

@@ -237,4 +237,4 @@ def _build_target(host, exporter, options, uri=None, **labels):
 
 
 def _format_endpoint(host, exporter, options):
-    return str(Endpoint(host.address(), host.get(f"monitoring_{exporter}_port", options)))
+    return str(Endpoint(host.address(), host.get(f"monitoring_{exporter}_exporter_port", options)))

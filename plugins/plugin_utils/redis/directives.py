@@ -19,12 +19,12 @@ from .values import validate_arguments, validate_yaml_type
 
 __all__ = [
     "Problem",
-    "canonical",
-    "default",
-    "entry",
+    "get_canonical_name",
+    "get_default",
+    "get_entry",
     "is_live",
     "is_secret",
-    "problems",
+    "find_problems",
     "quote",
     "size_in_bytes",
     "to_lines",

@@ -20,7 +20,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables impor
     validate_settings,
 )
 
-__all__ = ["Instance", "check", "machines"]
+__all__ = ["Instance", "validate_inventory", "describe_machines"]
 
 
 def validate_inventory(instances, options, schema, sentinel_hosts=(), deployments=None):

@@ -30,7 +30,7 @@ def server(tmp_path, monkeypatch):
         return types.SimpleNamespace(returncode=state["fails"], stdout="AOF is not valid\n", stderr="")
 
     monkeypatch.setattr(subprocess, "run", run)
-    state["job"] = types.SimpleNamespace(aof={"directory": str(directory), "file": "appendonly.aof"})
+    state["job"] = types.SimpleNamespace(aof={"folder": str(directory), "file": "appendonly.aof"})
     return state
 
 

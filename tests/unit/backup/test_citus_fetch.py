@@ -47,7 +47,7 @@ def fake_server(monkeypatch):
 
 def request(tmp_path, **more):
     (tmp_path / "restored").mkdir(exist_ok=True)
-    known = {"directory": str(tmp_path / "restored"), "tablespaces": "/x", "point": "noon", "timeline": 2, "group": 1}
+    known = {"folder": str(tmp_path / "restored"), "tablespaces": "/x", "point": "noon", "timeline": 2, "group": 1}
     return {**known, "label": FULL["label"], "addresses": {"1": ["10.0.0.2", 5432]}, **more}
 
 

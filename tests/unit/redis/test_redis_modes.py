@@ -39,7 +39,7 @@ def find_mode_literals(text):
         ('wanted = {"sentinel": 1, "replication": 2}', 1),
         ('mode = values.get("redis_mode", "standalone")', 1),
         ('if kind == "sentinel": pass', 0),
-        ("if modes.of(mode).has_sentinels: pass", 0),
+        ("if modes.get_mode(mode).has_sentinels: pass", 0),
     ],
 )
 def test_detects_hard_coded_mode_names(text, found):

@@ -315,7 +315,7 @@ class FakeDeployment:
             directory = self.state / "restore"
             directory.mkdir()
             (directory / "dump.rdb").write_bytes(b"REDIS")
-            return {"directory": str(directory)}
+            return {"folder": str(directory)}
         return {"id": "4e00c3e7"}
 
     def copy(self, path, name):

@@ -29,10 +29,11 @@ def main(job):
 
 
 def restore_and_verify(job, pgbackrest, request):
-    """Restore into request["directory"] and return TemporaryServer.count(). Without a point, recovery stops at the end of
-    the backup.
+    """Restore into request["folder"] and return TemporaryServer.count().
+
+    Without a restore point, recovery stops at the end of the backup.
     """
-    directory, point = request["directory"], request["point"]
+    directory, point = request["folder"], request["point"]
     options = [f"--pg1-path={directory}", f"--set={request['label']}", f"--tablespace-map-all={request['tablespaces']}"]
     options += ["--target-action=promote"]
     options += [f"--type={'name' if point else 'immediate'}"]

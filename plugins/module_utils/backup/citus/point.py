@@ -20,7 +20,8 @@ NAME = r"(?!(latest|former)$)[A-Za-z0-9][A-Za-z0-9._-]{0,62}"
 # How long to wait for WAL archiving.
 ARCHIVE_SECONDS = 900
 # The timeline, its history, and an LSN that precedes the restore point.
-POSITION_QUERY = """SELECT pg_catalog.json_build_object('timeline', timeline, 'lsn', pg_catalog.pg_current_wal_insert_lsn(),
+POSITION_QUERY = """SELECT pg_catalog.json_build_object('timeline', timeline,
+    'lsn', pg_catalog.pg_current_wal_insert_lsn(),
     'history', pg_catalog.pg_read_file('pg_wal/' || timeline || '.history', 0, 1000000, true)) FROM
     (SELECT pg_catalog.substr(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()), 1, 8) AS timeline) AS now"""
 # [bytes in the node's tables, its shard count]. A table emptied by DELETE keeps its size until VACUUM, so skip it.

@@ -58,7 +58,7 @@ def _run_test_restore(job, directory, backup, target):
     shutil.rmtree(directory, ignore_errors=True)
     for path in (directory, f"{directory}.tablespaces"):
         os.makedirs(path, mode=0o700, exist_ok=True)
-    request = {"directory": directory, "tablespaces": f"{directory}.tablespaces", "label": backup["label"], **target}
+    request = {"folder": directory, "tablespaces": f"{directory}.tablespaces", "label": backup["label"], **target}
     tables = restore_and_verify(job, job.pgbackrest, request)["tables"]
     target_text = f" to {target['point']}" if target["point"] else ""
     return (

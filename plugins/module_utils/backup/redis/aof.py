@@ -27,7 +27,7 @@ def copy(job, directory):
     """
     if not job.aof:
         return {}
-    source, to = job.aof["directory"], os.path.join(directory, DIRECTORY)
+    source, to = job.aof["folder"], os.path.join(directory, DIRECTORY)
     for _try in range(TRIES):
         shutil.rmtree(to, ignore_errors=True)
         os.makedirs(to, mode=0o700)

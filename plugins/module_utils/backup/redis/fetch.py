@@ -39,7 +39,7 @@ def main(job):
     text = f"[RESTORE_FETCH] downloaded and verified backup {found['id']} from {timestamp}: {manifest['keys']} keys"
     more = {"databases": [int(number) for number in manifest["keyspace"]["after"]], "keys": manifest["keys"]}
     more.update(redis=manifest["redis"], memory=manifest["memory"])
-    return {"text": text, "directory": directory, "snapshot": found, **more}
+    return {"text": text, "folder": directory, "snapshot": found, **more}
 
 
 def _find_shard_snapshot(found, original_id):

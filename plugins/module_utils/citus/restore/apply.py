@@ -77,7 +77,7 @@ class Restore:
             os.chown(path, owner.pw_uid, owner.pw_gid)
             os.chmod(path, 0o700)
         found = self.programs.run(
-            "fetch", {**self.plan, "source": source, "directory": directory, "tablespaces": tablespaces}
+            "fetch", {**self.plan, "source": source, "folder": directory, "tablespaces": tablespaces}
         )
         with contextlib.suppress(OSError):  # It is not empty if the node has tablespaces.
             os.rmdir(tablespaces)

@@ -129,7 +129,7 @@ class Restore:
         path = self.want["snapshot"].get("path")
         if not path:
             found = self.programs.run("fetch", {**self._build_selector(), "source": self.want["source"]})
-            path = os.path.join(found["directory"], DUMP)
+            path = os.path.join(found["folder"], DUMP)
         directory = f"{self.programs.state}.restore"
         shutil.rmtree(directory, ignore_errors=True)
         os.makedirs(directory, mode=0o700)

@@ -102,8 +102,8 @@ class Restore:
                     "support"
                 )
             os.makedirs(self._path(number), mode=0o700)
-            os.rename(os.path.join(found["directory"], DUMP), os.path.join(self._path(number), DUMP))
-            shutil.rmtree(found["directory"], ignore_errors=True)
+            os.rename(os.path.join(found["folder"], DUMP), os.path.join(self._path(number), DUMP))
+            shutil.rmtree(found["folder"], ignore_errors=True)
             memory.append(found["memory"])
             keys += found["keys"]
         if self._check_keys:
