@@ -18,8 +18,8 @@ def load_yaml(path):
 
 
 def read_constants(path):
-    """Return {name: value} for COMPUTED, DOCUMENTATION, EXAMPLES and RETURN in a Python file, without importing it."""
-    names = ("COMPUTED", "DOCUMENTATION", "EXAMPLES", "RETURN")
+    """Return {name: value} for the documented constants of a Python file, without importing it."""
+    names = ("MANAGED_DIRECTIVES", "MANAGED_SETTINGS", "DOCUMENTATION", "EXAMPLES", "RETURN")
     return {
         node.targets[0].id: ast.literal_eval(node.value)
         for node in ast.parse(read_text(path)).body

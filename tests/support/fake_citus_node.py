@@ -67,14 +67,14 @@ class Node:
             (apply.systemd, "observe", lambda _unit: {"active": "active" if self.active else "inactive"}),
             (apply.unit_start, "run", self.steps.each(self.start)),
             (apply.files, "write", self.steps.each(self.write_hba)),
-            (apply.citus_roles, "give", self.steps.each(self.give)),
+            (apply.citus_roles, "set_password", self.steps.each(self.give)),
             (apply.os, "rename", self.steps.each(rename)),
             (journal.atomic, "write", self.steps.each(write)),
             (apply.pwd, "getpwnam", lambda _name: account),
             (client, "connect", lambda _where: connection),
-            (client, "value", lambda *_words: False),
+            (client, "fetch_value", lambda *_words: False),
             (client, "run", lambda *_words: None),
-            (apply, "_stamp", self.stamp),
+            (apply, "_format_now", self.stamp),
         ):
             monkeypatch.setattr(target, name, replacement)
 

@@ -563,7 +563,7 @@ def test_cache_jobs_can_be_imported_without_redis_py(tmp_path):
         "import importlib, sys; sys.modules['redis'] = None; from cistern.cache import __main__, invalidate; "
         "from cistern.redis import connection; "
         "[importlib.import_module(f'cistern.cache.{name}') for name in __main__.OPERATIONS.values()]; "
-        "print(connection.redis or connection.MISSING)"
+        "print(connection.redis or connection.LIBRARY_MISSING_MESSAGE)"
     )
     found = subprocess.run([sys.executable, "-c", loaded], cwd=tmp_path, capture_output=True, text=True, check=False)
     assert found.stdout == Text(sys.executable, "python3-redis"), found.stderr
