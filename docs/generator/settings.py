@@ -47,7 +47,7 @@ def render_settings():
     known = load_yaml("plugins/plugin_utils/citus/data/settings.yml")["__citus_settings"]
     since = ", ".join(f"{major}.{minor}" for major, minor in sorted(module.PLUGIN_LIST_SINCE.items()))
     return (
-        BASELINE.format(clients=clients, room=module.LEAST_ROOM)
+        BASELINE.format(clients=clients, room=module.MIN_NODE_CAPACITY)
         + format_table(("Setting", *MACHINES), *build_baseline_rows(module, clients))
         + COMPUTED.format(since=since)
         + format_table(
@@ -62,7 +62,7 @@ def render_settings():
 
 def build_baseline_rows(module, clients):
     """Return the baseline as table rows, with one column for each of MACHINES."""
-    columns = [module.baseline(machine, {"nodes": nodes, "clients": clients}) for machine, nodes in MACHINES.values()]
+    columns = [module.compute_baseline(machine, {"nodes": nodes, "clients": clients}) for machine, nodes in MACHINES.values()]
     return [(f"`{name}`", *(format_code(column[name]) for column in columns)) for name in columns[0]]
 
 
