@@ -63,7 +63,7 @@ class Node:
         """Patch the restore code to operate on this node."""
         account, connection = pwd.getpwuid(os.getuid()), types.SimpleNamespace(close=lambda: None)
         for target, name, replacement in (
-            (apply.systemd, "do", self.steps.each(self.stop)),
+            (apply.systemd, "run_systemctl", self.steps.each(self.stop)),
             (apply.systemd, "observe", lambda _unit: {"active": "active" if self.active else "inactive"}),
             (apply.unit_start, "run", self.steps.each(self.start)),
             (apply.files, "write", self.steps.each(self.write_hba)),

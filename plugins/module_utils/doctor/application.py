@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import roles as
 from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
 from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, import_redis
 
 # Only these values are reported. The others may be secret, so only a mismatch is reported.
 SHOWN = ("REDIS_SENTINELS", "REDIS_SENTINEL_MASTER", "REDIS_REPLICAS", "REDIS_CLUSTER_NODES")
@@ -75,6 +75,7 @@ def _probe_redis(values):
     client_certificate = tuple(values[name] for name in ("REDIS_TLS_CERT", "REDIS_TLS_KEY") if name in values)
     parts = urlsplit(url if "sentinel" not in url.partition(":")[0] else "redis:///")
     sentinels = [end for end in values.get("REDIS_SENTINELS", "").split(",") if end]
+    import_redis()  # An import in one thread would inflate the connection times that the others measure.
     with ThreadPoolExecutor(max_workers=8) as pool:
         if sentinels or "sentinel" in url.partition(":")[0]:
             name, secret = values.get("REDIS_SENTINEL_MASTER", ""), values.get("REDIS_SENTINEL_PASSWORD", "")

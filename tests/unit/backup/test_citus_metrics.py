@@ -18,7 +18,7 @@ FACTS = {
     "verify": {"ok": True, "at": NOON + 120, "verified": NOON + 120},
     "point": {"ok": True, "at": NOON + 180, "made": NOON + 180},
 }
-POINT_METRICS = {name for name in metrics.METRICS if name.startswith("point_")}
+POINT_METRICS = {name for name in metrics.METRICS if name.startswith("restore_point_")}
 
 
 def collect_metrics(facts, coordinates=True, periods=PERIODS):

@@ -725,9 +725,9 @@ def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monk
     action = importlib.import_module("ansible_collections.cistern.core.plugins.action.cache_pages")
     (tmp_path / "file").write_text("in the way")
     report = build_report({})
-    monkeypatch.setattr(action.cache_pages, "report", lambda *_words: report)
+    monkeypatch.setattr(action.cache_pages, "build_report", lambda *_words: report)
     if broken == "page":
-        monkeypatch.setattr(action.cache_html, "page", lambda *_words: 1 / 0)
+        monkeypatch.setattr(action.cache_html, "render_page", lambda *_words: 1 / 0)
     args = {"deployment": "", "policies": {"cache": POLICY}, "instances": {}, "summary": {}, "template": "a"}
     args["dir"] = str(tmp_path / ("file" if broken == "directory" else "reports"))
     plugin = action.ActionModule.__new__(action.ActionModule)

@@ -55,7 +55,7 @@ def programs(monkeypatch):
         return found.answer
 
     for which in (citus_backup, citus_restore):
-        monkeypatch.setattr(which.Programs, "run", run)
+        monkeypatch.setattr(which.BackupJobRunner, "run", run)
     return found
 
 

@@ -99,7 +99,9 @@ def test_ca_at_previous_default_stays_in_use_until_moved(project):
     assert certificates.default_ca_dir(project / "mine", "citus") == str(current)
     shutil.copy(next(project.rglob("ca.crt")), previous)
     assert certificates.default_ca_dir(project / "mine", "citus") == str(previous)
-    assert "[TLS_CA_DIR_DEPRECATED]" in ansible(project, "ansible-playbook", "-i", "mine", "cistern.core.citus_check")
+    assert "[TLS_CA_DIR_DEPRECATED]" in ansible(
+        project, "ansible-playbook", "-i", "mine", "cistern.core.citus_validate"
+    )
 
     [warning] = certificates.find_ca_warnings(previous, "citus_ca_dir", is_default=True)
     subprocess.run(warning.rpartition(": ")[2], shell=True, check=True)
@@ -177,4 +179,4 @@ def test_new_deployment_does_not_replace_a_shared_ca(tmp_path, observed, error):
 def test_rejects_members_with_different_default_directories(project, role, group, host):
     (project / "more.yml").write_text(json.dumps({group: {"hosts": {host: {}}}}))
     with pytest.raises(AssertionError, match=rf"\[VAR_DIFFERS_BETWEEN_HOSTS\].*{role}_ca_dir"):
-        ansible(project, "ansible-playbook", "-i", "mine", "-i", "more.yml", f"cistern.core.{role}_check")
+        ansible(project, "ansible-playbook", "-i", "mine", "-i", "more.yml", f"cistern.core.{role}_validate")

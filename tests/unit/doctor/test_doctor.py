@@ -236,7 +236,7 @@ def test_severity_depends_on_context(have, outcome):
 @pytest.mark.parametrize(
     ("values", "error"),
     [
-        ({"doctor_thresholds": {"memory_shares": 0.9}}, ["VAR_UNKNOWN_KEY", "memory_shares", "memory_ratio"]),
+        ({"doctor_thresholds": {"memory_ratios": 0.9}}, ["VAR_UNKNOWN_KEY", "memory_ratios", "memory_ratio"]),
         ({"doctor_thresholds": {"memory_ratio": "0.95"}}, ["VAR_WRONG_TYPE", "memory_ratio", "doctor_thresholds"]),
         ({"doctor_thresholds": {"memory_ratio": 95}}, ["VAR_OUT_OF_RANGE", "memory_ratio", 95]),
         ({"doctor_thresholds": {"replica_behind_mb": 0.5}}, ""),

@@ -44,5 +44,5 @@ def test_accepts_system_python_that_will_get_the_library_from_apt(monkeypatch, t
 def test_offers_packages_only_to_the_system_python(monkeypatch):
     packages = {"json": "python3-json", "no_such_library": "python3-missing"}
     for is_system, expected in ((True, ["python3-missing"]), (False, [])):
-        monkeypatch.setattr(libraries, "_is_of_the_system", lambda answer=is_system: answer)
+        monkeypatch.setattr(libraries, "_is_system_python", lambda answer=is_system: answer)
         assert libraries.find_installable(packages) == expected

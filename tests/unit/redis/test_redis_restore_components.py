@@ -396,7 +396,7 @@ def test_temporary_server_reads_its_configuration_from_stdin(start_server):
     source = start_server()
     assert start_server.process.words == ["setpriv", "--pdeathsig", "KILL", "/usr/bin/redis-server", "-"]
     assert start_server.process.options["user"] == os.geteuid() and start_server.process.options["extra_groups"] == []
-    assert start_server.client._where["password"] is None and 1024 <= source.port < 65536
+    assert start_server.client._options["password"] is None and 1024 <= source.port < 65536
     found = {name: words for name, *words in settings(start_server.process)}
     assert found["bind"] == ["127.0.0.1"] and found["port"] == [str(source.port)] and found["dir"] == [source.directory]
     assert (found["save"], found["appendonly"], found["maxmemory"]) == ([""], ["no"], ["0"])
@@ -409,7 +409,7 @@ def test_temporary_server_reads_its_configuration_from_stdin(start_server):
 def test_temporary_server_password_is_not_in_its_arguments(start_server, user):
     password = 'ge "heim" \\ \udcff'
     start_server((user, password))
-    assert start_server.client._where["password"] == password
+    assert start_server.client._options["password"] == password
     found = settings(start_server.process)
     assert ["requirepass", password] in found
     users = [words for name, *words in found if name == "user"]

@@ -100,7 +100,7 @@ def module(monkeypatch, tmp_path):
             params=params, check_mode=check, exit_json=make_exit(False), fail_json=make_exit(True)
         )
         for name, stand_in in (
-            ("Programs", Programs),
+            ("BackupJobRunner", Programs),
             ("Restore", Restore),
             ("observe", observe),
             ("AnsibleModule", lambda **_: fake),

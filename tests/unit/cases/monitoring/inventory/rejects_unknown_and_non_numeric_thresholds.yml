@@ -1,4 +1,4 @@
-all: {monitoring_thresholds: {memory_shares: 0.9, hit_rate: high}}
+all: {monitoring_thresholds: {memory_ratios: 0.9, hit_rate: high}}
 errors:
-  - [VAR_UNKNOWN_KEY, memory_shares, monitoring_thresholds, memory_ratio]
+  - [VAR_UNKNOWN_KEY, memory_ratios, monitoring_thresholds, memory_ratio]
   - [VAR_WRONG_TYPE, hit_rate, monitoring_thresholds, high]
