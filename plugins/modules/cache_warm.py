@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe i
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
 from ansible_collections.cistern.core.plugins.module_utils.host import directories
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection as resp
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
 
 DOCUMENTATION = r"""
 module: cache_warm
@@ -264,7 +264,7 @@ def main():
         if module.check_mode:
             check(module, job)
         module.exit_json(**{"changed": False, "primary": True, **run(module, job, directory)})
-    except (resp.ErrorReply, resp.LibraryMissing, warm_worker.JobLost, OSError) as error:
+    except (redis_connection.ErrorReply, redis_connection.LibraryMissing, warm_worker.JobLost, OSError) as error:
         module.fail_json(msg=with_default("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
 
 

@@ -138,7 +138,7 @@ def _select_resp2(redis):
 def _define_classes(redis):
     """Return the subclasses of redis.Connection for connect() and for Connection."""
 
-    class PooledConnection(redis.Connection):
+    class PooledConnection(redis.Connection):  # type: ignore[name-defined]
         def __init__(self, **kwargs):
             super().__init__(**kwargs)
             # Disables CLIENT SETINFO (redis-py 5 and later), which restricted ACL users may not run.
@@ -147,7 +147,7 @@ def _define_classes(redis):
         def _connect(self):
             return _open_tcp_socket(self.host, self.port, self.socket_connect_timeout, self.socket_timeout)
 
-    class Parser(redis.connection.DefaultParser):
+    class Parser(redis.connection.DefaultParser):  # type: ignore[name-defined]
         def parse_error(self, response):
             """Keep the prefix. redis-py would strip some, and treat LOADING and NOAUTH as connection failures."""
             return ErrorReply(response)

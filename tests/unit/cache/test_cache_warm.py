@@ -16,7 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import program as warm_program
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import warmer as warm
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker as warm_worker
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection as resp
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pack_command
 from ansible_collections.cistern.core.plugins.modules import cache_warm as cache_warm_module
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules, deployments
@@ -305,8 +305,8 @@ def warm_family(tmp_path, replies, rows=2500, info=None, source=None, server=Non
     source = source or sources.File(write_rows(tmp_path / "rows.jsonl", rows))
     server, checkpoints = server or Server(replies, info), checkpoint.Checkpoint(tmp_path / "checkpoint.json")
     report = warm.create_report("user_profile")
-    with mock.patch.object(resp.socket, "create_connection", server.accept):
-        connection = resp.Connection("here", 6379)
+    with mock.patch.object(redis_connection.socket, "create_connection", server.accept):
+        connection = redis_connection.Connection("here", 6379)
         filling = warm.FamilyWarmer(connection, report, family(), {"memory": 0.9, "rate": 0}, checkpoints, **more)
         report = filling.run(source)
         if not server.sockets[-1].closed:
@@ -328,7 +328,7 @@ def run(tmp_path, server, families, sources_of=None, **more):
     }
     found = iter(families.values())
     with (
-        mock.patch.object(resp.socket, "create_connection", server.accept),
+        mock.patch.object(redis_connection.socket, "create_connection", server.accept),
         mock.patch.object(sources, "open_source", lambda *_: next(found)),
     ):
         return warm_job.run({**job, **more.pop("job", {})}, os.fspath(tmp_path), **more)
@@ -520,7 +520,7 @@ def slow(server, number=0, then=lambda: None):
 
 @pytest.mark.parametrize("number", [0, 999, 2500])
 def test_warming_reconnects_after_an_idle_connection_is_closed(tmp_path, monkeypatch, number):
-    monkeypatch.setattr(resp, "IDLE_SECONDS", 0)
+    monkeypatch.setattr(redis_connection, "IDLE_SECONDS", 0)
     server = Server(lambda _number: b"+OK")
     result = run(tmp_path, server, {"one": slow(server, number), "two": slow(server)})
     assert [(each["state"], each["written"]) for each in result["reports"]] == [("done", 3500)] * 2
@@ -528,13 +528,13 @@ def test_warming_reconnects_after_an_idle_connection_is_closed(tmp_path, monkeyp
 
 
 def test_check_mode_reconnects_after_an_idle_connection_is_closed(monkeypatch):
-    monkeypatch.setattr(resp, "IDLE_SECONDS", 0)
+    monkeypatch.setattr(redis_connection, "IDLE_SECONDS", 0)
     server = Server(None)
     source = slow(server)
     source.count = lambda: (3500, False)
     job = {"host": "here", "port": 6379, "password": "", "database": {}, "families": {"one": family()}}
     with (
-        mock.patch.object(resp.socket, "create_connection", server.accept),
+        mock.patch.object(redis_connection.socket, "create_connection", server.accept),
         mock.patch.object(sources, "open_source", lambda *_: source),
     ):
         [estimate] = warm_job.preview(job, {})
@@ -542,7 +542,7 @@ def test_check_mode_reconnects_after_an_idle_connection_is_closed(monkeypatch):
 
 
 def test_warming_is_interrupted_if_the_server_restarted_while_idle(tmp_path, monkeypatch):
-    monkeypatch.setattr(resp, "IDLE_SECONDS", 0)
+    monkeypatch.setattr(redis_connection, "IDLE_SECONDS", 0)
     server = Server(lambda _number: b"+OK")
     source = slow(server, 2500, lambda: setattr(server, "run_id", "two"))
     [report] = run(tmp_path, server, {"one": source})["reports"]
@@ -644,7 +644,10 @@ def module(tmp_path, monkeypatch):
         fake.exit_json, fake.fail_json = make_exit(False), make_exit(True)
         monkeypatch.setattr(cache_warm_module, "AnsibleModule", lambda **_: fake)
         accept = server.accept if server else mock.Mock(side_effect=ConnectionRefusedError("refused"))
-        with mock.patch.object(resp.socket, "create_connection", accept), pytest.raises(ModuleExit) as ended:
+        with (
+            mock.patch.object(redis_connection.socket, "create_connection", accept),
+            pytest.raises(ModuleExit) as ended,
+        ):
             cache_warm_module.main()
         return ended.value.args[0]
 

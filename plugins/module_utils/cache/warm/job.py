@@ -11,7 +11,7 @@ import os
 import time
 from time import monotonic as clock
 
-from ...redis import connection as resp
+from ...redis import connection as redis_connection
 from . import checkpoint, sources
 from . import warmer as warm
 from .commands import InvalidRow, Packer, count_missing_keys
@@ -51,12 +51,12 @@ def hold_lock(directory, seconds=0):
 
 
 def connect(job, seconds=30):
-    """Return a connection to the instance. Raises OSError or resp.Refused with a coded message."""
+    """Return a connection to the instance. Raises OSError or redis_connection.Refused with a coded message."""
     connection = None
     try:
-        connection = resp.Connection(job["host"], job["port"], job.get("user"), job["password"], seconds)
+        connection = redis_connection.Connection(job["host"], job["port"], job.get("user"), job["password"], seconds)
         connection.call("PING")
-    except (OSError, resp.ErrorReply) as error:
+    except (OSError, redis_connection.ErrorReply) as error:
         if connection:
             connection.close()
         raise type(error)(
@@ -112,7 +112,7 @@ def run(job, directory, on_report=None, stops=None, probe=False):
                     rest.update(state=report["state"], why=report["why"])
                 break
         # The eviction count is optional, and a restart resets the server's counter.
-        with contextlib.suppress(OSError, resp.ErrorReply, KeyError, ValueError):
+        with contextlib.suppress(OSError, redis_connection.ErrorReply, KeyError, ValueError):
             result["evicted"] = max(0, int(connection.info("stats")["evicted_keys"]) - before)
     finally:
         connection.close()

@@ -9,7 +9,7 @@ import signal
 import sys
 
 from ...host.codes import with_context, with_default
-from ...redis import connection as resp
+from ...redis import connection as redis_connection
 from . import job as warm_job
 from . import watch
 from .describe import describe_result
@@ -64,7 +64,7 @@ def warm_and_log(job, directory, signals, why="", wait=0):
         os.makedirs(directory, exist_ok=True)
         with warm_job.hold_lock(directory, min(wait, job.get("seconds", wait))):
             result = warm_job.run(job, directory, stops=lambda: signals.stops, probe=bool(why))
-    except (warm_job.Busy, resp.ErrorReply, OSError) as error:
+    except (warm_job.Busy, redis_connection.ErrorReply, OSError) as error:
         # Busy is not a failure, because the other run warms the cache.
         log(WARNING, with_context(f"{job['deployment']} was not warmed", with_default("[CACHE_WARM_FAILED]", error)))
         return isinstance(error, warm_job.Busy)

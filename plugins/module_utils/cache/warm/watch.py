@@ -7,7 +7,7 @@ Sentinel's script hooks to the operator.
 import os
 import time
 
-from ...redis import connection as resp
+from ...redis import connection as redis_connection
 from . import checkpoint
 from . import job as warm_job
 
@@ -44,7 +44,7 @@ def watch(job, directory, fill, stops=lambda: False, sleep=time.sleep):
                 if trigger is None or fill(trigger):
                     before = now
                     checkpoint.write(path, now)
-        except (OSError, resp.ErrorReply):
+        except (OSError, redis_connection.ErrorReply):
             # The server is down or loading. Other services report that.
             if connection:
                 connection.close()

@@ -8,7 +8,7 @@ import time
 import uuid
 
 from ...host.codes import with_default
-from ...redis import connection as resp
+from ...redis import connection as redis_connection
 from . import checkpoint
 from . import job as warm_job
 
@@ -70,7 +70,7 @@ def _run(job, directory, path):
     try:
         write_state({"reports": [], "evicted": 0, "primary": True})
         write_state(warm_job.run(job, directory, write_state, lambda: bool(stops)), ended=True)
-    except (OSError, resp.ErrorReply) as error:
+    except (OSError, redis_connection.ErrorReply) as error:
         why = with_default("[CACHE_WARM_FAILED]", error)
         write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
     except Exception as error:  # noqa: BLE001 - the output of a detached process is discarded
