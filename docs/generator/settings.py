@@ -17,7 +17,8 @@ setting, and `''` for an empty value. PostgreSQL validates the new configuration
 ## Baseline
 
 The role writes these values unless the inventory overrides them. Memory settings depend on the host's RAM, worker
-processes on its cores, and connection limits on the number of nodes. `max_connections` is `citus_max_client_connections`
+processes on its cores, and connection limits on the number of nodes.
+`max_connections` is `citus_max_client_connections`
 ({clients} in this table), plus `citus.max_shared_pool_size` for each node, plus `superuser_reserved_connections`. The
 node count is rounded up to {room} times a power of two, so adding a node rarely requires a restart of the others.
 
@@ -62,7 +63,9 @@ def render_settings():
 
 def build_baseline_rows(module, clients):
     """Return the baseline as table rows, with one column for each of MACHINES."""
-    columns = [module.compute_baseline(machine, {"nodes": nodes, "clients": clients}) for machine, nodes in MACHINES.values()]
+    columns = [
+        module.compute_baseline(machine, {"nodes": nodes, "clients": clients}) for machine, nodes in MACHINES.values()
+    ]
     return [(f"`{name}`", *(format_code(column[name]) for column in columns)) for name in columns[0]]
 
 

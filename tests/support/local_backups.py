@@ -118,7 +118,7 @@ class BackupJobs:
         defaults = {
             "backup.redis.shadow.BINARY": find_program("redis-server"),
             # A job waits for the other processes in its cgroup, which here include pytest.
-            "backup.job.LAST_SECONDS": 0,
+            "backup.job.CHILD_EXIT_TIMEOUT_SECONDS": 0,
             "redis.trust.DIRECTORY": self.host.overrides["module_utils.redis.trust.DIRECTORY"],
         }
         self._environment["OVERRIDES"] = json.dumps(defaults | (overrides or {}))

@@ -67,7 +67,7 @@ class _Managed(Server):
             return files
 
         with mock.patch.object(module_args, "render_files", render):
-            arguments = getattr(module_args, self.kind)(None, variables, SPECS[self.kind](variables))
+            arguments = getattr(module_args, f"build_{self.kind}_args")(None, variables, SPECS[self.kind](variables))
         return self.host.relocate(arguments)
 
     def configure(self, phase="change", check=False, **options):

@@ -187,7 +187,7 @@ def test_only_the_application_can_log_in_from_other_machines(node, case, machine
 
 
 def is_allowed_client(node, address):
-    """Return whether an address is in one of the citus_client_networks networks. Host names in that list are ignored."""
+    """Return whether an address is in citus_client_networks. Host names in that list are ignored."""
     for network in node.vars["citus_client_networks"]:
         try:
             if ipaddress.ip_address(address) in ipaddress.ip_network(network):

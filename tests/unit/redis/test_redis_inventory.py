@@ -228,7 +228,7 @@ def test_removes_nothing_without_a_target():
 
 
 def split_replaced(names=(), **replaces):
-    """Return (remaining, removed) for the cluster a to g and a separate host h. `replaces` sets redis_cluster_replaces."""
+    """Return (remaining, removed) for the cluster a to g and a host h. `replaces` sets redis_cluster_replaces."""
     hosts = {name: {"machine": f"10.0.0.{number}"} for number, name in enumerate("abcdefgh", 1)}
     for name, gone in replaces.items():
         hosts[name]["says"] = {"redis_cluster_replaces": gone}
