@@ -116,7 +116,7 @@ class BackupJobs:
         for name, content in credentials.items():
             (self.credentials / name).write_text(content)
         defaults = {
-            "backup.redis.shadow.BINARY": find_program("redis-server"),
+            "backup.redis.temporary_server.BINARY": find_program("redis-server"),
             # A job waits for the other processes in its cgroup, which here include pytest.
             "backup.job.CHILD_EXIT_TIMEOUT_SECONDS": 0,
             "redis.trust.DIRECTORY": self.host.overrides["module_utils.redis.trust.DIRECTORY"],
