@@ -1,5 +1,7 @@
 """Chat users get correct responses while Redis, Citus and the application change, fail and recover."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 import faults
 import httpx
 import instances
@@ -45,11 +47,13 @@ def test_stays_available_when_all_redis_servers_stop_and_return_empty(urls, all_
     # With more users than pooled connections, a busy machine exceeds the pool timeout while the cache is down.
     with Chatting(urls, **LIGHT_LOAD) as chat:
         chat.wait_for_reads()
-        for each in all_instances.values():
-            each.run(f"systemctl stop {each.unit}")
+        # A failover between two stops would make the members diverge, and the start guard would block one of them.
+        [primary] = instances.primaries(all_instances)
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda each: each.run(f"systemctl stop {each.unit}"), all_instances.values()))
         wait_for(lambda: chat.status() == {"degraded"}, TIMEOUT_SECONDS)
         chat.wait_for_reads()
-        for each in all_instances.values():
+        for each in sorted(all_instances.values(), key=lambda each: each is not primary):
             each.run(f"systemctl start {each.unit}")
         wait_for(lambda: chat.status() == {"ok"}, TIMEOUT_SECONDS)
         instances.primaries(all_instances)[0].redis().flushall()
