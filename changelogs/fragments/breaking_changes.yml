@@ -40,6 +40,76 @@ changed:
   - "**Breaking:** Errors, warnings and steps start with a stable code such as ``[VAR_UNKNOWN]``. Scripts must match the code, not the text."
   - "**Breaking:** Cache jobs run as ``python3 -m cistern.cache``. Their previous files in ``/usr/local/lib/cistern`` are removed."
   - "**Breaking:** ``make setup`` only creates ``.venv``. Use ``make setup-lab`` and ``make setup-test`` for the lab and the tests."
+  - >-
+    **Breaking:** Redis hosts require ``python3-redis``. On an existing host without it, a normal run installs it before inspecting the
+    host, regardless of tags, and restarts nothing. Until then, check mode fails on that host with ``REDIS_NOT_INSPECTED``, other operations
+    fail with ``HOST_PYTHON_LIBRARY_MISSING``, and the start guard blocks a start that it cannot verify.
+  - >-
+    **Breaking:** Renamed variables, whose old names fail with ``VAR_REPLACED``: ``cache_metrics_every`` -> ``cache_metrics_interval``,
+    ``cache_report_seconds`` -> ``cache_report_sample_seconds``, ``cache_warm_memory`` -> ``cache_warm_maxmemory_ratio``,
+    ``cache_warm_query_seconds`` -> ``cache_warm_query_timeout``, ``cache_warm_seconds`` -> ``cache_warm_timeout``, ``citus_backup_point``
+    -> ``citus_backup_restore_point``, ``citus_client_connections`` -> ``citus_max_client_connections``, ``citus_clients`` ->
+    ``citus_client_networks``, ``citus_move_seconds`` -> ``citus_shard_move_timeout``, ``citus_role`` -> ``citus_user``,
+    ``citus_rotate_seconds`` -> ``citus_rotate_grace_seconds``, ``firewall_addresses`` -> ``firewall_source_addresses``,
+    ``firewall_strangers`` -> ``firewall_on_blocked_clients``, ``monitoring_node_port`` -> ``monitoring_node_exporter_port``,
+    ``monitoring_postgresql_port`` -> ``monitoring_postgresql_exporter_port``, ``monitoring_redis_port`` ->
+    ``monitoring_redis_exporter_port``, ``monitoring_sentinels`` -> ``monitoring_scrape_sentinels``, ``redis_drill`` ->
+    ``redis_restore_test``, ``redis_drill_source`` -> ``redis_restore_test_source``, ``redis_kernel`` -> ``redis_tune_kernel``,
+    ``redis_memory_headroom`` -> ``redis_memory_headroom_percent``, ``redis_memory_policy`` -> ``redis_insufficient_memory_action``,
+    ``redis_replace`` -> ``redis_cluster_replaces``, ``redis_restore_from`` -> ``redis_restore_to``, ``redis_rotate_seconds`` ->
+    ``redis_rotate_grace_seconds``.
+  - >-
+    **Breaking:** Renamed playbooks: ``cache_check`` -> ``cache_validate``, ``citus_check`` -> ``citus_validate``, ``monitoring_check`` ->
+    ``monitoring_validate``, ``redis_check`` -> ``redis_validate``, ``redis_drill`` -> ``redis_restore_test``. The inventory group
+    ``redis_drill`` is now ``redis_restore_test``, and the Makefile target ``oracle`` is now ``conformance``.
+  - >-
+    **Breaking:** Renamed keys of ``monitoring_thresholds``, and their ``cistern:threshold:*`` series: ``backup_shrunk_share`` ->
+    ``backup_shrunk_ratio``, ``cache_share_over_ttl`` -> ``cache_over_ttl_ratio``, ``cache_share_unknown`` -> ``cache_unknown_ratio``,
+    ``cache_share_without_ttl`` -> ``cache_without_ttl_ratio``, ``cache_walk_age_seconds`` -> ``cache_scan_age_seconds``,
+    ``certificate_seconds`` -> ``certificate_expiry_seconds``, ``connections_share`` -> ``connections_ratio``, ``disk_critical_share`` ->
+    ``disk_critical_ratio``, ``disk_free_share`` -> ``disk_free_ratio``, ``memory_available_share`` -> ``memory_available_ratio``,
+    ``memory_share`` -> ``memory_ratio``, ``slot_bytes`` -> ``replication_slot_bytes``. ``memory_share`` is also ``memory_ratio`` in
+    ``doctor_thresholds``.
+  - >-
+    **Breaking:** Renamed alerts, which you must update in routes and silences: ``CacheKeysOfNoFamily`` -> ``CacheUnknownKeys``,
+    ``CacheKeysOverTtl`` -> ``CacheKeysTtlTooLong``, ``CacheWalkOld`` -> ``CacheScanStale``, ``CitusBackupOld`` -> ``CitusBackupStale``,
+    ``CitusRestorePointOld`` -> ``CitusRestorePointStale``, ``CitusUnseen`` -> ``CitusMetricsMissing``, ``NodeCertificateEnds`` ->
+    ``CertificateExpiring``, ``NodeTextfileBroken`` -> ``NodeTextfileScrapeError``, ``PostgresqlExporterBlind`` ->
+    ``PostgresqlScrapeFailed``, ``PostgresqlSlotKeepsWal`` -> ``PostgresqlReplicationSlotLag``, ``RedisBackupOld`` -> ``RedisBackupStale``,
+    ``RedisClusterNodeCutOff`` -> ``RedisClusterNodeIsolated``, ``RedisClusterStranger`` -> ``RedisClusterUnknownNode``,
+    ``RedisExporterBlind`` -> ``RedisScrapeFailed``, ``RedisHoles`` -> ``RedisKnownVulnerabilities``, ``RedisSnapshotOld`` ->
+    ``RedisSnapshotStale``, ``RedisTwoPrimaries`` -> ``RedisMultiplePrimaries``.
+  - >-
+    **Breaking:** Renamed metrics: ``cistern_cache_walk_keys`` -> ``cistern_cache_scan_keys``, ``cistern_cache_walk_seconds`` ->
+    ``cistern_cache_scan_duration_seconds``, ``cistern_cache_walk_timestamp_seconds`` -> ``cistern_cache_scan_timestamp_seconds``,
+    ``cistern_certificate_end_seconds`` -> ``cistern_certificate_expiry_timestamp_seconds``, ``cistern_redis_hole`` ->
+    ``cistern_redis_vulnerability``, ``cistern_citus_backup_point_*`` -> ``cistern_citus_backup_restore_point_*``. Their history continues
+    under the new names; earlier samples keep the old names.
+  - >-
+    **Breaking:** Renamed recording rules: ``deployment:cache_walk_age:seconds`` -> ``deployment:cache_scan_age:seconds``,
+    ``deployment:redis_memory_share:ratio`` -> ``deployment:redis_memory_usage:ratio``, ``deployment:redis_sentinel_opinions:count`` ->
+    ``deployment:redis_sentinel_reported_primaries:count``, ``family:cache_bytes_share:ratio`` -> ``family:cache_bytes:ratio``,
+    ``instance:postgresql_connections_share:ratio`` -> ``instance:postgresql_connections_usage:ratio``,
+    ``instance:redis_connections_share:ratio`` -> ``instance:redis_connections_usage:ratio``, ``instance:redis_memory_share:ratio`` ->
+    ``instance:redis_memory_usage:ratio``.
+  - >-
+    **Breaking:** The doctor's messages are reworded, and its text report labels remedies ``fix``. Finding IDs and the JSON fields ``says``
+    and ``mend`` are unchanged. Renamed evidence labels, also in the JSON: ``afterwards`` -> ``after the fix, run``, ``answer`` ->
+    ``responding``, ``behind`` -> ``lag``, ``ended`` -> ``expired``, ``ends`` -> ``expires``, ``folder`` -> ``directory``, ``follows`` ->
+    ``replica of``, ``known on`` -> ``advisories as of``, ``last lines`` -> ``log``, ``last word of its primary`` -> ``last contact``,
+    ``most likely`` -> ``likely cause``, ``not reached by`` -> ``unreachable from``, ``offered`` -> ``available``, ``runs`` -> ``running``,
+    ``says`` -> ``reply``, ``serve`` -> ``still serving``, ``serves`` -> ``slots``, ``the other slots`` -> ``other slots``, ``to be reached
+    by`` -> ``restrict to``, ``were served by`` -> ``last owner``, ``where`` -> ``run the fix on``, ``why`` -> ``error``, ``without`` ->
+    ``without a TTL``, ``knows`` -> ``members`` or ``discovered``.
+  - >-
+    The first run after an upgrade restarts the exporters, Prometheus and Alertmanager once. It also triggers ``app_env_restart`` once,
+    because the comments in the ``.env`` file are reworded.
+  - >-
+    The doctor reads the ``.env`` file with python-dotenv and connects to the database with psycopg2. The codes
+    ``DOCTOR_DATABASE_AUTH_UNSUPPORTED`` and ``DOCTOR_DATABASE_NONCE_MISMATCH`` no longer occur.
+  - >-
+    Backup, cache, certificate and vulnerability metrics are written with ``python3-prometheus-client``, which the roles install on
+    monitored hosts.
 removed:
   - "**Breaking:** The playbook ``health.yml``. The roles and playbooks end with the health check."
   - "**Breaking:** All filters except ``redis_lines``, ``alternative_name`` and ``default_ca_dir``."

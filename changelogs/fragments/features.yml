@@ -20,3 +20,12 @@ added:
     Monitoring with Prometheus, Alertmanager, dashboards and a runbook for each alert. ``playbooks/doctor.yml`` runs a read-only health
     check and suggests fixes.
   - Cache key families with warming, invalidation and usage reports, a generated ``.env`` file for applications, and an example chat application.
+  - >-
+    The ``app_env`` role installs ``python3-dotenv``, ``python3-redis`` and, with Citus, ``python3-psycopg2`` for the doctor, unless
+    ``app_env_doctor_libraries`` is false. The doctor reports a missing library as ``redis-py-missing``, ``env-not-inspected`` or
+    ``env-database-not-inspected``.
+fixed:
+  - >-
+    Installing a missing library or pgBackRest no longer upgrades the PostgreSQL and Citus packages.
+  - >-
+    A backup job no longer fails if it cannot write its metrics. It logs ``BACKUP_METRICS_NOT_WRITTEN``.
