@@ -93,8 +93,14 @@ changed:
     ``instance:redis_connections_share:ratio`` -> ``instance:redis_connections_usage:ratio``, ``instance:redis_memory_share:ratio`` ->
     ``instance:redis_memory_usage:ratio``.
   - >-
-    **Breaking:** The doctor's messages are reworded, and its text report labels remedies ``fix``. Finding IDs and the JSON fields ``says``
-    and ``mend`` are unchanged. Renamed evidence labels, also in the JSON: ``afterwards`` -> ``after the fix, run``, ``answer`` ->
+    **Breaking:** The doctor's messages are reworded, and its text report labels remedies ``fix``. The JSON document has version 2:
+    ``says`` -> ``message``, ``mend`` -> ``fix``, and the host status ``told`` -> ``inspected``. Renamed finding IDs: ``redis-holes`` ->
+    ``redis-vulnerable``, ``host-silent`` -> ``host-not-inspected``, ``disk-files`` -> ``disk-inodes``, ``*certificate-ends`` ->
+    ``*certificate-expiring``, ``certificate-ended`` -> ``certificate-expired``, ``replication-stranger`` -> ``replication-unknown-replica``,
+    ``sentinel-stranger-primary`` -> ``sentinel-unknown-primary``, ``sentinel-not-watching`` -> ``sentinel-not-monitoring``,
+    ``cluster-stranger`` -> ``cluster-unknown-node``, ``cluster-apart`` -> ``cluster-not-joined``, ``cluster-replica-beside`` ->
+    ``cluster-replica-colocated``, ``*-security-offered`` -> ``*-security-update-available``, ``*-upgrade-offered`` -> ``*-upgrade-available``.
+    Renamed evidence labels, also in the JSON: ``afterwards`` -> ``after the fix, run``, ``answer`` ->
     ``responding``, ``behind`` -> ``lag``, ``ended`` -> ``expired``, ``ends`` -> ``expires``, ``folder`` -> ``directory``, ``follows`` ->
     ``replica of``, ``known on`` -> ``advisories as of``, ``last lines`` -> ``log``, ``last word of its primary`` -> ``last contact``,
     ``most likely`` -> ``likely cause``, ``not reached by`` -> ``unreachable from``, ``offered`` -> ``available``, ``runs`` -> ``running``,

@@ -45,7 +45,7 @@ extends_documentation_fragment:
   - cistern.core.confirm
 options:
   cluster:
-    description: The cluster as returned by M(cistern.core.redis_check).
+    description: The cluster as returned by the C(redis_check) action.
     type: dict
     required: true
     suboptions:

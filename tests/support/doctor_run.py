@@ -21,9 +21,9 @@ class DoctorReport:
     def critical(self):
         return self.of("critical")
 
-    def mend(self, name, host):
+    def get_fix(self, name, host):
         """Return the suggested command for a finding, which must occur exactly once."""
-        [command] = [each["mend"] for each in self.document["findings"] if (each["id"], each["host"]) == (name, host)]
+        [command] = [each["fix"] for each in self.document["findings"] if (each["id"], each["host"]) == (name, host)]
         return command
 
 

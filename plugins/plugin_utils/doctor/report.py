@@ -3,9 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import SEVERITIES
 
-VERSION = 1
-# Finding fields that have a different name in the JSON file.
-JSON_NAMES = {"message": "says", "fix": "mend"}
+VERSION = 2
 
 
 def count_by_severity(findings):
@@ -54,11 +52,7 @@ def build_document(findings, evidence, when):
     return {
         "version": VERSION,
         "time": when,
-        "hosts": {host: state.get("state", "told") for host, state in evidence.items()},
+        "hosts": {host: state.get("state", "inspected") for host, state in evidence.items()},
         "counts": count_by_severity(findings),
-        "findings": [_serialize_finding(each) for each in findings],
+        "findings": [each._asdict() for each in findings],
     }
-
-
-def _serialize_finding(each):
-    return {JSON_NAMES.get(name, name): value for name, value in each._asdict().items()}

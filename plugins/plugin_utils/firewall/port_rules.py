@@ -111,10 +111,10 @@ def _find_alias_conflicts(machines):
 
 
 def build_port_rules(hosts, options, play_hosts):
-    """Return {host: {is_owner, doors}}. The owner is the host of the play that applies the rules for its machine.
+    """Return {host: {is_owner, protected_ports}}. The owner is the host of the play that applies the rules for its machine.
 
-    `doors` lists the machine's protected ports as {port, what, networks}. `what` is a description, and `networks` is
-    {nftables address family: [allowed network]}.
+    `protected_ports` lists the machine's protected ports as {port, what, networks}. `what` is a description, and
+    `networks` is {nftables address family: [allowed network]}.
     """
     machines, found = group_by_machine(hosts), {}
     for members in machines.values():
@@ -136,7 +136,7 @@ def build_port_rules(hosts, options, play_hosts):
             for number, served in sorted(services.items(), key=lambda item: item[0])
         ]
         owner = next((host.name for host in members if host.name in play_hosts), None)
-        found.update({host.name: {"is_owner": host.name == owner, "doors": protected} for host in members})
+        found.update({host.name: {"is_owner": host.name == owner, "protected_ports": protected} for host in members})
     return found
 
 

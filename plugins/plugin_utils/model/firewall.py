@@ -19,7 +19,7 @@ class Firewall(Model):
         super().__init__(variables)
         self.machines = self.require_result("__firewall_check")["machines"]
         # One entry per protected port of the machine.
-        self.ports = self.machines.get(self.host, {}).get("doors", [])
+        self.ports = self.machines.get(self.host, {}).get("protected_ports", [])
 
     def state(self):
         """Return the values for the conditions of tasks. Reads no variables of other hosts."""
@@ -74,7 +74,7 @@ class Firewall(Model):
 def _build_observation(variables):
     """Return a request for cistern.core.observe. It is empty if the firewall was not validated."""
     machine = Model(variables).get_result("__firewall_check").get("machines", {}).get(variables.name)
-    if machine and not machine["doors"]:
+    if machine and not machine["protected_ports"]:
         return {"due": {"firewall_left": {}}}
     if machine and machine["is_owner"]:
         return {"firewall": Firewall(variables).units(), "due": {"firewall": {}}}

@@ -69,7 +69,7 @@ REMOVALS = [
     _describe_removal([POSTGRES_EXPORTER], CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)),
     _describe_removal(
         ["cistern-certificates.timer"],
-        *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-holes")),
+        *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-vulnerable")),
         *(f"{LIBRARY}/monitoring/*", f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
     ),
     _describe_removal(

@@ -29,14 +29,14 @@ def test_next_run_finishes_a_killed_resharding(cluster):
     load_started = context.Event()
 
     def reshard_until_killed():
-        migrate_keys = SlotMigrator.keys
+        migrate_keys = SlotMigrator.migrate_keys
 
         def migrate_and_die(mover, slot, count):
             migrate_keys(mover, slot, count)
             if count and len(cluster.slots(added[0])) > 100:
                 signal.raise_signal(signal.SIGKILL)
 
-        SlotMigrator.keys = migrate_and_die
+        SlotMigrator.migrate_keys = migrate_and_die
         load_started.wait()
         cluster.configure()
 

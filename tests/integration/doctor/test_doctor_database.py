@@ -29,8 +29,8 @@ def server():
 @pytest.mark.parametrize(
     ("password", "ca_file", "findings"),
     [
-        ("correct%2Fpassword", "ca.crt", {"env-database-certificate-ends"}),
-        ("incorrect", "ca.crt", {"env-database-certificate-ends", "env-database-refused"}),
+        ("correct%2Fpassword", "ca.crt", {"env-database-certificate-expiring"}),
+        ("incorrect", "ca.crt", {"env-database-certificate-expiring", "env-database-refused"}),
         ("correct%2Fpassword", "missing.crt", {"env-database-certificate"}),
         ("correct%2Fpassword", "other.crt", {"env-database-certificate"}),
     ],

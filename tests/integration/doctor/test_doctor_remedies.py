@@ -56,7 +56,7 @@ def test_suggested_maxmemory_exceeds_the_memory_in_use(network, limit, policy, f
     server.call("SETRANGE", "large", 260 << 20, "x")
     server.call("CONFIG SET", "maxmemory", limit)
 
-    paste(diagnose(deployment).mend(finding, server.name), server)
+    paste(diagnose(deployment).get_fix(finding, server.name), server)
 
     assert server.call("SET", "new", 1) and server.call("DBSIZE") == 502
     assert not [each for each in diagnose(deployment).document["findings"] if each["id"].startswith("memory-")]
@@ -72,7 +72,7 @@ def test_failed_save_is_retried(network):
     obstacle.mkdir()
     server.call("BGSAVE")
     wait_for(lambda: server.call("INFO", "persistence")["rdb_last_bgsave_status"] == "err", 60)
-    command = diagnose(deployment).mend("save-failed", server.name)
+    command = diagnose(deployment).get_fix("save-failed", server.name)
     obstacle.rmdir()
     with pytest.raises(redis.ResponseError, match="MISCONF"):
         server.call("SET", "new", 1)
@@ -85,7 +85,7 @@ def test_corrupt_aof_is_truncated_only_after_confirmation(network):
     original = corrupt(server, "appendonlydir/*.incr.aof")
     found = diagnose(deployment)
     assert found.critical == {("redis-data-corrupt", server.name)}, found.output
-    command = found.mend("redis-data-corrupt", server.name)
+    command = found.get_fix("redis-data-corrupt", server.name)
 
     assert paste(command, server, answer="n", check=False).returncode != 0
     assert original in [path.read_bytes() for path in server.data_directory.glob("appendonlydir/*")]
@@ -99,7 +99,7 @@ def test_corrupt_aof_is_truncated_only_after_confirmation(network):
 def test_only_copy_of_a_corrupt_snapshot_is_left_in_place(network):
     deployment, server = create(network)
     original = corrupt(server, "dump.rdb")
-    result = paste(diagnose(deployment).mend("redis-data-corrupt", server.name), server, check=False)
+    result = paste(diagnose(deployment).get_fix("redis-data-corrupt", server.name), server, check=False)
     assert "RDB ERROR DETECTED" in result.stdout
     assert (server.data_directory / "dump.rdb").read_bytes() == original
 
@@ -116,7 +116,7 @@ def test_corrupt_member_recovers_all_keys_from_its_peer(network, index, config, 
     found = diagnose(deployment)
     assert ("redis-data-corrupt", server.name) in found.of(severity), found.output
 
-    paste(found.mend("redis-data-corrupt", server.name), server)
+    paste(found.get_fix("redis-data-corrupt", server.name), server)
 
     wait_for(lambda: replica.is_replica_of(primary), 60)
     wait_for_keys(deployment.instances, 500)
@@ -134,7 +134,7 @@ def test_blocked_primary_recovers_once_its_replica_is_started(network):
     assert ("redis-start-blocked", primary.name) in found.critical, found.output
     assert "REDIS_START_BLOCKED" in found.output
 
-    *ansible, command = shlex.split(found.mend("redis-start-blocked", primary.name))
+    *ansible, command = shlex.split(found.get_fix("redis-start-blocked", primary.name))
     assert replica.name in ansible
     paste(command, replica)
     primary.service.start()  # systemd retries automatically.

@@ -73,8 +73,8 @@ def test_healthy_deployment_has_no_problems_and_is_not_changed(diagnose, all_ins
     found = diagnose()
     assert found.code == 0 and found.critical == set(), found.output
     # Whether the distribution's packages are patched is outside the collection's control.
-    assert {name for name, _host in found.of("warning")} <= {"redis-holes"}, found.output
-    assert found.document["hosts"][prometheus_host.name] == "told"
+    assert {name for name, _host in found.of("warning")} <= {"redis-vulnerable"}, found.output
+    assert found.document["hosts"][prometheus_host.name] == "inspected"
     checked = diagnose(["--check"], doctor_strict=True)
     assert checked.code == (2 if found.of("warning") else 0)
     assert checked.document["findings"] == found.document["findings"]
@@ -120,15 +120,15 @@ def test_reports_stopped_server_and_bad_files_with_working_fixes(
     assert {finding for finding in found.critical if finding[0] != "citus-node-unreachable"} == {
         ("redis-conf-broken", misconfigured.name),
         ("env-password-refused", prometheus_host.name),
-        ("certificate-ended", coordinator.name),
+        ("certificate-expired", coordinator.name),
         ("env-database-certificate", prometheus_host.name),
     }
 
-    command = found.mend("redis-stopped", stopped.name)
+    command = found.get_fix("redis-stopped", stopped.name)
     assert "redis-server.service" in command and command in found.output
     stopped.run(command)
     assert wait_for(stopped.role, 60) == "slave"
-    subprocess.run(found.mend("env-differs", prometheus_host.name), shell=True, cwd=instances.ROOT, check=True)
+    subprocess.run(found.get_fix("env-differs", prometheus_host.name), shell=True, cwd=instances.ROOT, check=True)
     prometheus_host.run(f"cmp {app_env} /root/original")
 
 
@@ -169,6 +169,6 @@ def test_reports_partitioned_replica_and_frozen_host(diagnose, primary, replicas
     faults.freeze(frozen)
     cleanup.callback(faults.thaw, frozen)
     found = diagnose(doctor_seconds=20)
-    finding = {"unreachable": "host-unreachable", "failed": "host-silent"}[found.document["hosts"][frozen.name]]
+    finding = {"unreachable": "host-unreachable", "failed": "host-not-inspected"}[found.document["hosts"][frozen.name]]
     assert found.code == 2 and ("replication-link-down", isolated.name) in found.of("warning")
     assert found.critical == {(finding, frozen.name)}, found.output

@@ -53,9 +53,11 @@ def test_suggested_command_removes_an_unknown_node(diagnose, cluster):
     host = cluster.nodes[0]
     with unknown_node(cluster, host):
         report = diagnose()
-        assert report.code == 2 and cluster_findings(report) == {("cluster-stranger", host.name)}, report.output
+        assert report.code == 2 and cluster_findings(report) == {("cluster-unknown-node", host.name)}, report.output
         password = shlex.quote(host.vars["redis_password"])
-        faults.run_on_host(host, f"export REDISCLI_AUTH={password}; {report.mend('cluster-stranger', host.name)}")
+        faults.run_on_host(
+            host, f"export REDISCLI_AUTH={password}; {report.get_fix('cluster-unknown-node', host.name)}"
+        )
         # A cluster bus with TLS requires a certificate, so a disabled firewall is not a finding.
         report = diagnose(cistern_firewall=False)
         assert report.code == 0 and cluster_findings(report) == set(), report.output

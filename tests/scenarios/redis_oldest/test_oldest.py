@@ -30,7 +30,7 @@ def test_doctor_reports_only_known_vulnerabilities(playbook, inventory, all_inst
     """Debian 11 no longer patches its Redis package."""
     found = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json")
     assert found.code == 0 and found.critical == set(), found.output
-    assert found.of("warning") == {("redis-holes", name) for name in all_instances}, found.output
+    assert found.of("warning") == {("redis-vulnerable", name) for name in all_instances}, found.output
 
 
 def test_changes_passwords_and_settings_without_restart(inventory, all_instances, playbook, app_env):

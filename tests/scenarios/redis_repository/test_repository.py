@@ -87,7 +87,7 @@ def test_repeated_run_only_observes(repeated_run):
 
 def test_reports_known_vulnerability(repeated_run, playbook, inventory, tmp_path):
     assert Message("REDIS_KNOWN_VULNERABILITIES", "redis-server", OLD, CVE) in repeated_run.messages
-    assert ("redis-holes", "pinned") in doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json").of(
+    assert ("redis-vulnerable", "pinned") in doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json").of(
         "warning"
     )
 

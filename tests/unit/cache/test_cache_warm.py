@@ -192,7 +192,7 @@ def query(sql, **more):
     ],
 )
 def test_only_queries_with_a_top_level_order_by_can_resume(sql, can_resume):
-    assert query(sql).can_go_on == can_resume
+    assert query(sql).is_resumable == can_resume
 
 
 def test_source_digest_depends_on_the_query_and_its_parameters():

@@ -150,14 +150,14 @@ def test_report_is_grouped_by_severity_and_by_host():
         "    id: It is so.",
     ]
     assert doctor_report.build_document(findings[2:3], evidence, "now") == {
-        "version": 1,
+        "version": 2,
         "time": "now",
-        "hosts": {"redis1": "told", "db1": "unreachable"},
+        "hosts": {"redis1": "inspected", "db1": "unreachable"},
         "counts": {"critical": 1, "warning": 0, "note": 0},
         "findings": [
             {
-                "id": "id", "severity": "critical", "host": "redis1", "deployment": "cache", "says": "It is so.",
-                "evidence": {}, "mend": "",
+                "id": "id", "severity": "critical", "host": "redis1", "deployment": "cache", "message": "It is so.",
+                "evidence": {}, "fix": "",
             }
         ],
     }  # fmt: skip

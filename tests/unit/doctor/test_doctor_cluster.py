@@ -82,12 +82,12 @@ def test_unresponsive_node_with_dns_name_is_not_reported_as_unknown(address, kno
     for host in HOSTS[:5]:
         have[host]["redis"]["node"]["knows"]["id-feed6"] = {"endpoint": "192.0.2.99 6380", "flags": ["slave"]}
     seen = diagnose(have, {"deployments": {"feed": {"nodes": nodes}}})
-    assert ("feed1 cluster-stranger" in seen) is not known
+    assert ("feed1 cluster-unknown-node" in seen) is not known
 
 
 def test_slots_taken_by_unknown_node_cause_no_replica_finding():
     taken = {"id-stranger": {**UNKNOWN_NODE, "slots": ["0-5460"]}}
-    assert set(diagnose(node("feed1", knows=taken))) == {"feed1 cluster-stranger"}
+    assert set(diagnose(node("feed1", knows=taken))) == {"feed1 cluster-unknown-node"}
 
 
 def test_reports_unprotected_bus_without_tls_support():
@@ -122,6 +122,6 @@ def test_reports_bus_vulnerability_only_if_the_bus_is_exposed():
     have = {HOSTS[0]: {"redis": {"package": package}}}
     assert diagnose(have) == {}
     have[HOSTS[0]]["redis"]["config"] = {"tls-cluster": "no"}
-    assert diagnose(have)[f"{HOSTS[0]} redis-holes"].fix == "nft list ruleset"
+    assert diagnose(have)[f"{HOSTS[0]} redis-vulnerable"].fix == "nft list ruleset"
     have[HOSTS[0]]["machine"] = {"guarded": [16379]}
     assert diagnose(have) == {}

@@ -430,7 +430,7 @@ def kernel(container, **state):
             "citus-stopped",
             {"fix": f"{PLAY}/citus.yml --check"},
         ),
-        ({"watch1": {"app": {"database": {"ends": None}}}}, "env-database-certificate-ends", None),
+        ({"watch1": {"app": {"database": {"ends": None}}}}, "env-database-certificate-expiring", None),
         (
             {"db1": "gone", "watch1": {"app": {"database": {"connects": False, "why": "timed out"}}}},
             "env-database-unreachable",
@@ -448,13 +448,13 @@ def kernel(container, **state):
         ),
         (
             {"db1": {"citus": {"certificates": {"/etc/ssl/cistern-citus/node.crt": {"ends": 1000000 - 7200}}}}},
-            "certificate-ended",
+            "certificate-expired",
             {"evidence": ["2 h"]},
         ),
         # Sentinels
         (
             {"redis3": {"sentinel": {"answers": False, "login": "busy", "monitors": {"cache": "gone"}}}},
-            "sentinel-not-watching",
+            "sentinel-not-monitoring",
             None,
         ),
         (

@@ -30,7 +30,7 @@ def host(name, address, *ports, callers=(), networks=None, machine=None, **value
 def allowed_sources(hosts, name="a"):
     """Return {port: allowed networks} for the machine of a host."""
     found = port_rules.build_port_rules(hosts, OPTIONS, [each.name for each in hosts])
-    return {rule["port"]: rule["networks"] for rule in found[name]["doors"]}
+    return {rule["port"]: rule["networks"] for rule in found[name]["protected_ports"]}
 
 
 def test_allows_peers_and_networks_in_firewall_allow():

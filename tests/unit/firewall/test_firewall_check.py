@@ -62,7 +62,7 @@ def allowed_sources(tmp_path_factory):
     assert done.returncode == 0, done.stdout + done.stderr
     found = json.loads((directory / "found").read_text(encoding="utf-8"))
     return {
-        name: {rule["port"]: rule["networks"].get("ip", []) for rule in machine["doors"]}
+        name: {rule["port"]: rule["networks"].get("ip", []) for rule in machine["protected_ports"]}
         for name, machine in found.items()
     }
 

@@ -10,7 +10,7 @@ HOSTS = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1"},
 
 
 def resolve_host(host, port_rules=PORT_RULES, **registers):
-    check = {"machines": {name: {"is_owner": name == "a", "doors": port_rules} for name in "ab"}}
+    check = {"machines": {name: {"is_owner": name == "a", "protected_ports": port_rules} for name in "ab"}}
     results = {name: {"__firewall_check": check, **registers.get(name, {})} for name in HOSTS}
     return resolve("firewall", host, HOSTS, {"redis": ["a", "b"]}, results)
 

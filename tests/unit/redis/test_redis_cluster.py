@@ -3,7 +3,8 @@
 A case overrides USUAL: six servers on three machines, with the primaries r1, r2 and r3 and their replicas r4, r5 and
 r6. `servers` maps a name to the fields that differ, or to null if the server does not exist. An entry with `host` is a
 different server at that host's endpoint. `want` is the declared cluster, with host names in `nodes` and `leaving`.
-`steps` and `refused` are message codes with their values. `strangers` lists the members that are not in the inventory.
+`steps` and `refused` are message codes with their values. `unknown_nodes` lists the members that are not in the
+inventory.
 
 The steps of each case are also applied to a simulated cluster until the plan is empty.
 """
@@ -30,7 +31,7 @@ CASES = Cases(
     "steps",
     "refused",
     "loses_data",
-    "strangers",
+    "unknown_nodes",
     servers=["host", "up", "failed", "of", "epoch", "slots", "marks", "keys", "knows", "machine", "zone"],
 )
 THIRDS = ["0-5460", "5461-10922", "10923-16383"]
@@ -94,9 +95,9 @@ def test_cluster_plan_matches_case_file(path):
     want, cluster = build_state(case)
     have = cluster.observe(want)
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
-    if "strangers" in case:
+    if "unknown_nodes" in case:
         found = [[each.id, each.endpoint, each.lost, *each.slots] for each in find_unknown_nodes(want, have)]
-        assert found == case["strangers"]
+        assert found == case["unknown_nodes"]
     if "refused" in case:
         with messages.raises(Refused, *case["refused"]) as caught:
             guarded_plan(want, have)

@@ -96,13 +96,13 @@ class Query:
         # PostgreSQL casts each column to text. The subquery makes it reject anything but a single query.
         columns = ", ".join(f'q."{name}"::text' for name in self._names)
         self.text = f"SELECT {columns} FROM (\n{warm['sql'].strip().rstrip(';')}\n) q"
-        self.can_go_on = has_order_by(warm["sql"])
+        self.is_resumable = has_order_by(warm["sql"])
         where = [str(database.get(key)) for key in ("host", "port", "name")]
         parts = [self.text, json.dumps(self._parameters, sort_keys=True, default=str), *where]
         self.digest = hashlib.sha256("\0".join(parts).encode()).hexdigest()
 
     def rows(self, position=None):
-        done = position[0] if position and self.can_go_on else 0
+        done = position[0] if position and self.is_resumable else 0
         with self._connection() as connection, connection.cursor(name="cistern_cache_warm") as cursor:
             cursor.itersize = ROWS_AT_ONCE
             cursor.execute(self.text, self._parameters)

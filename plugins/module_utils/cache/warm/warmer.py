@@ -230,7 +230,7 @@ class FamilyWarmer:
 
     def _save_progress(self):
         self._saved_at = time.monotonic()
-        if self._checkpoint and self._position and getattr(self._source, "can_go_on", True):
+        if self._checkpoint and self._position and getattr(self._source, "is_resumable", True):
             digest = self._slots.digest(self._source)
             self._checkpoint.keep(self.report["family"], digest, self._position, self._first)
         if self._on_report:

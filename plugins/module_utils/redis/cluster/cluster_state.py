@@ -27,14 +27,14 @@ class Topology(typing.NamedTuple):
     # declared nodes that the others do not know yet
     apart: list[str]
     # {ID: endpoint} of the members that are not in the inventory
-    strangers: dict[str, str]
+    unknown_nodes: dict[str, str]
     # unreachable members: `gone`, and those that do not respond to this host
     unreachable: set[str]
 
     def primaries(self) -> list[str]:
         """Return the IDs of the nodes that own slots, in inventory order."""
         serving = {*self.owner}
-        return [name for name in [*self.endpoints, *self.strangers] if name in serving]
+        return [name for name in [*self.endpoints, *self.unknown_nodes] if name in serving]
 
     def served(self, name: str) -> list[int]:
         return [slot for slot, owner in enumerate(self.owner) if owner == name]

@@ -25,7 +25,7 @@ def plan_lost_shards(want: Want, now: Topology) -> list[Step]:
     """Return the steps that forget primaries which are gone and have no replica. They require confirmation."""
     return [
         {
-            **_build_step(name, now.endpoints.get(name) or now.strangers[name]),
+            **_build_step(name, now.endpoints.get(name) or now.unknown_nodes[name]),
             "slots": redis_slots.to_ranges(now.served(name)),
         }
         for name, successors in _find_successors(want, now).items()
@@ -56,7 +56,7 @@ def require_completed_failover(want: Want, now: Topology) -> None:
                 else f"a node that was at {_format_endpoint(departing[name])}"
             )
             slots = redis_slots.format_ranges(redis_slots.to_ranges(now.served(name)))
-            successor = now.endpoints.get(successors[0]) or now.strangers[successors[0]]
+            successor = now.endpoints.get(successors[0]) or now.unknown_nodes[successors[0]]
             raise Refused(
                 f"[CLUSTER_FAILOVER_PENDING] {host} is gone and still owns {slots} of {want['name']}. Its replica "
                 f"{hosts.get(successor, _format_endpoint(successor))} takes over after cluster-node-timeout; rerun "
@@ -86,7 +86,7 @@ def _find_departed(want: Want, now: Topology) -> dict[str, str]:
         **{name: endpoint for name, endpoint in leaving.items() if name in now.of and name in now.unreachable},
         **{
             name: endpoint
-            for name, endpoint in now.strangers.items()
+            for name, endpoint in now.unknown_nodes.items()
             if name in now.unreachable and (endpoint in now.ids or is_addressless(endpoint))
         },
     }

@@ -98,7 +98,7 @@ def _require_reachable(want: Want, have: Have, action):
 def _list_managed_nodes(want: Want, now: Topology) -> list[Member]:
     """Return the declared nodes, except replicas of a primary that is not in the inventory."""
     serving = {*now.owner}
-    unmanaged = {name for name, of in now.of.items() if of in now.strangers and of in serving}
+    unmanaged = {name for name, of in now.of.items() if of in now.unknown_nodes and of in serving}
     return [
         each for each in want["nodes"] if each["endpoint"] in now.ids and now.ids[each["endpoint"]] not in unmanaged
     ]

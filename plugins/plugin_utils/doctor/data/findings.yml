@@ -4,7 +4,7 @@
 __doctor_findings:
   # Hosts
   host-unreachable: {severity: critical, part: Hosts, means: Ansible cannot reach the host}
-  host-silent: {severity: critical, part: Hosts, means: "the host could not be inspected: no Python, no sudo, or a timeout"}
+  host-not-inspected: {severity: critical, part: Hosts, means: "the host could not be inspected: no Python, no sudo, or a timeout"}
   machine-memory-low: {severity: warning, part: Hosts, means: the machine is almost out of memory}
   memory-oom-kill: {severity: warning, part: Hosts, means: the OOM killer has killed a process in the last 24 hours}
   kernel-overcommit: {severity: warning, part: Hosts, means: "vm.overcommit_memory is not 1; a note in a container"}
@@ -15,7 +15,7 @@ __doctor_findings:
   redis-py-missing: {severity: critical, part: Hosts, means: "Redis was not inspected because python3-redis is missing; a warning on an application host"}
   disk-full: {severity: critical, part: Hosts, means: a data or log file system is full}
   disk-low: {severity: warning, part: Hosts, means: a data or log file system is low on space}
-  disk-files: {severity: critical, part: Hosts, means: a data or log file system is almost out of inodes}
+  disk-inodes: {severity: critical, part: Hosts, means: a data or log file system is almost out of inodes}
   disk-read-only: {severity: critical, part: Hosts, means: a data or log file system is read-only}
 
   # Connection refused
@@ -37,10 +37,10 @@ __doctor_findings:
   redis-drift: {severity: note, part: Connection refused, means: the running configuration differs from redis.conf}
   redis-restart-pending: {severity: warning, part: Connection refused, means: the server has not been restarted since an upgrade}
   redis-versions-differ: {severity: warning, part: Connection refused, means: the instances of a deployment run different versions}
-  redis-holes: {severity: warning, part: Connection refused, means: the installed package has known vulnerabilities}
-  redis-security-offered: {severity: warning, part: Connection refused, means: a security update is available}
+  redis-vulnerable: {severity: warning, part: Connection refused, means: the installed package has known vulnerabilities}
+  redis-security-update-available: {severity: warning, part: Connection refused, means: a security update is available}
   advisories-old: {severity: note, part: Connection refused, means: the collection's list of Redis vulnerabilities is outdated}
-  redis-upgrade-offered: {severity: note, part: Connection refused, means: a newer package is available}
+  redis-upgrade-available: {severity: note, part: Connection refused, means: a newer package is available}
 
   # Authentication
   redis-password-refused: {severity: critical, part: Authentication error, means: the server rejects the inventory's password}
@@ -87,7 +87,7 @@ __doctor_findings:
   replication-syncing: {severity: warning, part: Replication, means: a replica is running a full sync}
   replication-lag: {severity: warning, part: Replication, means: replication lag is high}
   replication-min-replicas: {severity: critical, part: Replication, means: the primary rejects writes because too few replicas are in sync}
-  replication-stranger: {severity: warning, part: Replication, means: a connected replica is not in the inventory}
+  replication-unknown-replica: {severity: warning, part: Replication, means: a connected replica is not in the inventory}
 
   # Sentinel. One lost Sentinel is a warning; a lost quorum is critical.
   sentinel-missing: {severity: warning, part: Sentinel, means: Sentinel is not installed}
@@ -108,10 +108,10 @@ __doctor_findings:
   sentinel-no-quorum: {severity: critical, part: Sentinel, means: "the Sentinels have no quorum, so failover is impossible"}
   sentinel-cut-off: {severity: warning, part: Sentinel, means: a Sentinel cannot reach enough of its peers}
   sentinel-too-few: {severity: warning, part: Sentinel, means: the deployment has fewer than three Sentinels}
-  sentinel-not-watching: {severity: critical, part: Sentinel, means: a Sentinel does not monitor its deployment}
+  sentinel-not-monitoring: {severity: critical, part: Sentinel, means: a Sentinel does not monitor its deployment}
   sentinel-disagree: {severity: critical, part: Sentinel, means: the Sentinels report different primaries}
   sentinel-quorum-differs: {severity: warning, part: Sentinel, means: the quorum differs from the inventory}
-  sentinel-stranger-primary: {severity: critical, part: Sentinel, means: the Sentinels report a primary that is not in the inventory}
+  sentinel-unknown-primary: {severity: critical, part: Sentinel, means: the Sentinels report a primary that is not in the inventory}
   sentinel-wrong-primary: {severity: critical, part: Sentinel, means: the Sentinels report a replica as the primary}
   sentinel-primary-down: {severity: critical, part: Sentinel, means: the Sentinels cannot reach a running primary}
   sentinel-replica-down: {severity: warning, part: Sentinel, means: a Sentinel cannot reach a running replica}
@@ -127,13 +127,13 @@ __doctor_findings:
   cluster-keys-stray: {severity: warning, part: Cluster, means: a node has keys in slots that it does not own}
   cluster-epochs: {severity: warning, part: Cluster, means: two primaries have the same configuration epoch}
   cluster-replicas-missing: {severity: warning, part: Cluster, means: a primary has fewer replicas than the inventory declares}
-  cluster-replica-beside: {severity: warning, part: Cluster, means: a replica is on the same machine as its primary}
+  cluster-replica-colocated: {severity: warning, part: Cluster, means: a replica is on the same machine as its primary}
   cluster-machine-majority: {severity: warning, part: Cluster, means: one machine has half or more of the primaries}
   cluster-settings: {severity: warning, part: Cluster, means: the nodes differ in settings that must be equal}
-  cluster-stranger: {severity: critical, part: Cluster, means: a member of the cluster is not in the inventory}
+  cluster-unknown-node: {severity: critical, part: Cluster, means: a member of the cluster is not in the inventory}
   cluster-node-gone: {severity: warning, part: Cluster, means: the cluster still lists a failed node that is not in the inventory}
   cluster-foreign: {severity: critical, part: Cluster, means: a node belongs to another cluster or has unrelated keys}
-  cluster-apart: {severity: critical, part: Cluster, means: a node has not joined the cluster}
+  cluster-not-joined: {severity: critical, part: Cluster, means: a node has not joined the cluster}
   cluster-bus-blocked: {severity: critical, part: Cluster, means: the cluster bus of a running node is unreachable}
   cluster-down: {severity: critical, part: Cluster, means: nodes reject all clients (CLUSTERDOWN)}
   cluster-address: {severity: critical, part: Cluster, means: a node announces an address that differs from the inventory}
@@ -160,7 +160,7 @@ __doctor_findings:
   env-sentinels-disagree: {severity: critical, part: Application, means: the Sentinels in the .env file report different primaries}
   env-database-unreachable: {severity: critical, part: Application, means: the application host cannot reach the database}
   env-database-certificate: {severity: critical, part: Application, means: the database's certificate cannot be verified}
-  env-database-certificate-ends: {severity: warning, part: Application, means: the database's certificate expires soon}
+  env-database-certificate-expiring: {severity: warning, part: Application, means: the database's certificate expires soon}
   env-database-refused: {severity: critical, part: Application, means: logging in with DATABASE_URL fails}
 
   # Citus nodes and certificates
@@ -170,8 +170,8 @@ __doctor_findings:
   citus-restarted: {severity: warning, part: Database, means: systemd restarted the service after a failure}
   citus-not-enabled: {severity: warning, part: Database, means: the unit does not start at boot}
   citus-restart-pending: {severity: warning, part: Database, means: the server has not been restarted since an upgrade}
-  citus-security-offered: {severity: warning, part: Database, means: a security update for PostgreSQL is available}
-  citus-upgrade-offered: {severity: note, part: Database, means: a newer PostgreSQL or Citus package is available}
+  citus-security-update-available: {severity: warning, part: Database, means: a security update for PostgreSQL is available}
+  citus-upgrade-available: {severity: note, part: Database, means: a newer PostgreSQL or Citus package is available}
   citus-shards-missing: {severity: critical, part: Database, means: shards or the shard map are missing}
   citus-node-mismatch: {severity: critical, part: Database, means: a node holds the data of another node or cluster}
   citus-data-missing: {severity: critical, part: Database, means: the data directory is missing or incomplete}
@@ -181,5 +181,5 @@ __doctor_findings:
   citus-metadata-stale: {severity: warning, part: Database, means: a worker's metadata is outdated}
   citus-not-listening: {severity: critical, part: Database, means: PostgreSQL is not listening on an inventory address}
   certificate-missing: {severity: critical, part: Database, means: a server's certificate is missing or invalid}
-  certificate-ended: {severity: critical, part: Database, means: a server's certificate has expired}
-  certificate-ends: {severity: warning, part: Database, means: a server's certificate expires soon}
+  certificate-expired: {severity: critical, part: Database, means: a server's certificate has expired}
+  certificate-expiring: {severity: warning, part: Database, means: a server's certificate expires soon}

@@ -129,7 +129,7 @@ def _check_packages(case):
             # If only the cluster bus is vulnerable, there may be no fixed package, but a firewall can restrict access.
             fix = fix if {each["needs"] for each in vulnerabilities} != {redis_advisories.PEER} else "nft list ruleset"
             yield case.make_finding(
-                "redis-holes", host, "The installed Redis has known vulnerabilities.", evidence, fix
+                "redis-vulnerable", host, "The installed Redis has known vulnerabilities.", evidence, fix
             )
         else:
             yield from check_upgrade(case, "redis", host, package, fix)
@@ -149,10 +149,10 @@ def check_upgrade(case, part, host, package, fix):
         evidence = {"installed": package["version"], "available": package["offered"]}
         if package.get("security"):
             message = f"A security update for {NAMES[part]} is available."
-            yield case.make_finding(f"{part}-security-offered", host, message, evidence, fix)
+            yield case.make_finding(f"{part}-security-update-available", host, message, evidence, fix)
         else:
             yield case.make_finding(
-                f"{part}-upgrade-offered", host, f"A newer {NAMES[part]} package is available.", evidence, fix
+                f"{part}-upgrade-available", host, f"A newer {NAMES[part]} package is available.", evidence, fix
             )
 
 

@@ -132,7 +132,7 @@ def _check_connection(case, host, database):
         text = f"The certificate of the database at {endpoint} expires soon."
         fix = case.format_playbook("citus", "--tags citus_configure")
         yield case.make_finding(
-            "env-database-certificate-ends", host, text, {"expires": f"in {format_duration(left)}"}, fix
+            "env-database-certificate-expiring", host, text, {"expires": f"in {format_duration(left)}"}, fix
         )
 
 
@@ -150,7 +150,7 @@ def _check_certificate(case, host, path, certificate, now, fix):
     seconds_left = certificate["ends"] - now
     if seconds_left <= 0:
         evidence = {"expired": f"{format_duration(-seconds_left)} ago"}
-        yield case.make_finding("certificate-ended", host, f"The certificate {path} has expired.", evidence, fix)
+        yield case.make_finding("certificate-expired", host, f"The certificate {path} has expired.", evidence, fix)
     elif seconds_left < case.limits["certificate_days"] * DAY:
         evidence = {"expires": f"in {format_duration(seconds_left)}"}
-        yield case.make_finding("certificate-ends", host, f"The certificate {path} expires soon.", evidence, fix)
+        yield case.make_finding("certificate-expiring", host, f"The certificate {path} expires soon.", evidence, fix)

@@ -21,7 +21,7 @@ def check(case):
         elif state.get("state") == "failed":
             fix = case.format_playbook("doctor", "-vvv", limit=host)
             yield case.make_finding(
-                "host-silent", host, "The host could not be inspected.", {"error": state["why"]}, fix
+                "host-not-inspected", host, "The host could not be inspected.", {"error": state["why"]}, fix
             )
     for host, machine in case.iter_machines("redis", "sentinel"):
         yield from _check_kernel(case, host, machine)
@@ -136,7 +136,7 @@ def _check_disk(case, host, directory, disk):
     if disk["files"] and disk["files_free"] <= case.limits["disk_full_share"] * disk["files"]:
         inodes = {"directory": directory, "free": f"{disk['files_free']} inodes", "size": f"{disk['files']} inodes"}
         yield case.make_finding(
-            "disk-files", host, f"The file system of {directory} is almost out of inodes.", inodes, fix
+            "disk-inodes", host, f"The file system of {directory} is almost out of inodes.", inodes, fix
         )
 
 

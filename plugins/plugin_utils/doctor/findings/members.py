@@ -38,7 +38,7 @@ class Cluster(typing.NamedTuple):
 
     def host(self, name):
         """Return the inventory host for a node ID, or the node's endpoint if it is not in the inventory."""
-        endpoint = self.now.endpoints.get(name) or self.now.strangers.get(name, name)
+        endpoint = self.now.endpoints.get(name) or self.now.unknown_nodes.get(name, name)
         return self.hosts.get(endpoint, endpoint)
 
     def find_uncovered_slots(self):
@@ -140,7 +140,7 @@ def _check_unknown_nodes(case, cluster):
                     "the inventory. playbooks/redis_remove.yml can then move its slots and remove it."
                 )
                 fix = format_redis_cli(get_instance(case, cluster.hosts[first]), "cluster nodes")
-            yield case.make_finding("cluster-stranger", cluster.hosts[first], message, evidence, fix)
+            yield case.make_finding("cluster-unknown-node", cluster.hosts[first], message, evidence, fix)
 
 
 def _may_be_declared(cluster, unknown):
@@ -155,7 +155,9 @@ def _may_be_declared(cluster, unknown):
 def _check_membership(case, cluster):
     for endpoint in cluster.now.apart:
         message = f"The node has not joined {cluster.name}: it and the other nodes do not list each other."
-        yield case.make_finding("cluster-apart", cluster.hosts[endpoint], message, {}, case.format_playbook("redis"))
+        yield case.make_finding(
+            "cluster-not-joined", cluster.hosts[endpoint], message, {}, case.format_playbook("redis")
+        )
 
 
 def _check_bus(case, cluster):

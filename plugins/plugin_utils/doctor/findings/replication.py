@@ -91,11 +91,11 @@ def _check_primary(case, host, want, deployment, info):
         for each in attached
         if endpoint_key(each["ip"], each["port"]) not in known
     ]
-    # In a cluster, unknown replicas are reported as cluster-stranger.
+    # In a cluster, unknown replicas are reported as cluster-unknown-node.
     if unknown and modes.get_deployment_mode(deployment).replicated:
         message = "This primary has a replica that is not in the inventory."
         fix = format_redis_cli(want, "info replication")
-        yield case.make_finding("replication-stranger", host, message, {"replicas": join_names(unknown)}, fix)
+        yield case.make_finding("replication-unknown-replica", host, message, {"replicas": join_names(unknown)}, fix)
 
 
 def _is_replica_field(key):

@@ -45,7 +45,7 @@ def _check_deployment(case, name, deployment, sentinels):
     for host, state in reported.items():
         if state.get("answers") and name not in state["monitors"]:
             fix = case.format_playbook("redis", "--tags redis_sentinel")
-            yield case.make_finding("sentinel-not-watching", host, f"The Sentinel does not monitor {name}.", {}, fix)
+            yield case.make_finding("sentinel-not-monitoring", host, f"The Sentinel does not monitor {name}.", {}, fix)
     with_quorum = {host for host, state in monitors.items() if state["ckquorum"]}
     if monitors or len(sentinels) == len(deployment["sentinels"]):
         yield from _check_quorum(case, name, deployment, sentinels, monitors, with_quorum)
@@ -103,7 +103,7 @@ def _check_primary(case, name, deployment, sentinels, trusted, hosts):
         flags = [flag for flag in ("o_down", "s_down") if any(flag in state["flags"] for state in trusted.values())]
         if primary not in hosts.values():
             message = f"The Sentinels of {name} report the primary {primary}, which is not in the inventory."
-            yield case.make_finding("sentinel-stranger-primary", host, message, {"primary": primary}, fix)
+            yield case.make_finding("sentinel-unknown-primary", host, message, {"primary": primary}, fix)
         elif primary in info and info[primary]["role"] != "master":
             message = f"The Sentinels of {name} report {primary} as the primary, but it is a replica."
             yield case.make_finding("sentinel-wrong-primary", host, message, {"primary": primary}, fix)

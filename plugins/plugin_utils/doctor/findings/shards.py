@@ -137,7 +137,7 @@ def _check_replica_placement(case, cluster):
     for replica, primary in placement.find_colocated(cluster.want["nodes"], follows, "machine"):
         host, of = cluster.hosts[replica], cluster.hosts[primary]
         message = f"The replica is on the same machine as its primary {of}, so one machine failure loses both copies."
-        yield case.make_finding("cluster-replica-beside", host, message, {}, case.format_playbook("redis"))
+        yield case.make_finding("cluster-replica-colocated", host, message, {}, case.format_playbook("redis"))
 
 
 def _check_primary_placement(case, cluster):

@@ -12,7 +12,7 @@ fires:
   finding:
     evidence: ['Failed to connect to the host via ssh: No route to host']
     fix: ansible -i inventories/staging redis3 -m ansible.builtin.ping
-# A reachable host that returns no data is reported as host-silent.
+# A reachable host that returns no data is reported as host-not-inspected.
 quiet:
   have:
     redis3:
@@ -23,4 +23,4 @@ quiet:
       sentinel: gone
       clock: gone
   findings:
-    - redis3 host-silent
+    - redis3 host-not-inspected

@@ -1,5 +1,5 @@
 # Both hosts are declared, with r7 as the replacement of r1.
-strangers: []
+unknown_nodes: []
 want: {nodes: [r2, r3, r4, r5, r6, r7], leaving: [r1]}
 servers:
   r1: {up: false, of: r4}

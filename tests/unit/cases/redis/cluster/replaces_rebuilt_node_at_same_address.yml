@@ -1,5 +1,5 @@
 # Otherwise the previous node ID would stay in the cluster as failed.
-strangers: []
+unknown_nodes: []
 servers:
   r1: {epoch: 0, slots: [], knows: []}
   old: {host: r1, up: false, of: r4}

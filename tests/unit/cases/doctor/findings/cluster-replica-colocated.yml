@@ -13,7 +13,7 @@ fires:
             id-feed6:
               of: id-feed2
   findings:
-    - feed4 cluster-replica-beside
+    - feed4 cluster-replica-colocated
   finding:
     message: [feed1]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml

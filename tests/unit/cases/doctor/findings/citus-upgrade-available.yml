@@ -6,7 +6,7 @@ fires:
           postgresql-17: {version: 17.6-1.pgdg13+1, offered: 17.7-1.pgdg13+1, security: false}
           postgresql-17-citus-13.0: {version: 13.0.3.citus-1, offered: 13.0.4.citus-1, security: false}
   findings:
-    - db1 citus-upgrade-offered
+    - db1 citus-upgrade-available
   finding:
     message: [PostgreSQL]
     evidence: [17.6-1.pgdg13+1, 17.7-1.pgdg13+1]

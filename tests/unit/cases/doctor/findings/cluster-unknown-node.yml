@@ -14,7 +14,7 @@ fires:
               slots:
                 - "12000"
   findings:
-    - feed1 cluster-stranger
+    - feed1 cluster-unknown-node
   finding:
     message: [feed, 192.0.2.99 6379]
     evidence: [[id-stranger, 192.0.2.99 6379], [1, 12000]]

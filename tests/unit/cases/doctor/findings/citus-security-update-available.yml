@@ -6,7 +6,7 @@ fires:
           postgresql-17-citus-13.0: {version: 13.0.3.citus-1, offered: 13.0.4.citus-1, security: false}
           postgresql-17: {version: 17.6-0+deb13u1, offered: 17.7-0+deb13u1, security: true}
   findings:
-    - db1 citus-security-offered
+    - db1 citus-security-update-available
   finding:
     message: [PostgreSQL]
     evidence: [17.6-0+deb13u1, 17.7-0+deb13u1]

@@ -5,7 +5,7 @@ fires:
         database:
           ends: 2036800
   findings:
-    - watch1 env-database-certificate-ends
+    - watch1 env-database-certificate-expiring
   finding:
     message: [192.0.2.15 5432]
     evidence: [12 days]

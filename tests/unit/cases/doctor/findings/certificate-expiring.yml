@@ -6,7 +6,7 @@ fires:
           /etc/ssl/cistern-citus/node.crt:
             ends: 2036800
   findings:
-    - db1 certificate-ends
+    - db1 certificate-expiring
   finding:
     message: [/etc/ssl/cistern-citus/node.crt]
     evidence: [12 days]

@@ -6,7 +6,7 @@ fires:
           /etc/ssl/cistern-citus/node.crt:
             ends: 982000
   findings:
-    - db1 certificate-ended
+    - db1 certificate-expired
   finding:
     message: [/etc/ssl/cistern-citus/node.crt]
     evidence: [5 h]

@@ -16,7 +16,7 @@ fires:
           cache:
             primary: 192.0.2.99 6379
   findings:
-    - redis1 sentinel-stranger-primary
+    - redis1 sentinel-unknown-primary
   finding:
     message: [cache, 192.0.2.99 6379]
     evidence: [192.0.2.99 6379]

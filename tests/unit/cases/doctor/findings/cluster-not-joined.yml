@@ -22,7 +22,7 @@ fires:
               linked: true
               slots: []
   findings:
-    - feed6 cluster-apart
+    - feed6 cluster-not-joined
   finding:
     message: [feed]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml

@@ -7,7 +7,7 @@ fires:
           offered: '5:7.0.15-1~deb12u10'
           closed: [CVE-2025-21605, CVE-2025-48367, CVE-2026-21863, CVE-2025-49844, CVE-2026-25243, CVE-2026-66373]
   findings:
-    - redis2 redis-holes
+    - redis2 redis-vulnerable
   finding:
     evidence: ['5:7.0.15-1~deb12u9', CVE-2026-81934]
     fix: apt-get install --only-upgrade redis-server

@@ -8,7 +8,7 @@ fires:
       sentinel: gone
       clock: gone
   findings:
-    - redis3 host-silent
+    - redis3 host-not-inspected
   finding:
     evidence: [Timed out after 45 seconds.]
     fix: ansible-playbook -i inventories/staging playbooks/doctor.yml -vvv --limit redis3
