@@ -111,7 +111,7 @@ def _find_alias_conflicts(machines):
 
 
 def build_port_rules(hosts, options, play_hosts):
-    """Return {host: {is_owner, protected_ports}}. The owner is the host of the play that applies the rules for its machine.
+    """Return {host: {is_owner, protected_ports}}. The owner applies the rules for its machine.
 
     `protected_ports` lists the machine's protected ports as {port, what, networks}. `what` is a description, and
     `networks` is {nftables address family: [allowed network]}.
