@@ -127,7 +127,7 @@ def _open_tcp_socket(host, port, connect_seconds, seconds, certificate=(), allow
 
 
 @functools.cache
-def _select_resp2(redis):
+def select_resp2(redis):
     """Return the option that selects RESP2. redis-py 4 and earlier have no other protocol, and no such option."""
     import inspect  # Slow, and needed only with redis-py.
 
@@ -156,7 +156,7 @@ def _define_classes(redis):
         """Uses a socket that the caller opens and closes, so redis-py can never reconnect."""
 
         def __init__(self, sock, **kwargs):
-            super().__init__(parser_class=Parser, **_select_resp2(redis), **kwargs)
+            super().__init__(parser_class=Parser, **select_resp2(redis), **kwargs)
             self._connected_socket = sock
             self.connect()
 
@@ -435,7 +435,7 @@ def connect(addresses, port, password, username=None, db=0, seconds=10):
     """
     redis = import_redis()
     connection_class, _socket = _define_classes(redis)
-    options = {"port": port, "db": db, "password": password or None, **_select_resp2(redis)}
+    options = {"port": port, "db": db, "password": password or None, **select_resp2(redis)}
     options |= {"socket_connect_timeout": min(CONNECT_TIMEOUT_SECONDS, seconds), "socket_timeout": seconds}
     users, last_error = [username] if username or not password else list_login_users(port), None
     for address in map(to_connect_address, addresses):

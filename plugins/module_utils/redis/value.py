@@ -36,9 +36,8 @@ def hash_value(call, key):
         return ""
     if not value and value != b"" and value != "":
         return ""
-    return hashlib.sha256(repr((kind, _sort_unordered(kind, value))).encode("utf-8", "surrogateescape")).hexdigest()[
-        :32
-    ]
+    serialized = repr((kind, _sort_unordered(kind, value))).encode("utf-8", "surrogateescape")
+    return hashlib.sha256(serialized).hexdigest()[:32]
 
 
 def _sort_unordered(kind, value):

@@ -6,7 +6,7 @@ import subprocess
 import time
 import typing
 
-from ...redis.connection import redis
+from ...redis.connection import redis, select_resp2
 from ..errors import BackupFailed, Damaged
 from .take import DUMP
 
@@ -90,7 +90,10 @@ class TemporaryServer:
     def client(self, number):
         """Return a client for the database with this number."""
         if number not in self._clients:
-            self._clients[number] = redis.Redis(unix_socket_path=self._socket, db=number, socket_timeout=60)
+            # Digests are comparable with those of the source server only if both connections use the same protocol.
+            self._clients[number] = redis.Redis(
+                unix_socket_path=self._socket, db=number, socket_timeout=60, **select_resp2(redis)
+            )
         return self._clients[number]
 
     def loaded(self):
