@@ -8,7 +8,7 @@ from urllib.parse import unquote, urlsplit
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, import_redis
 
 # Only these values are reported. The others may be secret, so only a mismatch is reported.

@@ -1,6 +1,6 @@
 """Inspect a Redis Cluster node: its view of the cluster, and its keys in slots that it does not own."""
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import nodes as redis_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pack_command

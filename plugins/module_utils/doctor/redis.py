@@ -6,9 +6,8 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.doctor import cluster as doctor_cluster
 from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries, startup
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
-from ansible_collections.cistern.core.plugins.module_utils.doctor import startup
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file

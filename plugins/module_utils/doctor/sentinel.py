@@ -1,6 +1,6 @@
 """Inspect a Sentinel: its unit, its sentinel.conf and its view of each monitored primary. Read-only."""
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state

@@ -290,7 +290,7 @@ class Connection:
     def read_replies(self, count):
         """Return the next replies. An error reply is returned as a Refused, not raised."""
         with self._closing_on_failure():
-            replies = [self._connection.read_response() for _ in range(count)]
+            replies = [self._connection.read_response() for _index in range(count)]
         self._last_reply = time.monotonic()
         return replies
 

@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import applica
 from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
 from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries as redis_queries
+from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.host import logs
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from env_values import VALUES
