@@ -38,7 +38,10 @@ changed:
     ``RedisNoPrimary`` also covers standalone instances and clusters. ``RedisSnapshotFailed`` and ``RedisAofFailing`` no longer fire for
     replicas or failed AOF rewrites. Review your alert routing.
   - "**Breaking:** Errors, warnings and steps start with a stable code such as ``[VAR_UNKNOWN]``. Scripts must match the code, not the text."
-  - "**Breaking:** Cache jobs run as ``python3 -m cistern.cache``. Their previous files in ``/usr/local/lib/cistern`` are removed."
+  - >-
+    **Breaking:** After upgrading, run all of ``site.yml``. Until then, alerts on renamed metrics may not fire. Backup, cache and monitoring
+    jobs are now installed in ``/usr/local/lib/cistern/programs``. After that run, the directories ``backup``, ``cache``, ``citus``, ``host``
+    and ``redis`` in ``/usr/local/lib/cistern`` are unused and can be deleted.
   - "**Breaking:** ``make setup`` only creates ``.venv``. Use ``make setup-lab`` and ``make setup-test`` for the lab and the tests."
   - >-
     **Breaking:** Redis hosts require ``python3-redis``. On an existing host without it, a normal run installs it before inspecting the

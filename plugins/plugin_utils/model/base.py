@@ -89,6 +89,19 @@ def managed_file(path, mode="0644", owner="root", group=None, **options):
     return {"path": path, "owner": owner, "group": group or owner, "mode": mode, **options}
 
 
+def get_program_directory(package):
+    """Return the host directory for a program. Its units have the parent directory in PYTHONPATH.
+
+    Programs share no files, so a run that updates one of them cannot break another, older one.
+    """
+    return f"/usr/local/lib/cistern/programs/{package}/cistern"
+
+
+def list_program_globs(directory):
+    """Return globs for all modules of a program, to remove those that it no longer has."""
+    return [f"{directory}/*/*.py", f"{directory}/*/*/*.py"]
+
+
 @functools.cache
 def program_files(directory, package):
     """Return the files that install a package of module_utils, with its imports, in a directory of the host.

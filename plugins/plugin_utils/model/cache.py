@@ -11,11 +11,17 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import s
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
 from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_lock_candidates
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+    Model,
+    get_program_directory,
+    list_program_globs,
+    managed_file,
+    program_files,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import service_name, unit_name
 
-PROGRAM_DIRECTORY = "/usr/local/lib/cistern"
+PROGRAM_DIRECTORY = get_program_directory("cache")
 UNIT_DIRECTORY = "/etc/systemd/system"
 # The textfile directory of the packaged node exporter.
 METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
@@ -128,7 +134,7 @@ class Services(Cache):
             sweep.append(f"{self.data_directory}/*.jsonl")
         if users:
             files += program_files(PROGRAM_DIRECTORY, "cache")
-            sweep.append(f"{PROGRAM_DIRECTORY}/cache/*.py")
+            sweep += list_program_globs(PROGRAM_DIRECTORY)
         # The instances of a machine share these files, so no instance removes them.
         shared = [USER_FILES[user] for user in users]
         shared += ["etc/tmpfiles.d/cistern-report.conf"] if self.is_monitored else []

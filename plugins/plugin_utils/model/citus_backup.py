@@ -6,7 +6,12 @@ from functools import cached_property
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+    get_program_directory,
+    list_program_globs,
+    managed_file,
+    program_files,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import (
     SOCKET_DIR,
     ClusterModel,
@@ -25,7 +30,7 @@ DEFAULTS = {
     "options": {},
 }
 HEADER = "# Written by Cistern from citus_backup. To change it, edit that variable and run playbooks/citus.yml.\n"
-PROGRAM_DIR = "/usr/local/lib/cistern"
+PROGRAM_DIR = get_program_directory("backup")
 UNIT_DIR = "/etc/systemd/system"
 # The textfile directory of the packaged node exporter.
 METRICS_DIR = "/var/lib/prometheus/node-exporter"
@@ -101,7 +106,7 @@ class BackupModel(ClusterModel):
             files += program_files(PROGRAM_DIR, "backup")
             if directory := backup.describe_repository(self.settings)["directory"]:
                 files.append(managed_file(directory, "0750", "postgres"))
-        sweep = [] if is_absent else [f"{PROGRAM_DIR}/backup/*.py", f"{PROGRAM_DIR}/backup/*/*.py"]
+        sweep = [] if is_absent else list_program_globs(PROGRAM_DIR)
         return {"files": [*files, *self._list_metrics_files()], "units": units, "sweep": sweep, "checks": checks}
 
     def check_request(self):

@@ -4,7 +4,13 @@ import json
 from pathlib import Path
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+    Model,
+    get_program_directory,
+    list_program_globs,
+    managed_file,
+    program_files,
+)
 
 THRESHOLDS = role_files.load(Path(__file__).parents[1] / "monitoring/data/thresholds.yml")
 
@@ -16,6 +22,7 @@ ALERTMANAGER = "prometheus-alertmanager.service"
 
 UNITS = "/etc/systemd/system"
 LIBRARY = "/usr/local/lib/cistern"
+PROGRAM_DIRECTORY = get_program_directory("monitoring")
 RULES = "/etc/prometheus/rules"
 TARGETS = "/etc/prometheus/targets"
 DASHBOARDS = "/usr/local/share/cistern/dashboards"
@@ -69,7 +76,8 @@ REMOVALS = [
     _describe_removal([POSTGRES_EXPORTER], CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)),
     _describe_removal(
         ["cistern-certificates.timer"],
-        *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-vulnerable")),
+        *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-holes")),
+        *list_program_globs(PROGRAM_DIRECTORY),
         *(f"{LIBRARY}/monitoring/*", f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
     ),
     _describe_removal(
@@ -169,7 +177,7 @@ class Monitoring(Model):
             _describe_static_file(SYSUSERS),
             _describe_template("/etc/tmpfiles.d/cistern-report.conf"),
             managed_file(LIBRARY, "0755"),
-            *program_files(LIBRARY, "monitoring"),
+            *program_files(PROGRAM_DIRECTORY, "monitoring"),
             _describe_template(f"{UNITS}/cistern-certificates.service", values),
             _describe_template(f"{CERTIFICATES}.timer", values),
             # Earlier versions installed a shell script.

@@ -13,7 +13,12 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns im
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+    get_program_directory,
+    list_program_globs,
+    managed_file,
+    program_files,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup
 
@@ -28,7 +33,7 @@ DEFAULTS = {
     "password": "",
 }
 METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
-PROGRAM_DIRECTORY = "/usr/local/lib/cistern"
+PROGRAM_DIRECTORY = get_program_directory("backup")
 # The listing mentions the time between the first and the last shard of a backup if it exceeds this.
 NOTABLE_SPREAD_SECONDS = 600
 
@@ -163,7 +168,7 @@ class Backup(RedisInstance):
             "files": files,
             "units": services,
             "users": ["cistern-backup"],
-            "sweep": [f"{PROGRAM_DIRECTORY}/backup/*.py", f"{PROGRAM_DIRECTORY}/backup/redis/*.py"],
+            "sweep": list_program_globs(PROGRAM_DIRECTORY),
             "checks": [
                 {"command": ["systemd-analyze", "calendar", f["vars"]["calendar"] or "weekly"], "files": [f["path"]]}
                 for f in timers

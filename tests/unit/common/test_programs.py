@@ -1,0 +1,38 @@
+"""The programs that the roles install on hosts. Roles can be updated separately, so programs must be independent."""
+
+import itertools
+import re
+from pathlib import Path, PurePosixPath
+
+from ansible_collections.cistern.core.plugins.plugin_utils.model import (
+    base,
+    cache,
+    citus_backup,
+    monitoring,
+    redis_backup,
+)
+
+ROLES = Path(__file__).resolve().parents[3] / "roles"
+PROGRAMS = {
+    "cache": ("cache", cache.PROGRAM_DIRECTORY),
+    "citus": ("backup", citus_backup.PROGRAM_DIR),
+    "monitoring": ("monitoring", monitoring.PROGRAM_DIRECTORY),
+    "redis": ("backup", redis_backup.PROGRAM_DIRECTORY),
+}
+
+
+def test_different_programs_share_no_files():
+    paths = [{file["path"] for file in base.program_files(path, name)} for name, path in set(PROGRAMS.values())]
+    assert not any(one & other for one, other in itertools.combinations(paths, 2))
+
+
+def test_units_import_from_the_directory_of_their_program():
+    for role, (_name, directory) in PROGRAMS.items():
+        templates = "".join(path.read_text() for path in (ROLES / role / "templates").rglob("*.j2"))
+        assert set(re.findall(r"PYTHONPATH=(\S+)", templates)) == {str(PurePosixPath(directory).parent)}
+
+
+def test_monitoring_removal_deletes_the_metrics_files_that_the_unit_writes():
+    unit = (ROLES / "monitoring/templates/etc/systemd/system/cistern-certificates.service.j2").read_text()
+    written = set(re.findall(r"\S+\.prom\b", unit))
+    assert written and written <= {path for removal in monitoring.REMOVALS for path in removal["sweep"]}
