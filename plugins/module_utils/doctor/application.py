@@ -16,7 +16,9 @@ SHOWN = ("REDIS_SENTINELS", "REDIS_SENTINEL_MASTER", "REDIS_REPLICAS", "REDIS_CL
 
 
 def observe(want):
-    """Return the file's state, its differences from `want`, and the connection results. No secrets are included.
+    """Check an application's .env file against the expected values in `want`, and test its connections.
+
+    The result has the file's state, the differences and the connection results, and no secrets.
 
     Without python-dotenv, the result is only {exists, mode, missing_package}.
     """
@@ -56,7 +58,10 @@ def observe(want):
 
 
 def _is_expected_value(name, value, expected):
-    """Accept either database role in DATABASE_URL, because password rotation alternates between them."""
+    """Whether a .env variable has its expected value.
+
+    DATABASE_URL may name either database role, because password rotation alternates between them.
+    """
     if value == expected or name != "DATABASE_URL":
         return value == expected
     first, second = citus_roles.derive_role_names(urlsplit(expected).username or "")

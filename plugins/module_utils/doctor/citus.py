@@ -19,7 +19,10 @@ WHERE nodename = node_name AND nodeport = node_port"""
 
 
 def observe(want, sockets):
-    """Return the state of a node. Its TCP port is not probed, because the server would log that."""
+    """Return the state of the local Citus node: data directory, metadata, unit, sockets, packages and certificates.
+
+    Its TCP port is not probed, because the server would log that.
+    """
     listeners = [each for each in sockets if each["port"] == want["port"]]
     bound = {each["address"] for each in listeners}
     data = data_directory.observe(want["data_dir"])
@@ -41,7 +44,7 @@ def observe(want, sockets):
 
 
 def _read_metadata(want, data):
-    """Return the node's Metadata, or None if it has databases that cannot be queried."""
+    """Return the node's Citus metadata, or None if the node has databases that cannot be queried."""
     has_citus = query(want, "SELECT to_json(EXISTS (SELECT FROM pg_extension WHERE extname = 'citus'))")
     if has_citus:
         return query(want, membership.METADATA_QUERY)
@@ -49,7 +52,7 @@ def _read_metadata(want, data):
 
 
 def query(want, statement):
-    """Return the JSON value of a query, or None after an error or timeout.
+    """Run an SQL query with psql and return its JSON result, or None after an error or timeout.
 
     citus/client.py changes the effective user ID to connect, which would affect the probe's other threads.
     """

@@ -10,7 +10,9 @@ CHUNK = 1024
 
 
 def observe(connection: redis_queries.Connection):
-    """Return a NodeView (redis/cluster/contract.py) with two more keys, or {} if cluster mode is disabled.
+    """Return a node's view of the Redis Cluster, with unanswered pings and stray keys; {} if cluster mode is off.
+
+    The result is a NodeView (redis/cluster/contract.py) with two more keys.
 
     `unanswered` is {node ID: seconds since an unanswered bus ping}. `stray` lists the slot ranges, as strings, that
     have keys on this node although it does not own them.

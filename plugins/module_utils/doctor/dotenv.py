@@ -14,7 +14,10 @@ def is_available():
 
 
 def parse(text):
-    """Return ({key: value}, the numbers of the lines that are not assignments). Requires python-dotenv."""
+    """Parse a .env file, and return its variables and the numbers of its invalid lines. Requires python-dotenv.
+
+    The result is ({key: value}, [line number]). A line is invalid if it is not an assignment.
+    """
     values = {key: value for key, value in dotenv.dotenv_values(stream=io.StringIO(text)).items() if value is not None}
     if not hasattr(dotenv, "parser"):
         # Version 0.9.1 (Debian 11) reports no errors and does not decode the two escapes that the app_env role writes.

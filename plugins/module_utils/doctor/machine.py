@@ -52,7 +52,9 @@ def list_oom_kills():
 
 
 def read_clock():
-    """Return {synchronized, service, now}. `synchronized` is None if unknown; `service` names the active NTP services.
+    """Return the system time, whether the clock is synchronized, and the active NTP services.
+
+    The result is {synchronized, service, now}. `synchronized` is None if unknown.
 
     This queries the kernel directly, because timedatectl would start a service to do the same.
     """
@@ -105,7 +107,7 @@ def read_swap_usage(pid):
 
 
 def is_writable_by(directory, user):
-    """Whether owner, group and mode allow a user to create files in a directory. None if either does not exist."""
+    """Whether file permissions allow a user to create files in a directory; None if user or directory is missing."""
     import grp
     import pwd
 

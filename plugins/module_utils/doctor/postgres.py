@@ -22,7 +22,9 @@ INVALID_URL = "[DOCTOR_DATABASE_URL_INVALID] DATABASE_URL is not a valid Postgre
 
 
 def observe(url):
-    """Return {endpoint, connects, ms, tls, login, ends}, with `why` after a failure. No password is included.
+    """Test the TCP connection, TLS certificate and login of a PostgreSQL URL, and return the results.
+
+    The result is {endpoint, connects, ms, tls, login, ends}, with `why` after a failure. No password is included.
 
     `ms` is the TCP connection time. `tls` is "verified" or "refused", `login` is "accepted" or "refused", and both are
     empty if untested. `ends` is the expiry time of a verified certificate in seconds since the epoch, otherwise None.
@@ -54,7 +56,10 @@ def observe(url):
 
 
 def _parse_url(url, host):
-    """Return libpq's connection options, or None. Its error messages are discarded because they can quote passwords."""
+    """Parse a PostgreSQL URL into libpq connection options, or return None if it is invalid.
+
+    libpq's error messages are discarded because they can quote passwords.
+    """
     try:
         # SQLAlchemy adds the driver to the scheme.
         options = psycopg2.extensions.parse_dsn(re.sub(r"^(\w+)\+\w+:", r"\1:", url))

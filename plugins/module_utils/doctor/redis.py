@@ -66,7 +66,7 @@ _NOT_DRIFT = {
 
 
 def observe(want, sockets):
-    """Return the state of an instance, without secrets. `sockets` lists the machine's listening TCP sockets."""
+    """Return the state of a local Redis instance, without secrets. `sockets` lists the listening TCP sockets."""
     unit = doctor_unit.observe(want["unit"], want["log"])
     file = doctor_unit.read_config_file(want["conf"])
     text = file.pop("text")
@@ -103,7 +103,7 @@ def observe(want, sockets):
 
 
 def _evaluate_config(text, file):
-    """Return the settings that a temporary server reads from redis.conf, or store its error in file["problem"]."""
+    """Parse redis.conf with a temporary server and return the settings. Errors are stored in file["problem"]."""
     file["problem"] = ""
     if not text or not redis_server.is_installed():
         return {}
@@ -115,7 +115,10 @@ def _evaluate_config(text, file):
 
 
 def _read_state(connection: redis_queries.Connection, meaning):
-    """Query the server. `info` and `later` are INFO samples taken SAMPLE_SECONDS apart."""
+    """Return a running server's INFO, settings, latency, slow log, cluster view and drift from redis.conf.
+
+    `info` and `later` are INFO samples taken SAMPLE_SECONDS apart.
+    """
     pings = []
     for _number in range(5):
         started = time.monotonic()

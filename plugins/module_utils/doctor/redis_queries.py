@@ -34,7 +34,7 @@ class _DeadlineSocket:
 
 
 class Connection(redis_connection.Connection):
-    """A connection whose commands share one deadline. `shown` is (certificate, key) for mTLS."""
+    """A Redis connection whose commands share one deadline. `shown` is the client (certificate, key) for mTLS."""
 
     def __init__(self, address, port, seconds=TIMEOUT_SECONDS, shown=()):
         self.client_certificate = shown
@@ -52,11 +52,11 @@ class Connection(redis_connection.Connection):
         self._socket.deadline = time.monotonic() + seconds
 
     def call(self, *words):
-        """Return the reply: a string, an integer, a list or None. Raises Refused or OSError."""
+        """Run a command and return its reply: a string, an integer, a list or None. Raises ErrorReply or OSError."""
         return redis_connection.decode_reply(super().call(*words))
 
     def query(self, *words):
-        """Return the reply, or None for an error reply: the command may be renamed or unknown in this version."""
+        """Run a command and return its reply, or None for an error reply, as from a renamed or unknown command."""
         try:
             return self.call(*words)
         except ErrorReply:
@@ -103,7 +103,9 @@ def describe_error(error):
 
 
 def probe_endpoint(state, address, port, passwords, read):
-    """Probe one endpoint of a server, and return {connects, login} or {connects, why}.
+    """Test whether a Redis server or Sentinel accepts a connection and a login at one address and port.
+
+    Returns {connects, login} or {connects, why}.
 
     `state` is the server's evidence. The first endpoint that accepts a login adds the result of `read(connection)` to
     it. `passwords` contains the inventory's password, then the one in the server's configuration file if it differs.

@@ -35,12 +35,15 @@ def observe(unit, log=""):
 
 
 def describe_package(name):
-    """Return a package's {version, offered, security}, and as `closed` the CVE IDs in its installed changelog."""
+    """Return a package's installed and available versions, and the CVE IDs that its installed changelog lists.
+
+    The result is {version, offered, security, closed}. `closed` has the CVE IDs.
+    """
     return {**facts.query_package_versions([name])[name], "closed": changelog.read_fixed_cves([name])}
 
 
 def list_listening_sockets():
-    """Return [{address, port, pid, program}] of the machine's listening TCP sockets."""
+    """Return the machine's listening TCP sockets, each as {address, port, pid, program}."""
     sockets = []
     for line in logs.run("ss", "--no-header", "--listening", "--tcp", "--numeric", "--processes").splitlines():
         columns = line.split()
@@ -61,7 +64,10 @@ def list_listening_sockets():
 
 
 def read_config_file(path):
-    """Return {exists, mode, text} for a file, with `why` if it is unreadable. `text` must not leave the host."""
+    """Read a configuration file, and return whether it exists, its mode and its text.
+
+    The result is {exists, mode, text}, with `why` if the file is unreadable. `text` must not leave the host.
+    """
     try:
         state = os.stat(path)
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
@@ -71,7 +77,10 @@ def read_config_file(path):
 
 
 def read_certificate_expiry(path):
-    """Return {exists, ends}. `ends` is the expiry time in seconds since the epoch, or None without a certificate."""
+    """Return whether a certificate file exists and when the certificate expires.
+
+    The result is {exists, ends}. `ends` is in seconds since the epoch, or None without a certificate.
+    """
     if not os.path.exists(path):
         return {"exists": False, "ends": None}
     output = logs.run("openssl", "x509", "-noout", "-enddate", "-in", path).strip().partition("=")[2]

@@ -1,4 +1,4 @@
-"""The causes of a failed Redis start that another start cannot resolve. Read-only."""
+"""Find causes of a failed Redis start that retrying cannot fix: a blocked start or corrupt data. Read-only."""
 
 import json
 import os
@@ -16,12 +16,17 @@ STARTED = "eady to accept connections"
 
 
 def find_block(unit):
-    """Return {message, waits_for: [host]} if the start guard blocked the last start, otherwise None."""
+    """Return the reason why the pre-start data check (start guard) blocked the unit's last start, or None.
+
+    The result is {message, waits_for: [host]}.
+    """
     return json.loads(start_guard.read(unit, "blocked") or "null")
 
 
 def find_corruption(want, settings, journal):
-    """Return {error, format, file, entries, has_guard} for a load error since the last start, otherwise None.
+    """Search the Redis log for a corrupt RDB or AOF file since the last successful start; return details or None.
+
+    The result is {error, format, file, entries, has_guard}.
 
     `format` ("aof" or "rdb") is that of the damaged part, and `file` is the argument for its redis-check program.
     `entries` are the RDB and AOF files and directories in the data directory.

@@ -18,7 +18,7 @@ METRIC = "cistern_redis_vulnerability"
 
 
 def main():
-    """Write the metrics."""
+    """Check the installed Redis packages against the advisories, and write the vulnerability metrics file."""
     source, target = sys.argv[1:]
     with open(source, encoding="utf-8") as file:
         known = json.load(file)
@@ -36,7 +36,10 @@ def main():
 
 
 def format_metrics(known, found):
-    """Return the metrics text. `known` is {date, advisories}; an advisory's value is 1 if its ID is in `found`."""
+    """Return one Prometheus gauge per advisory: 1 if its ID is in `found`, otherwise 0.
+
+    `known` is {date, advisories}.
+    """
     description = f"Whether the installed or running Redis has this vulnerability. Advisories as of {known['date']}."
     return textfile.format_gauges(
         (METRIC, description, {name: each[name] for name in ("id", "needs", "what")}, each["id"] in found)

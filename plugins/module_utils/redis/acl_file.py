@@ -44,7 +44,7 @@ def hash_password(password):
 
 
 def read(path, user=None):
-    """Return the text of the file. Raises Unusable if it is unreadable, or unreadable for the OS account `user`."""
+    """Return the text of an ACL file. Raises Unusable if this process or the OS account `user` cannot read it."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
             text = file.read()
@@ -67,7 +67,9 @@ def _describe_file(path):
 
 
 def parse_default_user(text, channels=True):
-    """Return the state of the user `default` in an ACL file or redis.conf. If undefined, it is unrestricted.
+    """Return the passwords and permissions of the user `default` in an ACL file or redis.conf.
+
+    If the user is undefined, it is unrestricted.
 
     `channels` is whether new users may use all channels (acl-pubsub-default). The state has the keys:
 
@@ -83,7 +85,7 @@ def parse_default_user(text, channels=True):
 
 
 def parse_rules(words, channels=True):
-    """Return the state of a user after applying ACL rules in order, as ACLSetUser in src/acl.c does."""
+    """Return the passwords and permissions that a list of ACL rules gives a user, as ACLSetUser in src/acl.c does."""
     initial = {**DISABLED_USER, "channels": {"*"} if channels else set()}
     state, in_selector = initial, False
     for word in words:
@@ -97,7 +99,7 @@ def parse_rules(words, channels=True):
 
 
 def _apply_rule(word, state):
-    """Return the fields of the state that one rule changes."""
+    """Return the fields of an ACL user's state that one rule changes, with their new values."""
     lower, rest, change = word.lower(), word[1:], {}
     if lower in ("on", "off"):
         change = {"on": lower == "on"}
@@ -123,7 +125,7 @@ def _apply_rule(word, state):
 
 
 def validate_default_user(path, state, mode=""):
-    """Raise Unusable if `default` has no password, is disabled, or lacks a permission that this mode requires."""
+    """Raise Unusable if the user `default` has no password, is disabled, or lacks a permission that `mode` needs."""
     remedy = (
         f"add the line `user {USER} on #<sha256 of redis_password> ~* &* +@all` (without &* before Redis 6.2), or "
         "remove aclfile from redis_config"
@@ -162,7 +164,7 @@ def _is_command_allowed(state, name):
 
 
 def validate_password(path, state, password):
-    """Raise Unusable if the file, which the server is about to load, does not accept the password for `default`."""
+    """Raise Unusable if the ACL file that the server is about to load rejects this password for the user `default`."""
     if hash_password(password) not in state["digests"]:
         raise Unusable(
             f"[ACL_FILE_PASSWORD_MISMATCH] The password of the user {USER} in {_describe_file(path)} differs from "
@@ -172,7 +174,9 @@ def validate_password(path, state, password):
 
 
 def has_conflicting_default_user(text, password, default_user=True):
-    """Whether a `user default` line in redis.conf would conflict with the password or `default_user` at the next start.
+    """Whether a `user default` line in redis.conf would override the inventory's settings at the next start.
+
+    These settings are the password and `default_user`, which is whether the user is enabled.
 
     CONFIG REWRITE adds such a line, and it takes precedence over requirepass. Disabling `default` requires such a line.
     """
@@ -185,7 +189,7 @@ def has_conflicting_default_user(text, password, default_user=True):
 
 def validate_no_users_lost(conf, users, path):
     """Raise Unusable if the ACL file lacks users from redis.conf. The server would load only the ACL file."""
-    defined = {words[1] for words in map(_split_line, read(path).split("\n")) if _is_user(words)}
+    defined = {words[1] for words in map(_split_line, read(path).split("\n")) if _is_user_line(words)}
     lost = sorted(set(users) - defined - {USER})
     if lost:
         raise Unusable(
@@ -204,7 +208,10 @@ def validate_rules(wanted, version):
 
 
 def migrate_user_lines(text, previous_path, path):
-    """Return redis.conf without users if there is an ACL file (`path`), or else with those of the previous ACL file."""
+    """Return the text of redis.conf with its `user` lines adjusted for enabling or disabling an ACL file.
+
+    With an ACL file (`path`), the lines are removed. Without one, those of the previous ACL file are appended.
+    """
     if path:
         return redis_conf.remove_directives(text, ("user",))
     if previous_path and os.path.exists(previous_path):
@@ -220,12 +227,12 @@ def replace_managed_users(text, users, former=()):
     Only for a file that no server uses yet. A running server writes the file itself with ACL SAVE.
     """
     managed = redis_users.list_managed(
-        [words[1] for words in map(_split_line, text.split("\n")) if _is_user(words)], users, former
+        [words[1] for words in map(_split_line, text.split("\n")) if _is_user_line(words)], users, former
     )
     kept = [
         line
         for line in redis_conf.split_lines(text)
-        if not (_is_user(_split_line(line)) and _split_line(line)[1] in managed)
+        if not (_is_user_line(_split_line(line)) and _split_line(line)[1] in managed)
     ]
     return "".join(line + "\n" for line in [*kept, *map(redis_users.format_line, users)])
 
@@ -262,7 +269,7 @@ def _split_line(line):
     return line.strip(" \t\r\n").split(" ")
 
 
-def _is_user(words):
+def _is_user_line(words):
     return words[0] == "user" and bool(words[1:])
 
 

@@ -18,7 +18,7 @@ ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 
 
 class Member(typing.NamedTuple):
-    """An instance: its NodeState, its NodeView in a cluster, and the reasons why it rejects writes as a primary."""
+    """The observed state of one instance, its cluster view if any, and the reasons why it rejects writes as primary."""
 
     host: str
     state: typing.Any
@@ -27,7 +27,9 @@ class Member(typing.NamedTuple):
 
 
 def find_problems(params, states=None) -> list[str]:
-    """Return the critical problems as coded messages. `params` are the options of the redis_health module.
+    """Return a message for each problem that prevents the deployment from accepting writes or failing over.
+
+    `params` are the options of the redis_health module.
 
     If `states` is a dictionary, it receives {host: NodeState}.
     """
@@ -87,7 +89,7 @@ def _find_write_errors(host, client, info):
 
 
 def _query_sentinel(node, deployment, params):
-    """Return a SentinelState whose `quorum` is empty if this Sentinel could lead a failover."""
+    """Query a Sentinel and return its state. `quorum` is the reason why it cannot lead a failover, or empty."""
     name, passwords = topology.get_monitor_name(deployment), [params["sentinel_password"]]
     state = topology.observe_sentinel(node, name, passwords)
     if not state["primary"]:

@@ -75,7 +75,7 @@ def connect_remote(host, port, passwords, seconds, sentinel=False):
     Raises WrongPassword if it rejects all passwords, and ConnectionError if it does not respond.
     """
     options = {"connect_seconds": seconds, "seconds": seconds, "username": SENTINEL_USER if sentinel else None}
-    client = _connect_first([(host, int(port))], list(dict.fromkeys(passwords)), **options)
+    client = _connect_to_first_available([(host, int(port))], list(dict.fromkeys(passwords)), **options)
     if client is None:
         raise ConnectionError(f"no response from {host} port {port}")
     return client
@@ -92,7 +92,9 @@ def connect(addresses, ports, passwords, seconds=10, sentinel=False):
     endpoints = list(dict.fromkeys(itertools.product(map(to_connect_address, addresses), map(int, ports))))
     deadline = time.monotonic() + seconds
     while True:
-        client = _connect_first(endpoints, list(dict.fromkeys(passwords)), username=SENTINEL_USER if sentinel else None)
+        client = _connect_to_first_available(
+            endpoints, list(dict.fromkeys(passwords)), username=SENTINEL_USER if sentinel else None
+        )
         if client:
             return client
         if time.monotonic() > deadline:
@@ -100,7 +102,7 @@ def connect(addresses, ports, passwords, seconds=10, sentinel=False):
         time.sleep(0.1)
 
 
-def _connect_first(endpoints, passwords, **options):
+def _connect_to_first_available(endpoints, passwords, **options):
     login_error = None
     for (host, port), password in itertools.product(endpoints, passwords):
         client = Client(host, port, password=password or None, **options)
@@ -197,7 +199,9 @@ def switch_append_only(client, value, seconds=3600):
         save(client, seconds)
         return
     try:
-        _wait_saved(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled", "aof_last_bgrewrite_status", seconds)
+        _wait_for_background_save(
+            client, "aof_rewrite_in_progress", "aof_rewrite_scheduled", "aof_last_bgrewrite_status", seconds
+        )
     except RuntimeError:
         # Otherwise the next run would enable an AOF in redis.conf that does not exist.
         client.execute_command("CONFIG", "SET", "appendonly", "no")
@@ -206,22 +210,29 @@ def switch_append_only(client, value, seconds=3600):
 
 def rewrite_aof(client, seconds=3600):
     """Rewrite the AOF in the background and wait for it."""
-    _start_child(client, "BGREWRITEAOF", seconds)
-    _wait_saved(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled", "aof_last_bgrewrite_status", seconds)
+    _start_background_save(client, "BGREWRITEAOF", seconds)
+    _wait_for_background_save(
+        client, "aof_rewrite_in_progress", "aof_rewrite_scheduled", "aof_last_bgrewrite_status", seconds
+    )
 
 
 def save(client, seconds=3600):
     """Write a snapshot in the background and wait for it."""
-    _start_child(client, "BGSAVE", seconds)
-    _wait_saved(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", "rdb_last_bgsave_status", seconds)
+    _start_background_save(client, "BGSAVE", seconds)
+    _wait_for_background_save(
+        client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", "rdb_last_bgsave_status", seconds
+    )
 
 
-def _start_child(client, command, seconds):
-    """Start a background save or rewrite. The server allows one child process, and may start its own at any time."""
+def _start_background_save(client, command, seconds):
+    """Start BGSAVE or BGREWRITEAOF, retrying while another background save or rewrite is running.
+
+    The server allows one child process, and may start one automatically at any time.
+    """
     deadline = time.monotonic() + seconds
     while True:
         wait_until_stoppable(client, seconds)
-        _wait_saved(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
+        _wait_for_background_save(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
         try:
             client.execute_command(command)
             return
@@ -236,10 +247,10 @@ def wait_until_stoppable(client, seconds=3600):
 
     See "Writing initial AOF, can't exit" in prepareForShutdown() in src/server.c.
     """
-    _wait_saved(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled", None, seconds)
+    _wait_for_background_save(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled", None, seconds)
 
 
-def _wait_saved(client, busy, scheduled, status, seconds):
+def _wait_for_background_save(client, busy, scheduled, status, seconds):
     deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:
         state = client.info("persistence")

@@ -41,15 +41,15 @@ def list_active_addresses(client, user):
     A client that may be only checking health counts if it is still connected one second later.
     """
     entries = _list_user_clients(client, user)
-    transient_ids = {entry["id"] for entry in entries if _may_be_transient(entry)}
+    transient_ids = {entry["id"] for entry in entries if _may_be_health_check(entry)}
     if transient_ids:
         time.sleep(1)
         later = [
             entry
             for entry in _list_user_clients(client, user)
-            if entry["id"] in transient_ids or not _may_be_transient(entry)
+            if entry["id"] in transient_ids or not _may_be_health_check(entry)
         ]
-        entries = [entry for entry in entries if not _may_be_transient(entry)] + later
+        entries = [entry for entry in entries if not _may_be_health_check(entry)] + later
     return sorted({_parse_endpoint(entry["addr"])[0] for entry in entries})
 
 
@@ -57,7 +57,7 @@ def _list_user_clients(client, user):
     return [entry for entry in list_clients(client) if entry["user"] == user]
 
 
-def _may_be_transient(entry):
+def _may_be_health_check(entry):
     return entry["cmd"].partition("|")[0] in TRANSIENT_COMMANDS
 
 

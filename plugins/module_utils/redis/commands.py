@@ -25,7 +25,7 @@ CLIENTS_OF_CLUSTER = "+readonly +asking +command +cluster|slots +cluster|shards 
 
 
 def list_required(mode):
-    """Return {command: the component that requires it} for a deployment mode."""
+    """Return the Redis commands that a deployment mode needs, as {command: the component that needs it}."""
     found = dict.fromkeys(MANAGEMENT, "Cistern")
     if modes.get_mode(mode).replicated:
         found.update(dict.fromkeys(REPLICATION, "replication"))

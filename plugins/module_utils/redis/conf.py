@@ -68,7 +68,7 @@ def _read_argument(raw, index):
 
 
 def parse_directives(text):
-    """Yield (name, arguments, line) of each directive; a line that cannot be split has None for arguments."""
+    """Yield (name, arguments, line) for each directive in a redis.conf. Invalid quoting gives None as arguments."""
     for line in split_lines(text):
         if line.strip(SPACES) and not line.lstrip(SPACES).startswith("#"):
             try:
@@ -86,13 +86,13 @@ def get_value(text, name, default=None):
 
 
 def remove_directives(text, names):
-    """Return the text without the lines of these directives."""
+    """Return the configuration text without the lines of the directives in `names`."""
     drop = {line for name, _args, line in parse_directives(text) if name in names}
     return "".join(line + "\n" for line in split_lines(text) if line not in drop)
 
 
 def select_directives(text, names):
-    """Return the lines of these directives."""
+    """Return only those lines of a configuration that set one of the directives in `names`."""
     return "".join(line + "\n" for name, _args, line in parse_directives(text) if name in names)
 
 
@@ -103,7 +103,9 @@ def get_replicaof(text):
 
 
 def merge_server_lines(text, on_disk, follow=None, ours=()):
-    """Return the generated `text` plus the server-owned lines of the file `on_disk`.
+    """Return the generated redis.conf plus the replicaof and user lines that Redis wrote to the existing file.
+
+    `text` is the generated configuration, and `on_disk` is the existing one.
 
     The line for `default` is dropped: CONFIG REWRITE adds it, and its old password hash would override a new
     requirepass. The lines of the users in `ours` are dropped because `text` contains them. `follow` overrides the
@@ -121,7 +123,7 @@ def merge_server_lines(text, on_disk, follow=None, ours=()):
 
 
 def resolve_written_paths(text):
-    """Return {path: path with symlinks resolved} for the files and directories that the server writes."""
+    """Map each file and directory that a redis.conf makes the server write to its path with symlinks resolved."""
     found = {name: get_value(text, name) for name in ("dir", "logfile", "unixsocket", "aclfile")}
     files = [get_value(text, name) for name in ("dbfilename", "appenddirname", "appendfilename")]
     written = [path for path in found.values() if path]

@@ -135,8 +135,8 @@ def select_resp2(redis):
 
 
 @functools.cache
-def _define_classes(redis):
-    """Return the subclasses of redis.Connection for connect() and for Connection."""
+def _define_connection_classes(redis):
+    """Define and return two subclasses of redis.Connection: one for connection pools, one for an existing socket."""
 
     class PooledConnection(redis.Connection):  # type: ignore[name-defined]
         def __init__(self, **kwargs):
@@ -149,11 +149,14 @@ def _define_classes(redis):
 
     class Parser(redis.connection.DefaultParser):  # type: ignore[name-defined]
         def parse_error(self, response):
-            """Keep the prefix. redis-py would strip some, and treat LOADING and NOAUTH as connection failures."""
+            """Return an error reply as an ErrorReply that keeps its prefix, such as ERR or NOAUTH.
+
+            redis-py would strip some prefixes, and treat LOADING and NOAUTH as connection failures.
+            """
             return ErrorReply(response)
 
     class SocketConnection(PooledConnection):
-        """Uses a socket that the caller opens and closes, so redis-py can never reconnect."""
+        """A redis-py connection on a socket that the caller opens and closes, so redis-py can never reconnect."""
 
         def __init__(self, sock, **kwargs):
             super().__init__(parser_class=Parser, **select_resp2(redis), **kwargs)
@@ -170,9 +173,9 @@ def _define_classes(redis):
 
 
 class Connection:
-    """One connection, which is opened immediately and never reopened implicitly.
+    """A single connection to Redis, which is opened immediately and never reopened implicitly.
 
-    Methods raise Refused for an error reply and OSError for a network failure. After an OSError the connection is
+    Methods raise ErrorReply for an error reply and OSError for a network failure. After an OSError the connection is
     closed, so that a late reply cannot be mistaken for the reply to another command.
 
     `path` is a Unix socket to use instead of `host` and `port`. `seconds` limits each wait for the server. If `user` is
@@ -205,7 +208,7 @@ class Connection:
         self._socket = self._open_socket()
         try:
             self._redis = import_redis()
-            _pooled, connection_class = _define_classes(self._redis)
+            _pooled, connection_class = _define_connection_classes(self._redis)
             self._connection = connection_class(
                 self._socket, host=self._path or self._host, port=self._port, socket_timeout=self._seconds
             )
@@ -283,12 +286,12 @@ class Connection:
             raise ConnectionError("the server closed the connection") from None
 
     def send(self, commands):
-        """Send the concatenated results of packed() without waiting for replies."""
+        """Send commands that were encoded with pack_command() and concatenated, without waiting for replies."""
         with self._closing_on_failure():
             self._connection.send_packed_command([commands])
 
     def read_replies(self, count):
-        """Return the next replies. An error reply is returned as a Refused, not raised."""
+        """Read and return the next `count` replies. An error reply is returned as an ErrorReply, not raised."""
         with self._closing_on_failure():
             replies = [self._connection.read_response() for _index in range(count)]
         self._last_reply = time.monotonic()
@@ -434,7 +437,7 @@ def connect(addresses, port, password, username=None, db=0, seconds=10):
     redis.AuthenticationError or redis.ResponseError if the login fails.
     """
     redis = import_redis()
-    connection_class, _socket = _define_classes(redis)
+    connection_class, _socket = _define_connection_classes(redis)
     options = {"port": port, "db": db, "password": password or None, **select_resp2(redis)}
     options |= {"socket_connect_timeout": min(CONNECT_TIMEOUT_SECONDS, seconds), "socket_timeout": seconds}
     users, last_error = [username] if username or not password else list_login_users(port), None

@@ -17,7 +17,10 @@ class Node(_Node, total=False):
 
 
 class Deployment(typing.TypedDict, total=False):
-    """Empty for a standalone instance. `me` and `initial` are endpoints in the form "address port"."""
+    """The members and mode of a replicated or clustered Redis deployment; empty for a standalone instance.
+
+    `me` and `initial` are endpoints in the form "address port".
+    """
 
     name: str
     mode: str
@@ -46,7 +49,10 @@ class _Answers(typing.TypedDict):
 
 
 class NodeState(_Answers, total=False):
-    """Offsets are bytes of the replication stream. An unreachable instance has only `answers` and `why`."""
+    """The role, replication state and key count that a Redis instance reports in INFO.
+
+    Offsets are bytes of the replication stream. An unreachable instance has only `answers` and `why`.
+    """
 
     why: str
     role: str

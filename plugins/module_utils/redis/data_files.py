@@ -35,7 +35,10 @@ _INTEGER_WIDTHS, _LZF = {0: 1, 1: 2, 2: 4}, 3
 
 
 class DataFiles(typing.TypedDict):
-    """Except for `files`, `persistent` and `free_bytes`, the fields describe the files that the server would load."""
+    """A summary of an instance's RDB and AOF files: sizes, key count and replication position.
+
+    Except for `files`, `persistent` and `free_bytes`, the fields describe the files that the server would load.
+    """
 
     # {path: size in bytes} of all RDB and AOF files
     files: dict[str, int]
@@ -61,7 +64,9 @@ class DataFiles(typing.TypedDict):
 
 
 def observe(settings, count_keys=False) -> DataFiles:
-    """Return the state of the data files, reading only one file header.
+    """Return the sizes, key count and replication position of an instance's RDB and AOF files.
+
+    Only one file header is read.
 
     With `count_keys`, which is meant for stopped servers, a temporary server also loads a copy of small files.
     """
@@ -102,12 +107,15 @@ def is_persistent(settings) -> bool:
 
 
 def get_path(settings, *directives) -> str:
-    """Return the data directory, joined with the values of file name directives."""
+    """Return the path of the data directory, or of the file in it that `directives` such as dbfilename name."""
     return os.path.join(*(settings.get(name) or DEFAULTS[name] for name in ("dir", *directives)))
 
 
 def list_files(settings) -> tuple[dict[str, os.stat_result], dict[str, os.stat_result]]:
-    """Return the existing RDB files and AOF files. Redis 7 still loads a single-file AOF if there is no manifest."""
+    """Return an instance's existing RDB files and AOF files, as two dictionaries of {path: stat result}.
+
+    Redis 7 still loads a single-file AOF if there is no manifest.
+    """
     parts = sorted(glob.glob(glob.escape(get_path(settings, "appenddirname", "appendfilename")) + "*"))
     if not any(path.endswith(".manifest") for path in parts) and os.path.exists(get_path(settings, "appendfilename")):
         parts = [get_path(settings, "appendfilename")]
@@ -130,14 +138,16 @@ def _free_bytes(directory):
 
 
 def describe(data: DataFiles) -> str:
-    """Return the amount of data, for messages."""
+    """Return the amount of data in the data files as text for messages, for example "120 keys"."""
     if data["exact"]:
         return f"{data['keys']} keys"
     return f"{data['bytes']} bytes of data" + (f" (about {data['keys']} keys)" if data["keys"] else "")
 
 
 def _read_header(path) -> dict:
-    """Return the auxiliary fields of an RDB file, plus `empty`, or `keys` and `databases`, as far as they are readable.
+    """Parse the header of an RDB file, and return its auxiliary fields and key count as far as they are readable.
+
+    In addition to the auxiliary fields, the result has `empty`, or `keys` and `databases`.
 
     The layout is that of rdbSaveRio() in src/rdb.c.
     """
@@ -167,7 +177,7 @@ def _read_length(file) -> int:
 
 
 def _read_string(file) -> str:
-    """Return a short string. Skip a long or compressed one and return ""."""
+    """Read a string from an RDB file. A long or compressed string is skipped and returned as ""."""
     if file.peek(1)[0] < 0xC0:
         size = _read_length(file)
         if size <= 256:
@@ -181,7 +191,7 @@ def _read_string(file) -> str:
 
 
 def _load(settings, paths) -> dict | None:
-    """Return the INFO of a temporary server that has loaded a copy of the files, or None if it cannot load them."""
+    """Load a copy of the data files in a temporary server and return its INFO, or None if loading fails."""
     with contextlib.suppress(OSError), tempfile.TemporaryDirectory(prefix="cistern-count-") as directory:
         account, socket = pwd.getpwnam(redis_server.USER), os.path.join(directory, "socket")
         _copy(settings, paths, directory, (account.pw_uid, account.pw_gid))
@@ -248,7 +258,7 @@ def describe_copy(settings, directory, is_aof=False) -> str:
 
 
 def _copy(settings, paths, directory, owner):
-    """Copy files below `directory`. Redis never modifies an RDB file in place, so a hard link is sufficient for it."""
+    """Copy data files into `directory`. RDB files are hard-linked, because Redis never modifies them in place."""
     created = {directory}
     for path in paths:
         target = os.path.join(directory, os.path.relpath(path, get_path(settings)))

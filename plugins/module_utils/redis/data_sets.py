@@ -1,4 +1,4 @@
-"""Pure comparisons of the data of two members of a deployment, each either running or stopped.
+"""Determine which of two Redis instances, running or stopped, has the newer data. Pure.
 
 Replication IDs and offsets give an exact answer. They are missing from AOF files, a server remembers only one previous
 ID, and before Redis 7.0 a restarted primary remembers none. In those cases the comparison uses ages and key counts.
@@ -51,7 +51,7 @@ class Newest(enum.Enum):
 
 
 def parse_info(info) -> dict:
-    """Return the fields of a NodeState that describe a server's data."""
+    """Extract the key count, replication IDs, offset and data age from an INFO reply, as fields of a NodeState."""
     uptime = int(info.get("uptime_in_seconds", 0))
     age = int(info.get("master_link_down_since_seconds", info.get("master_last_io_seconds_ago", 0)))
     counters = ("expired_keys", "evicted_keys", "rdb_last_load_keys_expired")
@@ -69,7 +69,7 @@ def parse_info(info) -> dict:
 
 
 def from_server(state) -> DataSet:
-    """Return the data set of a running server's NodeState."""
+    """Return a DataSet (key count and replication position) for the observed state of a running server."""
     return DataSet(
         has_data=bool(state["keys"]),
         replication_id=state["history"][0],
@@ -82,7 +82,7 @@ def from_server(state) -> DataSet:
 
 
 def from_files(files, origin) -> DataSet:
-    """Return the data set that a stopped server would load from its DataFiles."""
+    """Return a DataSet (key count and replication position) for the files that a stopped server would load."""
     fields = {name: files[name] for name in ("keys", "has_data", "exact", "expired", "replication_id", "offset")}
     return DataSet(age=files["age_seconds"], origin=origin, is_aof=files["loads"] == "aof", **fields)
 
@@ -123,7 +123,10 @@ def has_fewer_keys(source: DataSet, copy: DataSet) -> bool:
 
 
 def find_newest(primary: DataSet, replica: DataSet) -> Newest:
-    """Compare the files of a stopped primary with one of its replicas, running or with `age` None."""
+    """Return whether a stopped primary's files or one of its replicas has the newer data, or Newest.UNCLEAR.
+
+    The replica is either running, or has `age` None.
+    """
     if contains(primary, replica):
         return Newest.PRIMARY
     if contains(replica, primary):

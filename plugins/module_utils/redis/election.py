@@ -1,4 +1,4 @@
-"""Elect the instance to scan: a synchronized replica, or the primary if it has none. A cluster elects one per shard.
+"""Elect the instance whose keys are scanned: a synchronized replica, or else the primary. Each shard elects one.
 
 Each instance decides locally. With the deployment's password, it queries the replication state of the others. Without
 it, a replica can only tell that a peer is up, not whether it is in sync. The primary knows which replicas are online,
@@ -16,7 +16,10 @@ TIMEOUT_SECONDS = 2
 
 
 class Election(typing.NamedTuple):
-    """`mine` is whether this instance is elected, `role` is "primary" or "replica", and `why` is the reason."""
+    """The result of electing the instance whose keys are scanned.
+
+    `mine` is whether this instance is elected, `role` is "primary" or "replica", and `why` is the reason.
+    """
 
     mine: bool
     role: str
@@ -24,7 +27,10 @@ class Election(typing.NamedTuple):
 
 
 def observe_shard(client):
-    """Return the server's cluster_nodes.Shard, or None outside a cluster. `client` is a redis-py client."""
+    """Return the primary, members and slots of a server's cluster shard, or None outside a cluster.
+
+    `client` is a redis-py client. The result is a cluster_nodes.Shard.
+    """
     if not int(client.info("cluster").get("cluster_enabled", 0)):
         return None
     return cluster_nodes.parse_shard(client.execute_command("CLUSTER", "NODES").decode())
@@ -36,7 +42,9 @@ def select_shard_nodes(nodes, shard):
 
 
 def elect(replication, me, nodes, in_sync=None, is_up=None):
-    """Return the Election for the host `me`, given its INFO replication and the deployment's [{host, address, port}].
+    """Decide whether the instance on the host `me` is the one whose keys are scanned, and return an Election.
+
+    `replication` is its INFO replication, and `nodes` is the deployment's [{host, address, port}].
 
     `in_sync(node)` returns whether a node is a synchronized replica. Pass None if no password is available.
     """

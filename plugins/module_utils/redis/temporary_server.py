@@ -40,19 +40,19 @@ _LEFT_OUT = {*redis_conf.SERVER_OWNED, "daemonize", "supervised", *_NOT_APPLIED}
 
 
 def parse_settings(text, users=()):
-    """Return {directive: value} as the installed server parses a configuration, including defaults.
+    """Parse a redis.conf with the installed Redis, and return {directive: value}, including defaults.
 
-    `users` is {name: rules}. Their normalized rules are returned under the keys "user NAME". Raises Unusable if the
-    server rejects the configuration.
+    `users` is {name: rules}. Their normalized rules are returned under the keys "user NAME". Raises ConfigRejected if
+    the server rejects the configuration.
     """
     return query_version_and_settings(text, users)[1]
 
 
 def query_version_and_settings(text, users=()):
-    """Return (installed version, settings), with the settings as in parse_settings().
+    """Parse a redis.conf with a temporary server. Return the Redis version and the settings, as in parse_settings().
 
-    The server itself resolves units, aliases and defaults, which takes about 20 ms. Raises Unusable if it rejects the
-    configuration.
+    The server itself resolves units, aliases and defaults, which takes about 20 ms. Raises ConfigRejected if it
+    rejects the configuration.
     """
     found: dict = {}
     text = _expand_includes(text)
@@ -65,7 +65,7 @@ def query_version_and_settings(text, users=()):
         redis_acl_file.adapt_for_temporary_server(redis_acl_file.read(acl_file, redis_server.USER)) if acl_file else ""
     )
     rules = tuple((name, tuple(words)) for name, words in dict(users).items())
-    version, known = _query_cached(redis_conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl))
+    version, known = _query_settings_cached(redis_conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl))
     settings = dict(known)
     for name, default in _NOT_APPLIED.items():
         settings[name] = _normalize_value(name, " ".join(found[name][-1])) if name in found else default
@@ -73,7 +73,7 @@ def query_version_and_settings(text, users=()):
 
 
 def _expand_includes(text):
-    """Return the text with its included files in place.
+    """Return the configuration with each include line replaced by the content of the included file.
 
     After an include, each save line replaces the previous ones (Redis 7, setConfigSaveOption in src/config.c), and
     CONFIG REWRITE appends such lines. An empty include has the same effect on the temporary server.
@@ -85,8 +85,11 @@ def _expand_includes(text):
 
 
 @functools.cache
-def _query_cached(text, rules, acl):
-    """Return (version, settings) from a temporary server. Cached, because the observation repeats after a change."""
+def _query_settings_cached(text, rules, acl):
+    """Start a temporary server with this configuration, and return its (version, settings).
+
+    The result is cached, because the observation repeats after a change.
+    """
     directory = tempfile.mkdtemp(prefix="cistern-shadow-")
     try:
         return _query_temporary_server(directory, text, lambda client: _read_settings(client, dict(rules)), acl=acl)
@@ -96,7 +99,7 @@ def _query_cached(text, rules, acl):
 
 
 def normalize_sentinel_rules(users):
-    """Return {name: normalized rules} as the installed Sentinel parses {name: rules}."""
+    """Return each user's ACL rules as the installed Sentinel normalizes them. `users` is {name: rules}."""
     directory = tempfile.mkdtemp(prefix="cistern-shadow-")
     try:
         return _query_temporary_server(
@@ -119,7 +122,7 @@ def _read_version(client):
 
 
 def _normalize_value(name, text):
-    """Return a value of the file as CONFIG GET would report it."""
+    """Return a value from redis.conf in the form in which CONFIG GET would report it."""
     if name == "dir":  # The server reports getcwd(), which resolves symlinks.
         return os.path.realpath(text)
     if name == "unixsocketperm":
@@ -140,7 +143,7 @@ def _query_temporary_server(directory, text, query, options=(), acl=("", "")):
     os.chown(directory, account.pw_uid, account.pw_gid)
     # A host may have only the Sentinel package.
     program = redis_server.SENTINEL if options else redis_server.BINARY
-    with _pass_config(directory, text, account, options) as (source, words):
+    with _provide_config_input(directory, text, account, options) as (source, words):
         server = subprocess.Popen(
             # Terminate the server if the module is killed.
             ["setpriv", "--pdeathsig", "KILL", program, *words],
@@ -185,7 +188,7 @@ def _create_memory_file(text):
 
 
 @contextlib.contextmanager
-def _pass_config(directory, text, account, options):
+def _provide_config_input(directory, text, account, options):
     """Yield (stdin, arguments) that pass the configuration to the temporary server.
 
     The file contains passwords, so it is unlinked and cannot outlive a killed run. Sentinel requires a named file, but

@@ -23,7 +23,7 @@ MIGRATION_FAILOVER_TIMEOUT = ("failover-timeout", "86400000")
 
 
 def detect_level(settings):
-    """Return a server's level from its CONFIG GET settings, or "" if there are no settings.
+    """Return a server's TLS migration level (off, both, linked or required) from its settings, or "" without any.
 
     A server whose certificate Cistern does not manage has the level `off`.
     """
@@ -37,12 +37,12 @@ def detect_level(settings):
 
 
 def map_alternative_endpoints(nodes) -> dict[str, str]:
-    """Return {alternative endpoint: declared endpoint} for the instances that have a plaintext and a TLS port."""
+    """Map the second endpoint of each instance that has both a plaintext and a TLS port to its inventory endpoint."""
     return {node["other"]: Endpoint(node["address"], node["port"]).key() for node in nodes if "other" in node}
 
 
 def normalize_node_endpoints(view: NodeView, nodes) -> NodeView:
-    """Return a cluster node's view with each of `nodes` identified by its declared endpoint."""
+    """Return a node's cluster view with each peer's second (plaintext or TLS) endpoint replaced by the inventory's."""
     declared = map_alternative_endpoints(nodes)
     if not declared or "knows" not in view:
         return view
@@ -54,7 +54,7 @@ def normalize_node_endpoints(view: NodeView, nodes) -> NodeView:
 
 
 def normalize_endpoints(view: View, deployment: Deployment) -> View:
-    """Return a deployment's view with each instance identified by its declared endpoint."""
+    """Return a deployment's state with each instance under its inventory endpoint, not its other (TLS or plain) one."""
     declared = map_alternative_endpoints(deployment["nodes"])
     if not declared:
         return view

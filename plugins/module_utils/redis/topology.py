@@ -32,7 +32,9 @@ NEW_DEPLOYMENT = "no primary exists yet"
 
 
 class Decision(typing.NamedTuple):
-    """`primary` is an endpoint, or None if unknown. `settled` is false while the primary is about to change.
+    """The result of determining which instance is a deployment's primary.
+
+    `primary` is an endpoint, or None if unknown. `settled` is false while the primary is about to change.
 
     `named` is the endpoint that the Sentinels report, whether settled or not.
     """
@@ -58,7 +60,7 @@ def get_monitor_name(deployment) -> str:
 
 
 def map_endpoints_to_hosts(deployment: Deployment) -> dict[str, str]:
-    """Return {endpoint: inventory host} of the instances."""
+    """Return the inventory host of each instance in a deployment, keyed by endpoint."""
     return {get_endpoint(node): node["host"] for node in deployment["nodes"]}
 
 
@@ -96,7 +98,7 @@ def observe_node(node: Node, passwords) -> NodeState:
 
 
 def parse_node_state(info) -> NodeState:
-    """Convert the reply to INFO into a NodeState."""
+    """Extract an instance's role, replication state and key count (a NodeState) from its INFO reply."""
     replica = info["role"] == "slave"
     attached = [info[key] for key in info if key.startswith("slave") and key[5:].isdigit()]
     return {
@@ -116,7 +118,10 @@ def parse_node_state(info) -> NodeState:
 
 
 def observe_sentinel(sentinel: Node, name, passwords) -> SentinelState:
-    """Return a Sentinel's state for the monitor `name`. `primary` is None if it has no such monitor."""
+    """Query a Sentinel for the primary, flags and replicas of the monitor `name`.
+
+    `primary` is None if it has no such monitor.
+    """
     try:
         client = redis_server.connect_remote(sentinel["address"], sentinel["port"], passwords, TIMEOUT, sentinel=True)
         try:
@@ -138,7 +143,10 @@ def observe_sentinel(sentinel: Node, name, passwords) -> SentinelState:
 
 
 def determine_primary(deployment: Deployment, seen: View) -> Decision:
-    """Determine the primary from the Sentinels, else from the instances. Only a new deployment uses the inventory."""
+    """Determine which instance is the primary: from the Sentinels' reports, or else from the instances' roles.
+
+    Only a new deployment uses the inventory's initial primary.
+    """
     monitoring = {endpoint: state for endpoint, state in seen["sentinels"].items() if state["primary"]}
     if monitoring:
         return _determine_from_sentinels(deployment, seen, monitoring)
@@ -252,7 +260,7 @@ def find_sync_problems(deployment: Deployment, seen: View, primary, behind=1 << 
 
 
 def wait_for_primary(observe_view, deployment: Deployment, seconds=30) -> tuple[View, Decision]:
-    """Poll `observe_view()` until the primary is settled, for up to `seconds`. Return the last view and decision."""
+    """Poll `observe_view()` for up to `seconds` until no failover is pending. Return the last state and Decision."""
     deadline = time.monotonic() + seconds
     while True:
         seen = observe_view()

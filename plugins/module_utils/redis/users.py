@@ -88,7 +88,7 @@ def build_rules(user):
 
 
 def adapt_to_version(users, version):
-    """Return the users with rules that this version supports. Channel rules require Redis 6.2."""
+    """Return the ACL users without the rules that this Redis version lacks. Channel rules require Redis 6.2."""
     if not version or redis_server.parse_series(version) >= [6, 2]:
         return users
     return [
@@ -103,7 +103,7 @@ def format_line(user):
 
 
 def list_managed(names, users, former=()):
-    """Return the names of the managed users: all of `users`, and the existing `names` that must be removed."""
+    """Return the names of the ACL users that Cistern manages: all of `users`, and those in `names` to be removed."""
     removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
     return sorted((removable | {user["name"] for user in users}) - {DEFAULT})
 
@@ -123,7 +123,10 @@ def read_users(client):
 
 
 def normalize_on_server(client, rules_of):
-    """Return {key: normalized rules} for {key: rules}. Use only on a temporary server: this creates a user."""
+    """Return ACL rules as a server normalizes them, by applying each set to a scratch user.
+
+    `rules_of` is {key: rules}, and the result is {key: normalized rules}. Use only on a temporary server.
+    """
     found = {}
     for key, words in rules_of.items():
         try:
@@ -135,12 +138,18 @@ def normalize_on_server(client, rules_of):
 
 
 def _normalize(words):
-    """Sort the rules and drop sanitize-payload. Their order differs between processes, and defaults may be omitted."""
+    """Return ACL rules as a comparable string: sorted, and without sanitize-payload.
+
+    Their order differs between processes, and defaults may be omitted.
+    """
     return " ".join(sorted(word for word in words if word != "sanitize-payload"))
 
 
 def plan_changes(wanted, running):
-    """Return the steps that turn the users in the `running` settings into those in `wanted`. See KEY."""
+    """Return the steps that create, update or remove ACL users so that the `running` settings match `wanted`.
+
+    See KEY for how users appear in the settings.
+    """
     return [
         {"do": "user" if text else "remove user", "name": key[len(KEY) :]}
         for key, text in sorted(wanted.items())

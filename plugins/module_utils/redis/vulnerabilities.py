@@ -26,7 +26,10 @@ def find_unfixed(advisories, version, fixed_ids):
 
 
 def _is_affected(number, advisory):
-    """Whether a release is affected. `fixed` lists the first fixed release of each series; newer series are safe."""
+    """Whether a Redis release is affected by a security advisory.
+
+    The advisory's `fixed` lists the first fixed release of each series; newer series are safe.
+    """
     first_fixed = {tuple(parts[:2]): parts[2] for parts in map(_parse_version, advisory["fixed"])}
     if number[:2] < tuple(_parse_version(advisory.get("since", "0.0"))):
         return False

@@ -20,7 +20,7 @@ GOSSIP_TIMEOUT_SECONDS, FULL_SYNC_TIMEOUT_SECONDS = 90, 3600
 
 
 class Run:
-    """Applies steps to the nodes. Each kind of step has a method of the same name.
+    """Applies the planned steps to the nodes of a Redis Cluster. Each kind of step has a method of the same name.
 
     `ids` is {endpoint: node ID}. Migration pauses at the monotonic time `until`. Messages for the operator are appended
     to `notes`. With `marks`, one slot per target is left in the importing state, so that a later run resumes the
@@ -33,25 +33,25 @@ class Run:
         self._syncing: list[str] = []
 
     def take(self, steps: list[Step]) -> bool:
-        """Apply the steps. Return False if some were postponed."""
+        """Apply the planned cluster changes in order. Return False if some steps were postponed."""
         for number, step in enumerate(steps):
             if step["do"] != "replicate":
                 self._wait_for_replicas()
             if self._marks and step["do"] == "move" and (not number or steps[number - 1]["do"] != "move"):
-                self._mark_last_slots(steps[number:])
+                self._mark_last_slots_importing(steps[number:])
             if getattr(self, step["do"].replace(" ", "_"))(step) is False:
                 return False
         self._wait_for_replicas()
         return True
 
-    def _mark_last_slots(self, steps: list[Step]):
-        """Set each target's last slot to importing, so that a later run can detect an unfinished migration."""
+    def _mark_last_slots_importing(self, steps: list[Step]):
+        """Mark the last slot of each migration target as importing, so a later run detects unfinished migrations."""
         # Skip nodes that are still replicas: they reject SETSLOT, and a failover would leave a marked slot without an
         # owner.
         replicas = {step["at"] for step in steps if step["do"] in ("fail over", "detach")}
         last = {step["to"]: step for step in steps if step["do"] == "move" and not {step["at"], step["to"]} & replicas}
         for endpoint, step in last.items():
-            self._wait_serving(step["at"], endpoint)
+            self._wait_until_ready_to_migrate(step["at"], endpoint)
             task = tasks.find_active_import(self.nodes.client(endpoint))
             # A slot that is part of a running atomic migration cannot be marked.
             slots = [slot for slot in redis_slots.expand_ranges(step["slots"]) if not task or slot not in task.slots]
@@ -98,7 +98,7 @@ class Run:
             time.sleep(0.1)
 
     def _find_unconnected_pair(self, endpoints):
-        """Return (host, other host, its bus port) for two nodes that are not connected yet, or None."""
+        """Find two cluster nodes that are not connected yet. Return (host, other host, its bus port), or None."""
         for endpoint in endpoints:
             knows = self.nodes.view(endpoint).get("knows", {})
             for other in endpoints:
@@ -156,14 +156,16 @@ class Run:
 
     # -- Slots
 
-    def _wait_serving(self, source, target):
-        """Wait until both nodes accept writes and know the source's slots, which takes a new node a few seconds.
+    def _wait_until_ready_to_migrate(self, source, target):
+        """Wait until both nodes of a migration accept writes and know which slots the source owns.
+
+        That takes a new node a few seconds.
 
         A node ignores ownership updates for a slot that it imports, so a slot marked too early stays unassigned there.
         """
         until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
         for endpoint in (source, target):
-            while not _is_ready(self.nodes.view(endpoint), self.ids[source]):
+            while not _is_ready_to_migrate(self.nodes.view(endpoint), self.ids[source]):
                 if time.monotonic() > until:
                     raise TimeoutError(
                         f"[CLUSTER_STATE_FAIL] {self.nodes.hosts[endpoint]} still reports cluster_state:fail or an "
@@ -181,7 +183,7 @@ class Run:
         return self.nodes.client(endpoint).info("stats")["evicted_keys"]
 
     def move(self, step):
-        self._wait_serving(step["at"], step["to"])
+        self._wait_until_ready_to_migrate(step["at"], step["to"])
         if tasks.wait_for_import(self.nodes.client(step["to"])):
             # An earlier run's migration has just finished, so the plan is out of date.
             return False
@@ -203,15 +205,15 @@ class Run:
                     return False
                 del slots[: len(chunk)]
         except redis_server.RedisError:
-            self._mark_new_primary(step, slots[-1])
+            self._mark_import_on_new_primary(step, slots[-1])
             raise
         finally:
             self._notes += mover.notes
             mover.close()
         return True
 
-    def _mark_new_primary(self, step, slot):
-        """If the target has failed over, mark a slot on its new primary, so that the migration is resumed there."""
+    def _mark_import_on_new_primary(self, step, slot):
+        """If the migration target has failed over, mark a slot as importing on its new primary to resume there."""
         if not self._marks:
             return
         # Let the failover that interrupted the migration finish.
@@ -223,7 +225,7 @@ class Run:
                 self.nodes.command(endpoint, "CLUSTER", "SETSLOT", slot, "IMPORTING", self.ids[step["at"]])
 
     def take_back(self, step):
-        """Move keys from a node that does not own their slots to the owner."""
+        """Move stray keys from a node that does not own their slots to the node that does."""
         mover = SlotMigrator(self.nodes, step["at"], step["to"], self.ids)
         try:
             for slot in redis_slots.expand_ranges(step["slots"]):
@@ -244,7 +246,7 @@ class Run:
     # -- Removing nodes
 
     def forget(self, step):
-        """Send CLUSTER FORGET to all members. This must finish within the one-minute ban."""
+        """Remove a node by sending CLUSTER FORGET to all members. This must finish within Redis' one-minute ban."""
         for endpoint in self.ids:
             if endpoint == step["at"] and self.ids[endpoint] == step["id"]:
                 continue
@@ -255,7 +257,7 @@ class Run:
                     raise
 
 
-def _is_ready(view, source_id: str) -> bool:
+def _is_ready_to_migrate(view, source_id: str) -> bool:
     source = view.get("knows", {}).get(source_id, {})
     # A source that has become a replica makes the move fail, which causes a new plan.
     return bool(view.get("ok") and (source.get("slots") or source.get("of")))

@@ -37,13 +37,13 @@ class AtomicMigrator(SlotMigrator):
         self._hosts = nodes.hosts[source], nodes.hosts[target]
 
     def move(self, slots: list[int]) -> None:
-        """Migrate slots, and adjust `chunk` to the measured speed."""
+        """Migrate slots to the target node, and adjust the batch size (`chunk`) to the measured speed."""
         marks = _read_open_slots(self.target)
         if _read_open_slots(self.source) or any(mark["state"] != "importing" for mark in marks):
             # Another migration has open slots here, which prevents an atomic migration.
             super().move(slots)
             return
-        partial = self._find_partial_slots(slots)
+        partial = self._find_partly_migrated_slots(slots)
         if partial:
             super().move(partial)
         remaining = [slot for slot in slots if slot not in partial]
@@ -59,7 +59,7 @@ class AtomicMigrator(SlotMigrator):
             raise
         self.chunk = max(1, int(len(remaining) * min(4.0, TARGET_TASK_SECONDS / (time.monotonic() - began))))
 
-    def _find_partial_slots(self, slots: list[int]) -> list[int]:
+    def _find_partly_migrated_slots(self, slots: list[int]) -> list[int]:
         """Return the slots in which the target already has keys. An import task would delete those keys.
 
         The target counts them only while the slot is importing, and a failover clears that state.

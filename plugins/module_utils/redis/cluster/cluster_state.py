@@ -44,7 +44,10 @@ class Topology(typing.NamedTuple):
         return [each for each, primary in self.of.items() if primary == name and each not in self.unreachable]
 
     def simulate_failover(self, successor: str, name: str) -> None:
-        """Simulate a failover from the primary `name`. It and its other replicas then replicate the successor."""
+        """Update this topology as if the replica `successor` had taken over from the primary `name`.
+
+        The old primary and its other replicas then replicate the successor.
+        """
         for slot in self.served(name):
             self.owner[slot] = successor
         self.of.update(dict.fromkeys([name, *self.replicas(name)], successor))
@@ -71,12 +74,12 @@ def list_own_slots(view: NodeView) -> list[int]:
 
 
 def select_serving_views(have: Have) -> dict[str, NodeView]:
-    """Return the views of the responding primaries that have slots, by endpoint."""
+    """Return the cluster view of each reachable primary that owns slots, keyed by endpoint."""
     return {endpoint: view for endpoint, view in select_reachable(have).items() if view["knows"][view["id"]]["slots"]}
 
 
 def get_shard_view(have: Have, endpoint: str) -> NodeView:
-    """Return the view of a node's primary, or the node's own view if it has no responding primary."""
+    """Return the cluster view reported by a node's primary, or by the node itself if it has no reachable primary."""
     view = have["nodes"][endpoint]
     primary = view["knows"][view["id"]]["of"] if view["answers"] else ""
     return next((each for each in select_reachable(have).values() if each["id"] == primary), view)
@@ -106,7 +109,7 @@ def list_unassigned_slots(have: Have) -> list[int]:
 
 
 def build_topology(want: Want, have: Have, check_joining=True) -> Topology:
-    """Return the topology that the views describe together.
+    """Merge the CLUSTER NODES views of all nodes into one Topology of members, slot owners and replicas.
 
     With `check_joining`, raises Refused if a node belongs to another cluster or would lose keys by joining.
     """
@@ -142,14 +145,14 @@ def build_topology(want: Want, have: Have, check_joining=True) -> Topology:
         owner,
         of,
         gone,
-        _find_unjoined(views, members),
+        _find_unjoined_nodes(views, members),
         unknown,
         gone | replaced | ({*ids.values()} - {*reachable}),
     )
 
 
 def find_unknown_nodes(want: Want, have: Have) -> list[UnknownNode]:
-    """Return the members that are not in the inventory and that the plan leaves alone. Never raises Refused."""
+    """Return the cluster members that are not in the inventory. The plan does not change them. Never raises Refused."""
     views = select_reachable(have)
     expected = {each["endpoint"] for each in [*want["nodes"], *want["leaving"]]}
     known = redis_members.merge_node_tables(views[endpoint] for endpoint in redis_members.find_members(views))
@@ -173,8 +176,11 @@ def is_addressless(endpoint: str) -> bool:
     return endpoint.endswith(" 0")
 
 
-def _find_unjoined(views: dict[str, NodeView], members: list[str]) -> list[str]:
-    """Return the nodes that need CLUSTER MEET: a member lacks them or has their old address, or they lack a member."""
+def _find_unjoined_nodes(views: dict[str, NodeView], members: list[str]) -> list[str]:
+    """Return the endpoints of the nodes that need CLUSTER MEET to join the cluster.
+
+    A node needs it if a member does not know the node or has its old address, or if the node does not know a member.
+    """
     member_ids = {views[endpoint]["id"] for endpoint in members}
     return [
         endpoint
@@ -186,7 +192,10 @@ def _find_unjoined(views: dict[str, NodeView], members: list[str]) -> list[str]:
 
 
 def _has_old_address(known: NodeEntry, endpoint: str) -> bool:
-    """Whether a link is down because it uses another IP address. Nodes do not report host names."""
+    """Whether a CLUSTER NODES entry is disconnected and lists another IP address than the node's `endpoint`.
+
+    Nodes do not report host names, so only IP addresses are compared.
+    """
     address = endpoint.rpartition(" ")[0]
     is_ip = re.fullmatch(r"[\d.]+|.*:.*", address)
     return bool(is_ip) and not known["linked"] and known["endpoint"].rpartition(" ")[0] != address

@@ -43,7 +43,7 @@ class NodeEntry(typing.TypedDict):
 
 
 class OpenSlot(typing.TypedDict):
-    """A slot in the `state` importing or migrating. `node` is the ID of the other node."""
+    """A hash slot that is being migrated. `state` is importing or migrating, and `node` is the other node's ID."""
 
     slot: int
     state: str
@@ -90,7 +90,7 @@ class NodeView(_Answers, total=False):
 
 
 class Have(typing.TypedDict):
-    """The views of all nodes, by endpoint."""
+    """The observed state of a cluster: the view that each node reports, keyed by endpoint."""
 
     nodes: dict[str, NodeView]
 
@@ -100,7 +100,10 @@ class _Do(typing.TypedDict):
 
 
 class Step(_Do, total=False):
-    """`at` is the endpoint that receives the command. `to` is the target of a transfer, and `of` is a primary."""
+    """One planned change to a Redis Cluster.
+
+    `at` is the endpoint that receives the command. `to` is the target of a transfer, and `of` is a primary.
+    """
 
     at: str
     to: str

@@ -42,7 +42,10 @@ def find_primary(have: Have, replica: str, hosts) -> str:
 
 
 def plan_takeover(have: Have, replica: str, primary: str) -> list[dict]:
-    """Return the step that replaces `primary`, the result of find_primary(). `how` is the CLUSTER FAILOVER option."""
+    """Return the step that promotes a replica in place of `primary`, or [] if the node is already a primary.
+
+    `primary` is the result of find_primary(). The step's `how` is the CLUSTER FAILOVER option.
+    """
     view = have["nodes"][replica]
     responds = view["knows"][view["id"]]["of"] in {each["id"] for each in select_reachable(have).values()}
     return (
@@ -114,7 +117,7 @@ def promote_replica(nodes: Nodes, replica: str, primary: str, how="") -> None:
 
 
 def fail_over_to_best_replica(deployment, passwords) -> None:
-    """Fail over from the deployment's instance `me` to its most up-to-date replica. Raises Failed."""
+    """Fail over from the local primary (`deployment["me"]`) to its most up-to-date replica. Raises Failed."""
     nodes = Nodes(deployment["nodes"], passwords)
     views = {endpoint: view for endpoint, view in nodes.observe()["nodes"].items() if view["answers"]}
     me = deployment["me"]

@@ -11,8 +11,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
 
 
-def _find_successors(want: Want, now: Topology) -> dict[str, list[str]]:
-    """Return {ID: IDs of its usable replicas} for primaries that are gone and still own slots."""
+def _find_replicas_of_lost_primaries(want: Want, now: Topology) -> dict[str, list[str]]:
+    """Map each lost primary that still owns slots to the replicas that could replace it, all as node IDs."""
     declared = {now.ids.get(each["endpoint"]) for each in want["nodes"]}
     return {
         name: [each for each, of in now.of.items() if of == name and (each in declared or each not in now.unreachable)]
@@ -22,19 +22,19 @@ def _find_successors(want: Want, now: Topology) -> dict[str, list[str]]:
 
 
 def plan_lost_shards(want: Want, now: Topology) -> list[Step]:
-    """Return the steps that forget primaries which are gone and have no replica. They require confirmation."""
+    """Return the CLUSTER FORGET steps for lost primaries that have no replica. The operator must confirm them."""
     return [
         {
             **_build_step(name, now.endpoints.get(name) or now.unknown_nodes[name]),
             "slots": redis_slots.to_ranges(now.served(name)),
         }
-        for name, successors in _find_successors(want, now).items()
+        for name, successors in _find_replicas_of_lost_primaries(want, now).items()
         if not successors
     ]
 
 
 def without_nodes(have: Have, ids: list[str]) -> Have:
-    """Return the views as they will be after CLUSTER FORGET of these nodes."""
+    """Return a copy of the observed cluster state as it will be after CLUSTER FORGET of the nodes in `ids`."""
     views = {endpoint: view.copy() for endpoint, view in have["nodes"].items()}
     for view in views.values():
         if view["answers"]:
@@ -45,10 +45,10 @@ def without_nodes(have: Have, ids: list[str]) -> Have:
 
 
 def require_completed_failover(want: Want, now: Topology) -> None:
-    """Raise Refused while the replica of a departing primary has not taken over."""
+    """Raise Refused if a lost primary that is to be removed still owns slots because no replica has taken over yet."""
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
-    departing = _find_departed(want, now)
-    for name, successors in _find_successors(want, now).items():
+    departing = _find_nodes_to_forget(want, now)
+    for name, successors in _find_replicas_of_lost_primaries(want, now).items():
         if successors and name in departing:
             host = (
                 hosts[departing[name]]
@@ -69,18 +69,21 @@ def _build_step(name: str, endpoint: str) -> Step:
 
 
 def plan_forget(want: Want, now: Topology) -> list[Step]:
-    """Return the steps that forget permanently removed nodes."""
+    """Return the CLUSTER FORGET steps for nodes that were permanently removed."""
     followed = {now.of[name] for name in now.ids.values() if name not in now.unreachable and now.of.get(name)}
     return [
         _build_step(name, endpoint)
-        for name, endpoint in _find_departed(want, now).items()
+        for name, endpoint in _find_nodes_to_forget(want, now).items()
         # A replica cannot forget its own primary. Such a replica is also leaving, and is removed first.
         if name not in followed
     ]
 
 
-def _find_departed(want: Want, now: Topology) -> dict[str, str]:
-    """Return {node ID: endpoint} for stopped nodes that are leaving, and for the previous IDs of rebuilt nodes."""
+def _find_nodes_to_forget(want: Want, now: Topology) -> dict[str, str]:
+    """Return the nodes to forget: stopped nodes that are being removed, and the old IDs of rebuilt nodes.
+
+    The result is {node ID: endpoint}.
+    """
     leaving = {now.ids[each["endpoint"]]: each["endpoint"] for each in want["leaving"] if each["endpoint"] in now.ids}
     return {
         **{name: endpoint for name, endpoint in leaving.items() if name in now.of and name in now.unreachable},

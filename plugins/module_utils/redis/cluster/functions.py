@@ -17,13 +17,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 
 
 def read_libraries(client) -> dict[str, str]:
-    """Return {library name: source code}."""
+    """Return the source code of each function library on a server, keyed by library name."""
     libraries = map(parse_pairs, client.execute_command("FUNCTION", "LIST", "WITHCODE"))
     return {each["library_name"]: each["library_code"] for each in libraries}
 
 
 def read_digests(client, info) -> dict[str, str] | None:
-    """Return a primary's {library name: digest}, or None if the server has libraries and refuses to list them."""
+    """Return a hash of each function library on a primary, by name; None if the server refuses to list them."""
     if info["role"] != "master" or not info.get("number_of_libraries"):
         return {}
     try:
@@ -37,7 +37,7 @@ def read_digests(client, info) -> dict[str, str] | None:
 
 
 def add_copy_steps(steps: list[Step], have: Have) -> list[Step]:
-    """Return the steps, with a copy step before each one that gives slots to a node that lacks libraries."""
+    """Return the plan with steps that copy missing function libraries to each node before it receives slots."""
     loaded = {endpoint: dict(get_shard_view(have, endpoint).get("libraries") or {}) for endpoint in have["nodes"]}
     result: list[Step] = []
 

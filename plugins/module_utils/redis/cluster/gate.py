@@ -1,4 +1,4 @@
-"""The health gate of a Redis Cluster: all slots are served, all primaries have replicas, and no slot is migrating."""
+"""Check the health of a Redis Cluster: all slots are served, all primaries have replicas, and no slot is migrating."""
 
 from __future__ import annotations
 

@@ -20,13 +20,16 @@ CAPACITY_TOLERANCE = 0.05
 
 
 def guard(steps: list[Step], want: Want, have: Have, confirm: typing.Iterable[str] = ()) -> list[Risk]:
-    """Run safety.guard(). Each step is assessed with all moves of the plan, because their memory adds up."""
+    """Check the planned cluster changes for data loss with safety.guard(), and return the confirmed risks.
+
+    Each step is assessed with all slot migrations of the plan, because their memory adds up.
+    """
     moves = [step for step in steps if step["do"] == "move"]
     return safety.guard([{**step, "moves": moves} for step in steps], STEP_HAZARDS, {**want, "confirm": confirm}, have)
 
 
 def is_too_small(replica: NodeView, primary: NodeView) -> bool:
-    """Whether a replica exceeds a maxmemory that is lower than its primary's. The limit applies from its promotion."""
+    """Whether a replica would exceed its maxmemory once promoted, because that limit is lower than its primary's."""
     limit = replica.get("maxmemory", 0)
     is_lower = 0 < limit < (primary.get("maxmemory") or float("inf"))
     return is_lower and replica["memory"] + replica.get("overhead", 0) > limit
@@ -37,8 +40,8 @@ def _get_host(want: Want, endpoint: str) -> str:
     return hosts.get(endpoint, endpoint)
 
 
-def _estimate_bytes(move: Step, have: Have) -> float:
-    """Estimate the memory of the moved keys from their number or, if they were not counted, from the slot count."""
+def _estimate_migrated_bytes(move: Step, have: Have) -> float:
+    """Estimate the bytes that a slot migration moves, from the key count or, if that is unknown, the slot count."""
     source, slots = get_shard_view(have, move["at"]), redis_slots.expand_ranges(move["slots"])
     if "slot_keys" in source:
         share = sum(source["slot_keys"].get(slot, 0) for slot in slots) / max(1, source["keys"])
@@ -54,7 +57,7 @@ def _count_slots(moves: list[Step]) -> int:
 def _assess_memory(step: Step, want: Want, have: Have) -> Risks:
     target, source = have["nodes"][step["to"]], get_shard_view(have, step["at"])
     incoming = [move for move in step["moves"] if move["to"] == step["to"]]
-    added = sum(_estimate_bytes(move, have) for move in incoming)
+    added = sum(_estimate_migrated_bytes(move, have) for move in incoming)
     # A replica keeps its keys only if it takes over from a primary that leaves. Otherwise it is reset first.
     shard = get_shard_view(have, step["to"])
     keeps_keys = shard is target or any(have["nodes"].get(each["endpoint"]) is shard for each in want["leaving"])
@@ -98,7 +101,7 @@ def _assess_move(step: Step, want: Want, have: Have) -> Risks:
         )
 
 
-def _assess_copy(step: Step, want: Want, _have: Have) -> Risks:
+def _assess_function_copy(step: Step, want: Want, _have: Have) -> Risks:
     if step["conflicts"]:
         yield Risk(
             f"[CLUSTER_FUNCTION_CONFLICT] The function libraries {', '.join(step['conflicts'])} differ between the "
@@ -162,7 +165,7 @@ STEP_HAZARDS = {
         Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY,
         safeguard="Only a replica is reset, and only while its primary and all other declared nodes respond.",
     ),
-    "copy functions": Hazard(Effect.DESTROYS_DATA, _assess_copy),
+    "copy functions": Hazard(Effect.DESTROYS_DATA, _assess_function_copy),
     "move": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_move),
     "take back": Hazard(Effect.DESTROYS_DATA, safeguard="A conflicting value is saved to a file before it is deleted."),
     "close": HARMLESS,

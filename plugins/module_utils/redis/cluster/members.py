@@ -15,7 +15,7 @@ JOINING_FLAGS = ("handshake",)
 
 
 def find_members(views: dict[str, NodeView]) -> list[str]:
-    """Return the endpoints of the current members: nodes that know, and are known by, at least half of the cluster.
+    """Return the endpoints of the cluster's members: nodes that know, and are known by, at least half of the nodes.
 
     Both directions matter. A forgotten node still knows the others, and a reset node is still known but knows no
     others.
@@ -39,7 +39,10 @@ def find_members(views: dict[str, NodeView]) -> list[str]:
 
 
 def merge_node_tables(views: typing.Iterable[NodeView]) -> dict[str, dict]:
-    """Return {node ID: {endpoint, of, lost, linked, epoch, serves}}, by majority of the views."""
+    """Merge the CLUSTER NODES tables of several nodes into one, resolving disagreements by majority.
+
+    The result is {node ID: {endpoint, of, lost, linked, epoch, serves}}.
+    """
     reported = collections.defaultdict(list)
     for view in views:
         for name, known in view["knows"].items():
@@ -101,7 +104,7 @@ def validate_joining(cluster: str, views: dict[str, NodeView], member_endpoints:
         was_member = any(views[each]["id"] in view["knows"] for each in member_endpoints)
         serves = bool(slots) and all(owner[slot] == view["id"] for slot in slots)
         is_uncontested = was_member or all(served[slot] is None for slot in slots)
-        if _has_own_keys(view) and not (is_uncontested and serves):
+        if _is_primary_with_keys(view) and not (is_uncontested and serves):
             raise LosesData(describe_joining_keys(hosts[endpoint], view["keys"], cluster))
         foreign = [
             each["endpoint"]
@@ -130,7 +133,7 @@ def _list_own_slots(view: NodeView) -> list[int]:
     return redis_slots.expand_ranges(view["knows"][view["id"]]["slots"])
 
 
-def _has_own_keys(view: NodeView) -> bool:
+def _is_primary_with_keys(view: NodeView) -> bool:
     """Whether a node is a primary with keys."""
     return bool(view["keys"]) and not view["knows"][view["id"]]["of"]
 

@@ -118,13 +118,16 @@ class SlotMigrator:
 
     def _delete_duplicate(self, key):
         """Delete a key from the source if the target also has it."""
-        if not self._execute_asking(self.target, "EXISTS", key):
+        if not self._execute_after_asking(self.target, "EXISTS", key):
             return
         self._save_if_different(key, self.source)
-        self._execute_asking(self.source, "DEL", key)
+        self._execute_after_asking(self.source, "DEL", key)
 
     def _replace(self, keys):
-        """Migrate keys with REPLACE. The source owns the slot, so clients have seen its values."""
+        """Migrate keys that already exist on the target node, overwriting the target's values (MIGRATE REPLACE).
+
+        The source owns the slot, so clients have seen its values.
+        """
         for key in keys:
             if not self._exists_on_source(key):
                 continue
@@ -141,14 +144,17 @@ class SlotMigrator:
             return False
 
     def _save_if_different(self, key, losing_client):
-        """Save the value on `losing_client`, unless both nodes are known to have the same value."""
+        """Save a key's value on `losing_client` to the conflicts file, unless both nodes are known to hold the same."""
         one, other = (self._hash_value(each, key) for each in (self.source, self.target))
         if one != other or not one:
             self._save_value(losing_client, key)
 
     def _save_value(self, client, key):
-        """Save a value before it is discarded. A failover during a migration can leave a key on both nodes."""
-        value = self._execute_asking(client, "DUMP", key)
+        """Append a key's value to the conflicts file before the value is discarded.
+
+        A failover during a migration can leave a key on both nodes.
+        """
+        value = self._execute_after_asking(client, "DUMP", key)
         if value is None:
             return
         encoded = {
@@ -166,10 +172,10 @@ class SlotMigrator:
         )
 
     def _hash_value(self, client, key):
-        return redis_value.hash_value(lambda *words: self._execute_asking(client, *words), key)
+        return redis_value.hash_value(lambda *words: self._execute_after_asking(client, *words), key)
 
     @staticmethod
-    def _execute_asking(client, *words):
+    def _execute_after_asking(client, *words):
         """Run a command after ASKING, which an importing node requires and the slot's owner ignores."""
         client.execute_command("ASKING")
         return client.execute_command(*words)

@@ -19,7 +19,7 @@ class Move(typing.NamedTuple):
 
 
 def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], settled: set[int]) -> list[Step]:
-    """Return the migrations that fill new primaries and drain surplus ones, and update `now`.
+    """Return the slot migrations that fill new primaries and drain surplus ones. Updates the topology `now`.
 
     Otherwise the distribution is kept, because the operator may have balanced it by memory. An importing slot indicates
     an interrupted migration, which is completed. The slots in `settled` are already being migrated.
@@ -55,7 +55,7 @@ def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], se
 
 
 def divide_slots(weights: typing.Mapping[str, float]) -> dict[str, int]:
-    """Return {name: slot count}, dividing all slots in proportion to the weights."""
+    """Divide the 16384 hash slots among primaries in proportion to their weights. Return {name: slot count}."""
     total = sum(weights.values())
     exact = {name: redis_slots.COUNT * weight / total for name, weight in weights.items()}
     found = {name: int(share) for name, share in exact.items()}
@@ -66,7 +66,7 @@ def divide_slots(weights: typing.Mapping[str, float]) -> dict[str, int]:
 
 
 def compute_moves(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, float], weigh=None) -> list[Move]:
-    """Return the moves that bring each primary to its `wanted` weight. A primary not in `wanted` is drained.
+    """Return the slot moves that give each primary its `wanted` share. A primary not in `wanted` loses all slots.
 
     Slots go from the largest surplus to the largest deficit. `weigh(slot)` returns a slot's weight, by default 1.
     """
@@ -105,7 +105,7 @@ def _make_contiguous(moves: list[Move]) -> list[Move]:
 
 
 def is_unbalanced(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, int]) -> bool:
-    """Whether a primary is below its share by more than TOLERANCE, or has slots and should have none."""
+    """Whether any primary has too few slots (by more than TOLERANCE), or has slots although it should have none."""
     return any(want - len(owned.get(name, [])) > want * TOLERANCE for name, want in wanted.items()) or any(
         each and not wanted.get(name) for name, each in owned.items()
     )

@@ -66,7 +66,7 @@ def parse_shard(text: str) -> Shard:
 
 
 class SlotOwnership(typing.NamedTuple):
-    """A node's `own` slots, those of them that are migrating (`giving`), and the importing slots (`getting`)."""
+    """The slots that a node owns (`own`), is migrating away (`giving`) and is importing (`getting`)."""
 
     own: frozenset[int]
     giving: frozenset[int]

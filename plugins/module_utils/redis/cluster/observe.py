@@ -95,11 +95,11 @@ class Nodes:
         """Query all nodes in parallel."""
         with ThreadPoolExecutor(max_workers=16) as pool:
             have: Have = {"nodes": dict(zip(self.hosts, pool.map(self.view, self.hosts)))}
-        self._count_unsettled_keys(have)
+        self._count_keys_in_open_slots(have)
         return have
 
     def add_migration_details(self, have: Have) -> None:
-        """Add the ACL users and the key count of each slot, which the guard needs before slots move."""
+        """Add each node's ACL users and per-slot key counts to `have`, for the safety check before a slot migration."""
         for endpoint, each in select_reachable(have).items():
             client, slots = self.client(endpoint), list_own_slots(each)
             users = redis_users.read_users(client)
@@ -111,8 +111,8 @@ class Nodes:
             counts = client.many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
             each["slot_keys"] = dict(zip(slots, map(int, counts)))
 
-    def _count_unsettled_keys(self, have: Have):
-        """Set each view's `held` to its key counts in open and unassigned slots."""
+    def _count_keys_in_open_slots(self, have: Have):
+        """Count each node's keys in migrating, importing and unassigned slots, and store the counts in `held`."""
         views = {endpoint: each for endpoint, each in have["nodes"].items() if each["answers"]}
         missing = list_unassigned_slots(have)
         # If no slot is assigned, the cluster is new and has no keys.
@@ -130,7 +130,7 @@ class Nodes:
 
 
 def predict_started_nodes(have: Have) -> Have:
-    """Return the views as they will be once the run has started the nodes that are not members yet."""
+    """Return the cluster state expected after the playbook has started the stopped nodes that are not members yet."""
     known = {each["endpoint"] for view in have["nodes"].values() for each in view.get("knows", {}).values()}
     views = dict(have["nodes"])
     for endpoint, each in have["nodes"].items():
@@ -142,7 +142,7 @@ def predict_started_nodes(have: Have) -> Have:
 
 
 def predict_configured_nodes(want: Want, have: Have) -> Have:
-    """Return the views as they will be once the run has started new nodes and applied the declared maxmemory."""
+    """Return the cluster state expected after the playbook has started new nodes and applied their maxmemory."""
     views = {endpoint: each.copy() for endpoint, each in predict_started_nodes(have)["nodes"].items()}
     for member in want["nodes"]:
         if "maxmemory" in member:
@@ -151,7 +151,7 @@ def predict_configured_nodes(want: Want, have: Have) -> Have:
 
 
 def build_empty_view(endpoint: str) -> NodeView:
-    """Return the view of a newly started, empty node. Its endpoint stands in for the unknown ID."""
+    """Return the cluster view that a newly started, empty node would report. Its endpoint serves as its node ID."""
     entry: NodeEntry = {"endpoint": endpoint, "flags": ["master"], "of": "", "epoch": 0, "linked": True, "slots": []}
     return {
         "answers": True,

@@ -12,7 +12,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 
 
 def plan_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> list[Step]:
-    """Return the steps that complete each migration if its target is a chosen primary, or else roll it back."""
+    """Return the steps that complete or roll back each interrupted slot migration.
+
+    A migration is completed if its target is one of the `chosen` primaries.
+    """
     # Replicas only mirror their primaries.
     views = {view["id"]: view for view in select_reachable(have).values() if not now.of.get(view["id"])}
     marked = {mark["slot"] for view in views.values() for mark in view["open"]}
@@ -29,7 +32,9 @@ def plan_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> li
                 # is closed.
                 found.setdefault((0, "close", name, owner), []).append(slot)
         # If rebalancing is disabled, roll the migration back.
-        target = _find_target(slot, owner, views, chosen) if want["rebalance"] or owner not in chosen else None
+        target = (
+            _find_migration_target(slot, owner, views, chosen) if want["rebalance"] or owner not in chosen else None
+        )
         closed = {owner, target} if target else set()
         for name, view in views.items():
             if view.get("held", {}).get(slot) and name not in (owner, target):
@@ -49,8 +54,8 @@ def plan_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> li
     ]
 
 
-def _find_target(slot: int, owner: str, views: dict[str, NodeView], chosen: list[str]) -> str | None:
-    """Return the ID of the chosen primary to which the slot was being migrated, or None.
+def _find_migration_target(slot: int, owner: str, views: dict[str, NodeView], chosen: list[str]) -> str | None:
+    """Return the ID of the primary in `chosen` to which a slot was being migrated, or None.
 
     Prefer the node on which both sides agree, then the importing node with the most keys, then the owner's target.
     """

@@ -11,12 +11,15 @@ SAME_MACHINE_COST, SAME_ZONE_COST, EXTRA_REPLICA_COST, CHANGE_COST = 100000, 100
 
 
 def count_primaries(nodes, replicas: int) -> int:
-    """Return the number of primaries for a number of nodes and of replicas per primary."""
+    """Return how many primaries a cluster of `nodes` nodes has if each primary needs `replicas` replicas."""
     return nodes // (replicas + 1)
 
 
 def select_primaries(nodes: list[Member], wanted: int, present: typing.Sequence[str] = ()) -> list[str]:
-    """Return the endpoints of `wanted` primaries. Keep the `present` ones; spread others over machines, then zones."""
+    """Choose `wanted` nodes as primaries, spread over machines and then zones, and return their endpoints.
+
+    The current primaries, `present`, are kept.
+    """
     chosen = [each for each in nodes if each["endpoint"] in present][:wanted]
     while len(chosen) < min(wanted, len(nodes)):
         left = [each for each in nodes if each not in chosen]
@@ -36,7 +39,9 @@ def _count_colocated(node, others, domain):
 def assign_replicas(
     nodes: list[Member], of: typing.Sequence[str], wanted: int, present: typing.Mapping[str, str]
 ) -> dict[str, str]:
-    """Return {replica endpoint: primary endpoint} for all nodes except the primaries, which are listed in `of`.
+    """Assign each node that is not a primary to a primary, and return {replica endpoint: primary endpoint}.
+
+    `of` lists the primaries.
 
     The assignment has the lowest cost: each primary gets `wanted` replicas outside its failure domain, and as many
     replicas as possible keep their `present` primary.
@@ -49,7 +54,7 @@ def assign_replicas(
     positions = [(endpoint, number >= wanted) for number in range(wanted + spare) for endpoint in of]
     costs = [
         [
-            _compute_cost(each, by_endpoint[endpoint])
+            _compute_placement_cost(each, by_endpoint[endpoint])
             + EXTRA_REPLICA_COST * is_extra
             + CHANGE_COST * (present.get(each["endpoint"]) != endpoint)
             for endpoint, is_extra in positions
@@ -61,7 +66,7 @@ def assign_replicas(
     return {each["endpoint"]: positions[position][0] for each, position in zip(free, _solve_assignment(costs))}
 
 
-def _compute_cost(replica: Member, primary: Member) -> int:
+def _compute_placement_cost(replica: Member, primary: Member) -> int:
     if replica["machine"] == primary["machine"]:
         return SAME_MACHINE_COST
     return SAME_ZONE_COST if replica["zone"] and replica["zone"] == primary["zone"] else 0
@@ -81,7 +86,10 @@ def find_colocated(nodes: list[Member], assignment: typing.Mapping[str, str], do
 
 
 def _solve_assignment(costs: list[list[int]]) -> list[int]:
-    """Return a distinct column for each row at minimum total cost (Hungarian method, shortest augmenting paths)."""
+    """Solve the assignment problem: return a distinct column for each row of `costs`, at minimum total cost.
+
+    This is the Hungarian method with shortest augmenting paths.
+    """
     rows, columns = len(costs), len(costs[0])
     row_potential, column_potential = [0.0] * (rows + 1), [0.0] * (columns + 1)
     assigned_row, previous = [0] * (columns + 1), [0] * (columns + 1)

@@ -37,7 +37,7 @@ class NodesUnreachable(Refused):
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps in order, or [] if the cluster matches the inventory. Raises Refused."""
+    """Return the ordered steps that make the cluster match the inventory, or [] if it does. Raises Refused."""
     lost = forget.plan_lost_shards(want, build_topology(want, have, check_joining=False))
     if lost:
         _require_reachable(want, have, "changed")
@@ -59,7 +59,7 @@ def _plan_topology(want: Want, have: Have) -> list[Step]:
             return _plan_meet(have, now)
         raise
     # Ignore nodes that have left the cluster but are still running.
-    have = {"nodes": {each: view for each, view in have["nodes"].items() if not _has_left(now, each, view)}}
+    have = {"nodes": {each: view for each, view in have["nodes"].items() if not _has_left_cluster(now, each, view)}}
     nodes = _list_managed_nodes(want, now)
     chosen = _select_primaries(want, have, now, nodes)
     steps = _plan_slot_assignment(have, now, chosen)
@@ -78,7 +78,7 @@ def _plan_topology(want: Want, have: Have) -> list[Step]:
     return steps
 
 
-def _has_left(now: Topology, endpoint: str, view: NodeView) -> bool:
+def _has_left_cluster(now: Topology, endpoint: str, view: NodeView) -> bool:
     return view["answers"] and (now.ids.get(endpoint) != view["id"] or view["id"] in now.unreachable)
 
 
@@ -96,7 +96,7 @@ def _require_reachable(want: Want, have: Have, action):
 
 
 def _list_managed_nodes(want: Want, now: Topology) -> list[Member]:
-    """Return the declared nodes, except replicas of a primary that is not in the inventory."""
+    """Return the inventory's nodes, except replicas of a primary that is not in the inventory."""
     serving = {*now.owner}
     unmanaged = {name for name, of in now.of.items() if of in now.unknown_nodes and of in serving}
     return [
@@ -134,7 +134,7 @@ def _select_primaries(want: Want, have: Have, now: Topology, nodes: list[Member]
 
 
 def _find_successor(have: Have, now: Topology, name: str, among: list[str]) -> str | None:
-    """Return the ID of the primary's connected replica with the highest offset, limited to `among`, or None."""
+    """Return the ID of the most up-to-date connected replica of the primary `name`, chosen from `among`, or None."""
     views = {view["id"]: view for view in select_reachable(have).values()}
     candidates = [each for each in now.replicas(name) if each in among and each in views and views[each]["linked"]]
     return max(candidates, key=lambda each: views[each].get("offset", 0), default=None)
@@ -179,7 +179,7 @@ def _plan_slot_assignment(have: Have, now: Topology, chosen: list[str]) -> list[
 
 
 def _plan_meet(have: Have, now: Topology) -> list[Step]:
-    """Return the step that joins nodes which the members do not know yet."""
+    """Return the CLUSTER MEET step for the nodes that have not joined the cluster yet, or []."""
     if not now.apart:
         return []
     seeds = [endpoint for endpoint in select_reachable(have) if endpoint not in now.apart] or now.apart[:1]
@@ -189,7 +189,7 @@ def _plan_meet(have: Have, now: Topology) -> list[Step]:
 
 
 def _plan_promotions(have: Have, now: Topology, chosen: list[str]) -> list[Step]:
-    """Return the steps that turn the chosen replicas into primaries.
+    """Return the steps that promote the replicas which were selected (`chosen`) to be primaries.
 
     The replica of a leaving primary takes over by failover. Any other replica is reset and rejoins as an empty primary.
     """

@@ -20,7 +20,7 @@ MEBIBYTE = 1 << 20
 
 
 def map_served_slots(have: Have) -> dict[str, list[int]]:
-    """Return {endpoint: slots} for the primaries that own slots."""
+    """Return the hash slots that each primary owns, keyed by endpoint. Primaries without slots are omitted."""
     views = select_reachable(have)
     serving = compute_slot_owners(views.values())
     found = {
@@ -30,7 +30,10 @@ def map_served_slots(have: Have) -> dict[str, list[int]]:
 
 
 def measure_slot_weights(nodes: Nodes, have: Have, by: str) -> dict[int, float]:
-    """Return {slot: weight}. Memory is estimated from the slot's key count and the node's average key size."""
+    """Return each slot's weight for rebalancing: 1, its key count or its memory usage, as selected by `by`.
+
+    The result is {slot: weight}. Memory is estimated from the slot's key count and the node's average key size.
+    """
     found: dict[int, float] = {}
     for endpoint, slots in map_served_slots(have).items():
         if by == "slots":
@@ -44,7 +47,7 @@ def measure_slot_weights(nodes: Nodes, have: Have, by: str) -> dict[int, float]:
 
 
 def plan_rebalance(owned: typing.Mapping[str, list[int]], weight: typing.Mapping[int, float]) -> list[Step]:
-    """Return the migrations that equalize the primaries' weights, or [] if they are within TOLERANCE."""
+    """Return the slot migrations that equalize the load of the primaries, or [] if it is within TOLERANCE."""
     total = {endpoint: sum(weight[slot] for slot in slots) for endpoint, slots in owned.items()}
     share = sum(total.values()) / len(total)
     if max(total.values()) - share <= share * TOLERANCE:

@@ -23,7 +23,7 @@ def compute_key_slot(key: bytes) -> int:
 
 
 def expand_ranges(ranges: typing.Iterable[str]) -> list[int]:
-    """Return the slots in ranges such as "0-5460"."""
+    """Expand range strings such as "0-5460" into a list of slot numbers."""
     found: list[int] = []
     for text in ranges:
         first, _sep, last = str(text).partition("-")
@@ -32,7 +32,7 @@ def expand_ranges(ranges: typing.Iterable[str]) -> list[int]:
 
 
 def to_ranges(slots: typing.Iterable[int]) -> list[str]:
-    """Return sorted range strings, with consecutive slots merged."""
+    """Convert slot numbers to sorted range strings such as "0-5460", merging consecutive slots."""
     found: list[list[int]] = []
     for slot in sorted(set(slots)):
         if found and found[-1][1] == slot - 1:

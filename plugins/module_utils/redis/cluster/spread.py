@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 
 
 def plan_failovers(have: Have, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
-    """Return the failovers after which no machine hosts half of the primaries, as far as the replicas allow."""
+    """Return the failovers that spread the primaries so that no machine hosts half of them, where replicas allow."""
     machines = {now.ids[each["endpoint"]]: each["machine"] for each in nodes}
     linked = {view["id"] for view in select_reachable(have).values() if view["linked"]}
     primaries = [name for name in chosen if name in machines]

@@ -15,7 +15,7 @@ STATUS = ("CLUSTER", "MIGRATION", "STATUS", "ALL")
 
 
 class Task(typing.NamedTuple):
-    """A migration task. `state` is "none" until the task starts."""
+    """An atomic slot migration task, from CLUSTER MIGRATION STATUS. `state` is "none" until the task starts."""
 
     slots: list[int]
     source: str
@@ -24,12 +24,12 @@ class Task(typing.NamedTuple):
     error: str
 
     def is_active_import(self) -> bool:
-        """Whether this is an active import. The server retries a failed task automatically."""
+        """Whether this task is an unfinished slot import. A failed task counts, because the server retries it."""
         return self.is_import and self.state not in FINAL_STATES
 
 
 def parse_task(reply) -> Task | None:
-    """Return the latest task in a reply to STATUS, or None. A node runs one task at a time."""
+    """Return the latest task in a reply to CLUSTER MIGRATION STATUS, or None. A node runs one task at a time."""
     if not reply:
         return None
     found = connection.parse_pairs(reply[0])
@@ -53,7 +53,7 @@ def find_active_import(client) -> Task | None:
 
 
 def list_open_slots(client) -> list[OpenSlot]:
-    """Represent an active import as an open slot: its last slot, in the importing state."""
+    """Return the last slot of the node's running atomic import as an importing slot, or [] if there is no import."""
     found = find_active_import(client)
     return [OpenSlot(slot=found.slots[-1], state="importing", node=found.source)] if found else []
 
@@ -65,7 +65,7 @@ def cancel(client) -> None:
 
 
 def check_deadline(task: Task, began: float) -> None:
-    """Raise TimeoutError if the wait for a task, which started at the monotonic time `began`, has lasted too long."""
+    """Raise TimeoutError if a slot migration task is still unfinished TIMEOUT_SECONDS after `began` (monotonic)."""
     if time.monotonic() > began + TIMEOUT_SECONDS:
         raise TimeoutError(
             "[CLUSTER_MIGRATION_TIMEOUT] the migration of "
@@ -75,7 +75,7 @@ def check_deadline(task: Task, began: float) -> None:
 
 
 def wait_for_import(client) -> bool:
-    """Wait for an import that an interrupted run has started. Return whether there was one."""
+    """Wait for a slot import that an interrupted playbook run has started. Return whether there was one."""
     found, began = find_active_import(client), time.monotonic()
     while found and found.is_active_import() and found.state != "failed":
         check_deadline(found, began)

@@ -16,7 +16,9 @@ class DefaultUserInUse(Refused):
 
 
 def plan_tls_preparation(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps that precede a TLS change. Setting a certificate's path again makes the server reload it.
+    """Return the steps that precede a TLS change: reload certificates, and suspend Sentinel's reconfiguration.
+
+    Setting a certificate's path again makes the server reload it.
 
     Sentinels would revert a replica that switches to its primary's other port, so their reconfiguration is suspended.
     """
@@ -33,7 +35,7 @@ def plan_tls_preparation(want: Want, have: Have, running: Settings, drift) -> li
 
 
 def plan_access(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps that change the users of a running server.
+    """Return the steps that change the ACL users and passwords of a running server.
 
     A run that enables `default` again keeps the users that replaced it, because Sentinels, replicas and this connection
     still use them. The next run removes them.
@@ -62,7 +64,10 @@ def plan_default_password(want: Want, have: Have, running: Settings, drift) -> l
 
 
 def plan_default_user(want: Want, have: Have) -> list[Step]:
-    """Return the step that enables or disables `default`. It must follow the creation of the replacement users."""
+    """Return the step that enables or disables the ACL user `default`, or [].
+
+    The step must follow the creation of the users that replace `default`.
+    """
     if have["default_on"] == want["default_user"]:
         return []
     if have["by_default"]:
@@ -74,7 +79,7 @@ def plan_default_user(want: Want, have: Have) -> list[Step]:
 
 
 def plan_users(have: Have, running: Settings) -> list[Step]:
-    """Return the steps for the managed users, including the update of the ACL file if there is one."""
+    """Return the steps that create, update or remove the managed ACL users, and update the ACL file if there is one."""
     steps = redis_users.plan_changes(have["wanted"], running)
     if have["acl_file"] and running["aclfile"] != have["acl_file"]:
         return steps + plan_acl_file(have)

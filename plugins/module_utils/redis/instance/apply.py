@@ -44,7 +44,7 @@ STEP_FAILURES = (redis_server.RedisError, Failed, OSError, RuntimeError)
 
 
 def apply_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
-    """Apply the steps. Before and after a restart, wait until the whole deployment is in sync.
+    """Apply the planned changes to a Redis instance. Before and after a restart, wait until replication is in sync.
 
     `replan(want, link)` returns the new state and steps after a switchover. `link` holds the connection to the server.
     Raises RuntimeError.
@@ -68,7 +68,7 @@ def apply_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
 
 
 def apply(step: Step, want: Want, have: Have, link: Link):
-    """Apply one step."""
+    """Apply one planned change to a Redis instance, such as writing a file, CONFIG SET or a restart."""
     do = step["do"]
     if do == "kernel":
         kernel.apply(step["name"], step["want"])
@@ -140,7 +140,7 @@ def _switch_over(want: Want, have: Have):
 
 
 def _wait_for_preceding_replicas(deployment, primary, passwords):
-    """Wait briefly until the replicas that precede this one in the inventory have switched to the primary's new port.
+    """Wait briefly until the replicas listed earlier in the inventory have switched to the primary's new port.
 
     If all switched at once, the primary would have no replica and would reject writes (min-replicas-to-write).
     """
@@ -254,7 +254,7 @@ def _restart(step: Step, want: Want, have: Have, link: Link):
     if "nosave" in old.get("shutdown-on-sigterm", ""):
         link.client.execute_command("CONFIG", "SET", "shutdown-on-sigterm", "default")
 
-    def start_previous():
+    def start_with_previous_config():
         unit_start.run("start", unit, old["logfile"])
         addresses = old["bind"].split()[:1] + want["addresses"][:1]
         redis_server.wait_loaded(redis_server.connect(addresses, redis_server.list_ports(old), have["passwords"]))
@@ -268,12 +268,15 @@ def _restart(step: Step, want: Want, have: Have, link: Link):
         except systemd.Timeout:
             raise
         except (RuntimeError, ConnectionError) as error:
-            failure = rollback.roll_back(unit, previous, start_previous, error)
+            failure = rollback.roll_back(unit, previous, start_with_previous_config, error)
     raise failure
 
 
 def _restart_unit(unit, pid, log, stop_seconds):
-    """Use one systemd job, which survives an interrupted run, but separate deadlines for stopping and starting."""
+    """Restart a systemd unit, with separate timeouts for stopping and starting.
+
+    The restart is a single systemd job, which survives an interrupted run.
+    """
     try:
         unit_start.run("restart", unit, log, seconds=stop_seconds)
     except systemd.Timeout as error:

@@ -1,4 +1,4 @@
-"""Apply the precedence of settings on the host: the baseline, then included files, then the inventory.
+"""Apply the precedence of Redis settings: Cistern's defaults (the baseline), then included files, then the inventory.
 
 `baseline` contains the redis.conf lines of the baseline directives that the inventory does not set. `aliases` is
 {alias: directive}. Unreadable included files are skipped here and reported when the configuration is validated.
@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import include 
 
 
 def apply_includes(text: str, baseline: list[str], aliases) -> str:
-    """Return the configuration with the baseline directives that included files set commented out.
+    """Return redis.conf with Cistern's default (baseline) directives commented out where an included file sets them.
 
     The order of lines cannot express this, because save points accumulate.
     """
@@ -26,7 +26,10 @@ def apply_includes(text: str, baseline: list[str], aliases) -> str:
 
 
 def find_overrides(text: str, baseline: list[str], aliases) -> dict:
-    """Return {directive: effective value, or None if unset} where included files or a template replace the baseline."""
+    """Return the default (baseline) settings that included files or a custom template override.
+
+    The result is {directive: effective value, or None if unset}.
+    """
     effective = _parse((line for _path, _number, line in redis_include.locate_lines("", text)), aliases)
     values = {name: " ".join(rows[-1]) for name, rows in effective.items()}
     names = [name for name, rows in _parse(baseline, aliases).items() if effective.get(name) != rows]
@@ -39,7 +42,7 @@ def find_overrides(text: str, baseline: list[str], aliases) -> dict:
 
 
 def _parse(lines, aliases):
-    """Return {directive: the arguments of each of its lines}."""
+    """Group redis.conf lines by directive, and return {directive: [the arguments of each line]}."""
     found: dict = {}
     for name, arguments, _line in redis_conf.parse_directives("\n".join(lines)):
         found.setdefault(aliases.get(name, name), []).append(arguments or [])
@@ -59,7 +62,7 @@ def _list_save_points(rows):
 
 
 def _format_final_save_points(rows):
-    """Return lines that replace all earlier save points.
+    """Return the `save` lines for the end of redis.conf, which replace all earlier save points.
 
     After an include, Redis 7 keeps only the last save line. Redis 6 accepts only one save point per line.
     """

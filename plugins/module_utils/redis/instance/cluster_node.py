@@ -17,13 +17,16 @@ CONNECT_TIMEOUT_SECONDS = 2
 
 
 def build_report(want: Want, have: Have) -> dict:
-    """Return {node, confirm} for the controller, which plans with the views of all nodes; {} in other modes."""
+    """Return this node's cluster view and the operator's confirmations, for planning on the Ansible controller.
+
+    The result is {node, confirm}, or {} outside cluster mode.
+    """
     if not want["deployment"] or not modes.get_deployment_mode(want["deployment"]).has_slots:
         return {}
-    return {"node": have["node"] or _view_stopped(want, have), "confirm": want["confirm"]}
+    return {"node": have["node"] or _build_stopped_node_view(want, have), "confirm": want["confirm"]}
 
 
-def _view_stopped(want: Want, have: Have) -> NodeView:
+def _build_stopped_node_view(want: Want, have: Have) -> NodeView:
     conf = want["conf"]["content"]
     path = os.path.join(
         redis_conf.get_value(conf, "dir"), redis_conf.get_value(conf, "cluster-config-file", "nodes.conf")

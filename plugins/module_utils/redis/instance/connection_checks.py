@@ -21,7 +21,7 @@ ERRORS = (redis_server.RedisError, OSError)
 
 
 def list_instance_connections(want, have, hosts):
-    """Return the connections of the local services to this instance, and of this instance to its peers in `hosts`."""
+    """Return the connections to test: from local services to this instance, and from it to its peers in `hosts`."""
     deployment, running = want["deployment"], have["running"]
     # Before Redis 7.0, a port change needs a restart, which may still be pending.
     ports = redis_server.list_ports(running)
@@ -44,7 +44,7 @@ def list_instance_connections(want, have, hosts):
 
 
 def list_sentinel_connections(want, have):
-    """Return the connections of this Sentinel to the monitored instances and to the other Sentinels."""
+    """Return the connections to test: from this Sentinel to the monitored instances and to the other Sentinels."""
     connections = []
     own = have["own"].get("sentinel-user", "")
     for each in want["deployments"]:
@@ -58,7 +58,7 @@ def list_sentinel_connections(want, have):
 
 
 def _list_peers(deployment, kind, hosts):
-    """Return the other members that are in `hosts`. Members outside the run may be down."""
+    """Return the deployment's other instances or Sentinels that run on `hosts`. Those on other hosts may be down."""
     return [
         each
         for each in (deployment or {}).get(kind, [])
@@ -112,7 +112,7 @@ def verify_sentinel(want, observe):
     run.
     """
     verify_connections(list_sentinel_connections(want, observe()))
-    complete = [each["name"] for each in want["deployments"] if _is_fully_in_run(each, want["playing"])]
+    complete = [each["name"] for each in want["deployments"] if _are_all_members_in_play(each, want["playing"])]
     began = time.monotonic()
     while True:
         health = redis_health.check_sentinel(want, observe())
@@ -123,7 +123,7 @@ def verify_sentinel(want, observe):
         time.sleep(0.5)
 
 
-def _is_fully_in_run(deployment, playing):
+def _are_all_members_in_play(deployment, playing):
     return {member["host"] for kind in ("nodes", "sentinels") for member in deployment[kind]} <= set(playing)
 
 

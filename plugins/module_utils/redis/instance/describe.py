@@ -32,7 +32,7 @@ USER_MESSAGES = {
 
 
 def describe(step: Step) -> str:
-    """Return the message for a step, with secrets masked."""
+    """Return the operator message that describes a planned change to an instance, with secrets masked."""
     do = step["do"]
     if do == "set":
         pairs = [

@@ -37,7 +37,10 @@ FAILURES = (Refused, ConfigRejected, redis_server.WrongPassword, redis_server.Re
 
 
 def detect_instance_drift(want: Want) -> dict:
-    """Return {differs, notes, health, role, paths, wrong, ...}. Other planning errors are left to the phase `change`.
+    """Report whether a Redis instance differs from the inventory, with its health, role and configuration errors.
+
+    The result is {differs, notes, health, role, paths, wrong, ...}. Planning errors that are not in `wrong` are left to
+    the phase `change`.
 
     `paths` are the paths that the server writes. `wrong` lists the errors that must stop the run.
     """
@@ -48,7 +51,7 @@ def detect_instance_drift(want: Want) -> dict:
     try:
         have = observe(want, redis_server.Link())
         found |= replication_risks.describe_stopped(want, have)
-        steps = _plan_safely(want, have)
+        steps = _plan_and_check_data_safety(want, have)
         client_renewal = "" if have["unread"] else certificate.find_client_ca_change(want["certificate"])
         errors += check_tls_ports(want, have) + cluster_node.check_bus(want, have)
         errors += replication_risks.check_primary_is_visible(want, have)
@@ -81,12 +84,12 @@ def detect_instance_drift(want: Want) -> dict:
 
 
 def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
-    """Return the observed state and the plan. Raises LosesData if the plan has an unconfirmed risk."""
+    """Return an instance's state and its planned changes. Raises LosesData if a data loss risk is unconfirmed."""
     have = observe(want, link)
-    return have, _plan_safely(want, have)
+    return have, _plan_and_check_data_safety(want, have)
 
 
-def _plan_safely(want: Want, have: Have) -> list[Step]:
+def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
     known = get_immutable_directives(want["immutable"], have["running_version"] or have["version"])
     steps = plan({**want, "immutable": known}, have)
     have["confirmed"] = safety.guard(steps, STEP_HAZARDS, want, have)
@@ -100,6 +103,9 @@ def _get_managed_settings(want: Want, have: Have):
 
 
 def summarize_role(have: Have) -> dict[str, typing.Any]:
-    """Return {role, follows}, or {} without a replication state. `follows` is false for a disconnected replica."""
+    """Return the instance's replication role and whether its link is up, or {} if its state is unknown.
+
+    The result is {role, follows}. `follows` is false only for a disconnected replica.
+    """
     state = have["state"]
     return {"role": state["role"], "follows": state["role"] == "primary" or state["link"]} if state else {}

@@ -14,7 +14,7 @@ RECONNECT_TIMEOUT_SECONDS = 120
 
 
 def plan_reconnect(want: Want, have: Have) -> list[Step]:
-    """Return the step that reconnects a replica which its primary lists under another endpoint."""
+    """Return the step that reconnects a replica if its primary still lists its old address or port, otherwise []."""
     if not have["decision"]:
         return []
     state, seen, decision = have["state"], have["seen"], have["decision"]
@@ -22,12 +22,12 @@ def plan_reconnect(want: Want, have: Have) -> list[Step]:
         return []
     listed = {*seen["nodes"][decision.primary].get("replicas", [])}
     is_mislisted = state["link"] and want["deployment"]["me"] not in listed and listed - {*seen["nodes"]}
-    if not is_mislisted or _listens_after_restart(want["immutable"], have):
+    if not is_mislisted or _needs_restart_to_rebind(want["immutable"], have):
         return []
     return [{"do": "reconnect", "of": decision.primary}]
 
 
-def _listens_after_restart(immutable, have: Have) -> bool:
+def _needs_restart_to_rebind(immutable, have: Have) -> bool:
     running = have["running"] or have["wanted"]
     return any(running.get(name) != have["wanted"].get(name) for name in LISTENER_DIRECTIVES if name in immutable)
 
@@ -48,7 +48,10 @@ def reconnect(step: Step, want: Want, have: Have, client):
 
 
 def summarize(have: Have, steps: list[Step], immutable) -> dict:
-    """Return the state that plugin_utils/redis/rollout.py evaluates; empty unless the instance is replicated."""
+    """Return the announced address, role and priorities that the controller needs to roll out an endpoint change.
+
+    plugin_utils/redis/rollout.py evaluates the result, which is empty unless the instance is replicated.
+    """
     state, seen, settings = have["state"], have["seen"], have["running"] or have["on_disk"] or {}
     if not seen:
         return {}
@@ -57,7 +60,7 @@ def summarize(have: Have, steps: list[Step], immutable) -> dict:
         "is_primary": state["role"] == "primary" if state else have["replicaof"] == "",
         "announced": [settings.get("replica-announce-ip"), settings.get("replica-announce-port")],
         "restarts": any(step["do"] == "report" for step in steps),
-        "listens_after_restart": _listens_after_restart(immutable, have),
+        "listens_after_restart": _needs_restart_to_rebind(immutable, have),
         "wanted_priority": int(have["wanted"]["replica-priority"]),
         "priorities": {endpoint: each["priority"] for endpoint, each in seen["nodes"].items() if each["answers"]},
         "replicas": state["replicas"] if state else [],

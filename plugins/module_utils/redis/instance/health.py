@@ -28,7 +28,10 @@ def may_restore_availability(step: Step) -> bool:
 
 
 def check_instance(want: Want, have: Have) -> dict[str, list[str]]:
-    """Return {instance: [message], deployment: [message]}, as seen from this instance."""
+    """Return the health problems of an instance and of its deployment, as seen from that instance.
+
+    The result is {instance: [message], deployment: [message]}.
+    """
     own = []
     if have["version"] and have["running"] is None:
         own.append(f"[UNIT_NOT_RUNNING] {want['unit']} is not running")
@@ -58,7 +61,7 @@ def _check_deployment(deployment: Deployment, have: Have) -> list[str]:
 
 
 def check_sentinel(want, have):
-    """Return {monitor name: [message]} for the monitors with problems, as seen from this Sentinel."""
+    """Return the health problems that this Sentinel sees, as {monitor name: [message]}. Omits healthy monitors."""
     if have["version"] and have["running_version"] is None:
         return {each["name"]: [f"[UNIT_NOT_RUNNING] {want['unit']} is not running"] for each in want["deployments"]}
     found = {}

@@ -28,7 +28,7 @@ SHUTDOWN_WAIT_SECONDS = 30
 
 
 def observe(want: Want, link: Link) -> Have:
-    """Return the current state, including the parsed settings of the existing and the new redis.conf.
+    """Return the current state of a local Redis instance, with the settings of its existing and new redis.conf.
 
     Sets `link.client` to a connection if the server is running.
     """
@@ -106,7 +106,7 @@ def observe(want: Want, link: Link) -> Have:
         if link.client:
             info = link.client.info()
             if not info["cluster_enabled"]:
-                _refuse_standalone(want, have)
+                _refuse_non_cluster_server(want, have)
             view = redis_cluster.observe_view(link.client, info)
             have["state"] = redis_topology.parse_node_state(info)
             have["node"] = redis_tls.normalize_node_endpoints(view, want["deployment"]["nodes"])
@@ -117,7 +117,7 @@ def observe(want: Want, link: Link) -> Have:
     return have
 
 
-def _refuse_standalone(want: Want, have: Have):
+def _refuse_non_cluster_server(want: Want, have: Have):
     if have["keys"]:
         raise LosesData(describe_joining_keys(want["host"], have["keys"], want["deployment_name"]))
     raise Refused(
@@ -126,7 +126,10 @@ def _refuse_standalone(want: Want, have: Have):
 
 
 def _observe_unit(unit):
-    """Wait for a shutdown in progress: until it ends, the server is neither running nor stopped."""
+    """Return the state of a systemd unit, after waiting for any shutdown in progress to finish.
+
+    During a shutdown, the server is neither running nor stopped.
+    """
     until = time.monotonic() + SHUTDOWN_WAIT_SECONDS
     while (state := systemd.observe(unit))["active"] == "deactivating" and state["pid"]:
         if time.monotonic() > until:
@@ -152,7 +155,10 @@ def _validate_files(want: Want):
 
 
 def _observe_acl(want: Want, have: Have, text):
-    """Add the state of `default` from the ACL file or redis.conf to `have`. Raises redis_acl_file.Unusable."""
+    """Read and validate the ACL user `default` in the ACL file or redis.conf, and store its state in `have`.
+
+    Raises redis_acl_file.Unusable.
+    """
     path = have["acl_file"] = have["wanted"]["aclfile"]
     users = redis_users.parse_users(text)
     if not path:
@@ -251,7 +257,9 @@ def _list_plaintext_clients(client, running):
 
 
 def _observe_users(want: Want, have: Have, text, link: Link):
-    """Add every managed user to the wanted, on-disk and running settings. "" means that the user does not exist.
+    """Add the ACL rules of each managed user to the wanted, on-disk and running settings in `have`.
+
+    "" means that the user does not exist.
 
     If the running version differs from the installed one, it normalizes rules differently, so only the file is
     compared.
@@ -282,7 +290,10 @@ def _observe_users(want: Want, have: Have, text, link: Link):
 
 
 def get_immutable_directives(by_series, version):
-    """Return the directives that require a restart in this version, or in the closest older series."""
+    """Return the directives that CONFIG SET cannot change in this Redis version.
+
+    If `by_series` lacks the version's release series, the closest older series applies.
+    """
     known = [
         series
         for series in by_series

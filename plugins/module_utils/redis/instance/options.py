@@ -35,7 +35,7 @@ INSTANCE = {
 
 
 def build_want(params, phase) -> Want:
-    """Return the desired state of the instance for a phase."""
+    """Convert the module options to the desired state of the instance for one phase of the playbook run."""
     text = _remove_unsupported(params["conf"]["secret_content"], params["since"])
     found = {
         "force_restart": False,

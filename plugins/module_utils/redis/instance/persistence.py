@@ -1,4 +1,4 @@
-"""Save an instance's data before a restart or a confirmed risk, and locate the data of a stopped instance."""
+"""Save an instance's data before a restart or a risky change, and locate the data files of a stopped instance."""
 
 import contextlib
 import os
@@ -23,29 +23,32 @@ DATA_DIRECTIVES = (
 
 def find_stored_settings(have: Have, text) -> Settings:
     """Return the settings with which a stopped server loads its data. `text` is its redis.conf, or None."""
-    settings = _select_format(have["on_disk"] or _read_data_directives(text) or have["wanted"])
-    moved = _with_paths(settings, have["wanted"])
+    settings = _detect_persistence_format(have["on_disk"] or _read_data_directives(text) or have["wanted"])
+    moved = _override_data_paths(settings, have["wanted"])
     if moved and not data_files.observe(settings, count_keys=True)["has_data"]:
         return moved
     return settings
 
 
 def has_data_at_destination(have: Have) -> bool:
-    """Whether an empty, running server is about to move to data files that contain keys."""
+    """Whether an empty, running server is about to switch to a data directory or file name that already holds keys."""
     if not have["running"] or have["keys"]:
         return False
-    moved = _with_paths(have["running"], have["wanted"])
+    moved = _override_data_paths(have["running"], have["wanted"])
     return bool(moved and data_files.observe(moved, count_keys=True)["has_data"])
 
 
-def _with_paths(settings, wanted):
-    """Return the settings with the wanted data paths, or None if they already have them."""
+def _override_data_paths(settings, wanted):
+    """Return a copy of the settings with the `wanted` data directory and file names, or None if they already match."""
     paths = {name: wanted[name] for name in data_files.DEFAULTS if name in wanted and name in settings}
-    return None if paths.items() <= settings.items() else _select_format({**settings, **paths})
+    return None if paths.items() <= settings.items() else _detect_persistence_format({**settings, **paths})
 
 
-def _select_format(settings):
-    """Set appendonly according to the files. redis.conf can be wrong after CONFIG SET or a manual edit."""
+def _detect_persistence_format(settings):
+    """Return the settings with appendonly set to match the data files on disk (AOF or RDB).
+
+    redis.conf can be wrong after CONFIG SET or a manual edit.
+    """
     rdb, aof = (max((stat.st_mtime for stat in each.values()), default=0) for each in data_files.list_files(settings))
     with_aof = {**settings, "appendonly": "yes"}
     if aof > rdb and (settings == with_aof or data_files.observe(with_aof, count_keys=True)["has_data"]):
@@ -54,7 +57,7 @@ def _select_format(settings):
 
 
 def _read_data_directives(text):
-    """Return the data-related settings of a configuration that is unusable as a whole, or None."""
+    """Parse only the data-related directives of a redis.conf that is invalid as a whole. Return None on failure."""
     text = "\n".join(line for _path, _number, line in redis_include.locate_lines("", text or ""))
     lines = redis_conf.select_directives(text, DATA_DIRECTIVES)
     with contextlib.suppress(ConfigRejected):
@@ -82,7 +85,10 @@ def rewrite_aof(client, old: Settings, new: Settings):
 
 @contextlib.contextmanager
 def discarding_snapshot(settings: Settings):
-    """Remove a snapshot that the block creates for a server without save points: a crash would bring back old keys."""
+    """On leaving the `with` block, delete an RDB file that it created for a server without save points.
+
+    Otherwise a restart after a crash would bring back old keys.
+    """
     path = data_files.get_path(settings, "dbfilename")
     is_temporary = not settings["save"] and not os.path.exists(path)
     yield
@@ -91,7 +97,7 @@ def discarding_snapshot(settings: Settings):
 
 
 def verify_save(client, unit, old: Settings, new: Settings, carry):
-    """Write the files that the shutdown and the next start depend on, or raise RuntimeError with the server's log."""
+    """Save the server's data before a restart. If that fails, raise RuntimeError with the end of the server's log."""
     try:
         if needs_aof_rewrite(old, new):
             rewrite_aof(client, old, new)
@@ -111,13 +117,17 @@ def verify_save(client, unit, old: Settings, new: Settings, carry):
 
 
 def needs_copy(have: Have) -> bool:
-    """Whether a risk was confirmed, or a stopped server will load other files than its redis.conf specifies."""
+    """Whether the data needs a safety copy before the change is applied.
+
+    It does if the operator confirmed a risk, or if a stopped server will load other files than its redis.conf
+    specifies.
+    """
     configured = have["running"] or have["on_disk"] or have["wanted"]
     return bool(have["confirmed"]) or configured.get("appendonly") != have["current"].get("appendonly")
 
 
 def keep_copy(have: Have, client) -> str:
-    """Keep a copy of the current data and return how to recover it, or "" if there is no data."""
+    """Make a safety copy of the instance's data and return recovery instructions, or "" if there is no data."""
     settings = have["current"]
     if not client or not have["keys"]:
         return data_files.keep_copy(settings)

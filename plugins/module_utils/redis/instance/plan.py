@@ -32,7 +32,7 @@ def diff_settings(want: Settings, have: Settings, aliases):
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps in order, or [] if the instance matches the inventory."""
+    """Return the ordered steps that make the Redis instance match the inventory, or [] if it already does."""
     steps = _plan_kernel(want, have) + [{"do": "make password", "name": name} for name in have["no_password"]]
     changed = [file for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
     steps += [
@@ -51,7 +51,10 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def _preserve_mtime(file: WantedFile, have: Have):
-    """Return {modified: mtime} if only the comments of a unit file change. Keeping the time avoids a restart."""
+    """Return a unit file's current mtime if only its comments change, so that rewriting it causes no restart.
+
+    The result is {modified: mtime}, or {} for any other change.
+    """
     found = have["files"].get(file["path"])
     if not found or not file.get("unit") or file.get("absent"):
         return {}
@@ -118,7 +121,7 @@ def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Ste
         )
     if APPEND_ONLY in drift:
         steps.append({"do": "append only", "to": drift[APPEND_ONLY][1]})
-    elif conf and _may_not_replay_aof(want, have, running):
+    elif conf and _may_fail_to_replay_aof(want, have, running):
         # Once the file is written, a crash or reboot would replay the AOF with it.
         steps.append({"do": "rewrite aof"})
     steps += redis_access.plan_access(want, have, running, drift) + redis_roles.plan_attach(want, have) + conf
@@ -128,8 +131,11 @@ def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Ste
     return steps + _plan_restart(want, have, running, drift)
 
 
-def _may_not_replay_aof(want: Want, have: Have, running: Settings):
-    """Since Redis 7.0, COMMAND LIST shows a renamed command under its original name, so also compare the files."""
+def _may_fail_to_replay_aof(want: Want, have: Have, running: Settings):
+    """Whether the new redis.conf may be unable to replay the current AOF, for example after a command is renamed.
+
+    Since Redis 7.0, COMMAND LIST shows a renamed command under its original name, so the files are also compared.
+    """
     found = have["files"].get(want["conf"]["path"])
     old, new = (
         redis_conf.select_directives(text or "", STARTUP_DIRECTIVES)
@@ -152,7 +158,10 @@ def _needs_restart(name, pair, want: Want, have: Have):
 
 
 def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the restart step with its reasons. Outside the restart phase, return a step that only reports it."""
+    """Return the steps for a required restart, with its reasons, or [] if none is required.
+
+    Outside the restart phase, the step only reports the pending restart.
+    """
     why = [
         name
         if name in STARTUP_DIRECTIVES

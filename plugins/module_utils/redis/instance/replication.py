@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 
 
 def select_upstream(want: Want, have: Have) -> str | None:
-    """Return the endpoint that the instance must replicate, "" if it is the primary, or None to leave it unchanged.
+    """Return the endpoint of the instance's primary, "" if it is itself the primary, or None to keep its role.
 
     Raises Refused during a failover, or if a new instance has no known primary.
     """

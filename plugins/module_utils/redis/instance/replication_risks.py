@@ -17,13 +17,13 @@ def assess_start(_step: Step, want: Want, have: Have):
     primary = _find_primary(want, have)
     if primary == want["deployment"]["me"]:
         yield from _assess_primary_start(want, have)
-    elif _get_own_data(have).has_data:
+    elif _get_local_data(have).has_data:
         yield from _assess_replica_start(want, have, primary)
 
 
 def assess_attach(step: Step, want: Want, have: Have):
-    """Assess REPLICAOF on a running server."""
-    own, source = _get_own_data(have), _get_server_data(have, step["of"])
+    """Yield a risk if running REPLICAOF on this server could overwrite data that its new primary lacks."""
+    own, source = _get_local_data(have), _get_peer_data(have, step["of"])
     is_replica = step["have"] != "primary"
     if not own.has_data or _is_managed_by_sentinels(want, have):
         return
@@ -37,19 +37,25 @@ def assess_attach(step: Step, want: Want, have: Have):
 
 
 def assess_reconnect(_step: Step, want: Want, have: Have):
-    """A new setting, such as masterauth, can restore a replica's link to a primary that has since lost its data."""
+    """Yield a risk if a disconnected replica could reconnect to a primary that has since lost its data.
+
+    A new setting, such as masterauth, can restore the replication link.
+    """
     state = have["state"]
     if not have["decision"] or not state or state["link"] or state["syncs"]:
         return
-    own, source = _get_own_data(have), _get_server_data(have, state["of"])
+    own, source = _get_local_data(have), _get_peer_data(have, state["of"])
     if source and not data_sets.contains(source, own) and data_sets.is_much_smaller(source, own):
         yield _build_overwrite_risk(want, have, state["of"])
 
 
 def _assess_primary_start(want: Want, have: Have):
-    """The start guard copies the data of a replica that is clearly newer, so only an unclear order is a risk."""
+    """Yield a risk for each replica that may have newer data than the stopped primary that is about to start.
+
+    A replica that is clearly newer is no risk, because the start guard copies its data.
+    """
     own = _find_recovery_source(want, have)[1]
-    for host, data in _find_followers(want, have).items():
+    for host, data in _find_replica_data_sets(want, have).items():
         if data_sets.find_newest(own, data) is Newest.UNCLEAR:
             yield Risk(
                 f"[REDIS_PRIMARY_MAY_BE_STALE] The primary {want['host']} would start with {own} and overwrite the "
@@ -61,7 +67,7 @@ def _assess_primary_start(want: Want, have: Have):
 
 
 def _assess_replica_start(want: Want, have: Have, primary):
-    own, source = _get_own_data(have), _get_server_data(have, primary)
+    own, source = _get_local_data(have), _get_peer_data(have, primary)
     was_replica, is_managed = bool(have["replicaof"]), _is_managed_by_sentinels(want, have)
     if source is None:
         # For a previous replica, the controller and the primary's start guard make the comparison.
@@ -82,8 +88,8 @@ def _assess_replica_start(want: Want, have: Have, primary):
 def _build_overwrite_risk(want: Want, have: Have, primary) -> Risk:
     host, name = want["host"], _get_host(want, primary)
     return Risk(
-        f"[REDIS_REPLICA_HAS_KEYS] {host} has {_get_own_data(have)}, which joining {want['deployment']['name']} as a "
-        f"replica of {name} ({_get_server_data(have, primary)}) would overwrite.",
+        f"[REDIS_REPLICA_HAS_KEYS] {host} has {_get_local_data(have)}, which joining {want['deployment']['name']} as a "
+        f"replica of {name} ({_get_peer_data(have, primary)}) would overwrite.",
         f"To keep them, stop Redis on the other members, start it on {host}, run REPLICAOF NO ONE there and rerun.",
         host,
     )
@@ -92,7 +98,7 @@ def _build_overwrite_risk(want: Want, have: Have, primary) -> Risk:
 def _build_unverified_risk(want: Want, have: Have, primary) -> Risk:
     name, reason = _get_host(want, primary), _get_state(have, primary).get("why", "loading")
     return Risk(
-        f"[REDIS_REPLICA_KEYS_UNVERIFIED] {want['host']} has {_get_own_data(have)} and would become a replica of "
+        f"[REDIS_REPLICA_KEYS_UNVERIFIED] {want['host']} has {_get_local_data(have)} and would become a replica of "
         f"{name}, whose data cannot be compared ({reason}).",
         "Start the member that has the current data and rerun.",
         want["host"],
@@ -100,7 +106,7 @@ def _build_unverified_risk(want: Want, have: Have, primary) -> Risk:
 
 
 def check_primary_is_visible(want: Want, have: Have) -> list[str]:
-    """Return an error if only this member has keys, but the others cannot query it and would choose another primary."""
+    """Return an error if this instance alone has keys but is unreachable, so that another would become the primary."""
     deployment, decision = want["deployment"], have["decision"]
     if not decision or decision.why != topology.ONLY_ONE_WITH_KEYS:
         return []
@@ -111,14 +117,16 @@ def check_primary_is_visible(want: Want, have: Have) -> list[str]:
     if state["answers"]:
         return []
     return [
-        f"[REDIS_PRIMARY_HIDDEN] {want['host']} has {_get_own_data(have)}, but the other members cannot query it yet "
+        f"[REDIS_PRIMARY_HIDDEN] {want['host']} has {_get_local_data(have)}, but the other members cannot query it yet "
         f"({state['why']}), so {_get_host(want, deployment['initial'])} would become a second primary. "
         f"Set redis_initial_primary: {want['host']} for {deployment['name']} and rerun."
     ]
 
 
 def describe_stopped(want: Want, have: Have) -> dict:
-    """Return {"stopped": {primary, data, unit, confirmed}} for the controller's comparison of stopped members, or {}.
+    """Summarize the role and data of a stopped instance, so that the controller can compare stopped instances.
+
+    The result is {"stopped": {primary, data, unit, confirmed}}, or {} if the instance is running or not replicated.
 
     `primary` is the host that this member would replicate from, or its own name. `data` is what it would start with.
     """
@@ -138,31 +146,37 @@ def describe_recovery(want: Want, have: Have) -> list[str]:
     if not host:
         return []
     return [
-        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_get_own_data(have)}) are older than the data of the "
+        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_get_local_data(have)}) are older than the data of the "
         f"replica {host} ({data}). The primary copies that data before it starts."
     ]
 
 
 def select_start_request(want: Want, have: Have) -> str:
-    """Return the request to the start guard for a start that the data-safety guard has accepted."""
+    """Return the kind of start (normal, recovery or confirmed) to request from the pre-start check (start guard).
+
+    The data-safety guard must already have accepted the start.
+    """
     if _find_recovery_source(want, have)[0]:
         return start_guard.RECOVER
     return start_guard.CONFIRMED if _is_confirmed(want) else start_guard.START
 
 
 def _find_recovery_source(want: Want, have: Have) -> tuple[str | None, DataSet]:
-    """Return the replica whose data a stopped primary would copy, if any, and the data that it would start with."""
-    own = _get_own_data(have)
+    """Find the replica whose newer data a stopped primary would copy before it starts.
+
+    Returns (that replica's host or None, the data that the primary would start with).
+    """
+    own = _get_local_data(have)
     if have["running"] is not None or not have["decision"] or _find_primary(want, have) != want["deployment"]["me"]:
         return None, own
-    followers = _find_followers(want, have)
+    followers = _find_replica_data_sets(want, have)
     newer = {host: data for host, data in followers.items() if data_sets.find_newest(own, data) is Newest.REPLICA}
     host = data_sets.select_newest(newer)
     return host, newer[host] if host else own
 
 
 def _find_primary(want: Want, have: Have):
-    """Return the endpoint of the member that would be this member's primary after a start."""
+    """Return the endpoint of the primary that this instance would have after a start, which may be itself."""
     try:
         primary = replication.select_upstream(want, have)
     except Refused:
@@ -171,7 +185,7 @@ def _find_primary(want: Want, have: Have):
     return tls.map_alternative_endpoints(want["deployment"]["nodes"]).get(str(primary), primary)
 
 
-def _get_own_data(have: Have) -> DataSet:
+def _get_local_data(have: Have) -> DataSet:
     if have["state"]:
         return data_sets.from_server(have["state"])
     # A replica without persistence has only the file from its last full synchronization.
@@ -184,21 +198,24 @@ def _get_state(have: Have, endpoint):
     return have["seen"]["nodes"].get(endpoint, {}) if have["seen"] else {}
 
 
-def _get_server_data(have: Have, endpoint) -> DataSet | None:
+def _get_peer_data(have: Have, endpoint) -> DataSet | None:
     state = _get_state(have, endpoint)
     return data_sets.from_server(state) if state.get("answers") and not state["loading"] else None
 
 
-def _find_followers(want: Want, have: Have) -> dict[str, DataSet]:
+def _find_replica_data_sets(want: Want, have: Have) -> dict[str, DataSet]:
     return {
         host: data
         for endpoint, host in topology.map_endpoints_to_hosts(want["deployment"]).items()
-        if (data := _get_server_data(have, endpoint)) and _get_state(have, endpoint)["of"] == want["deployment"]["me"]
+        if (data := _get_peer_data(have, endpoint)) and _get_state(have, endpoint)["of"] == want["deployment"]["me"]
     }
 
 
 def _is_managed_by_sentinels(want: Want, have: Have) -> bool:
-    """Whether the Sentinels list the member as a replica: writes that missed their failover are an accepted loss."""
+    """Whether any Sentinel lists this instance as a replica.
+
+    If so, writes that missed the Sentinels' failover are an accepted loss.
+    """
     sentinels = have["seen"]["sentinels"].values() if have["seen"] else ()
     return any(want["deployment"]["me"] in sentinel["replicas"] for sentinel in sentinels)
 

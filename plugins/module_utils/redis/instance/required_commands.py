@@ -11,11 +11,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import include 
 
 
 class Unmanageable(Refused):
-    """A running server that the operator must repair before a run can observe it."""
+    """A running server that Cistern cannot inspect until the operator repairs it."""
 
 
 def find_renamed(path, text) -> dict[str, str]:
-    """Return {command: "file line N"} for the required commands that a configuration or its includes rename."""
+    """Return the required commands that rename-command lines rename or disable, as {command: "file line N"}.
+
+    Included files are searched too.
+    """
     return {
         arguments[0].upper(): f"{file} line {number}"
         for file, number, line in redis_include.locate_lines(path, text)
@@ -27,7 +30,10 @@ def find_renamed(path, text) -> dict[str, str]:
 
 @contextlib.contextmanager
 def requiring_commands(unit, renamed, link):
-    """Raise Unmanageable if the server that the block connects `link` to lacks a required command."""
+    """Wrap code that connects to a server, and raise Unmanageable if rename-command has disabled a required command.
+
+    The wrapped code must store its connection in `link`.
+    """
     try:
         yield
         missing = [name for name in renamed if link.client.execute_command("COMMAND", "INFO", name) == [None]]

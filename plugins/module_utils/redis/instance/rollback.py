@@ -27,7 +27,9 @@ GUARDED_DIRECTIVES = ("replicaof", "slaveof", "appendonly", "maxmemory", "maxmem
 
 
 def record_running(want: Want, have: Have, client) -> dict:
-    """Return {run_id, files, lines}: the drop-ins of the running process and the lines that CONFIG GET omits.
+    """Record the systemd drop-ins and startup-only directives of the running server, for a later rollback.
+
+    Returns {run_id, files, lines}. `lines` are the redis.conf lines that CONFIG GET omits.
 
     The first call for a process stores them in /run, because its restart may be left to a later run.
     """
@@ -37,8 +39,8 @@ def record_running(want: Want, have: Have, client) -> dict:
             return record
     lines = [
         f"{line}\n"
-        for name, arguments, line in redis_conf.parse_directives(_get_observed_text(want, have))
-        if name in STARTUP_DIRECTIVES and arguments and _is_in_effect(client, name, arguments)
+        for name, arguments, line in redis_conf.parse_directives(_get_observed_config_text(want, have))
+        if name in STARTUP_DIRECTIVES and arguments and _is_directive_in_effect(client, name, arguments)
     ]
     record = {"run_id": run_id, "files": _get_drop_ins(want, have), "lines": "".join(lines)}
     directories.make(systemd.RUNTIME_DIRECTORY)
@@ -46,13 +48,13 @@ def record_running(want: Want, have: Have, client) -> dict:
     return record
 
 
-def _is_in_effect(client, name, arguments):
+def _is_directive_in_effect(client, name, arguments):
     if name == "loadmodule":
         return bool(client.execute_command("MODULE", "LIST"))
     return client.execute_command("COMMAND", "INFO", arguments[0]) == [None]
 
 
-def _get_observed_text(want, have):
+def _get_observed_config_text(want, have):
     found = have["files"][want["conf"]["path"]]
     return found["text"] if found else ""
 
@@ -63,7 +65,10 @@ def _get_drop_ins(want, have):
 
 
 def prepare_restart(want: Want, have: Have, client) -> dict:
-    """Return {path: observed file or None} that starts the server as it is running now."""
+    """Return the file contents that restore the server's running configuration if its restart fails.
+
+    The result is {path: observed file or None}.
+    """
     record, running, path = record_running(want, have, client), have["current"], want["conf"]["path"]
     conf = files.observe([path])[path]
     names = [
@@ -86,12 +91,14 @@ def _format_line(name, value):
 
 
 def prepare_start(want: Want, have: Have) -> dict:
-    """Return {path: observed file or None} that undoes this run's changes to a stopped server.
+    """Return the file contents that restore a stopped server's previous configuration if its start fails.
+
+    The result is {path: observed file or None}.
 
     The result is empty if the previous configuration is invalid, refers to other data, or is the package's default,
     which has no password.
     """
-    path, text, previous = want["conf"]["path"], _get_observed_text(want, have), have["on_disk"]
+    path, text, previous = want["conf"]["path"], _get_observed_config_text(want, have), have["on_disk"]
     identity = (*data_files.DEFAULTS, "cluster-enabled")
     if not previous or any(previous.get(name) != have["wanted"].get(name) for name in identity):
         return {}
@@ -107,7 +114,7 @@ def prepare_start(want: Want, have: Have) -> dict:
 
 
 def roll_back(unit, previous, start, error) -> RuntimeError:
-    """Restore the `previous` files, call `start()`, and return the error to report for the now running server.
+    """Restore the `previous` configuration after a failed start, start the server, and return the error to report.
 
     Raises `error`, the failure of the first start, if no file differs, and RuntimeError if this start fails too.
     """

@@ -1,4 +1,4 @@
-"""Assessors for settings and restarts that endanger an instance's current data. All functions are pure."""
+"""Find the setting changes and restarts that endanger an instance's current data. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
@@ -23,7 +23,10 @@ def get_next_settings(want: Want, have: Have) -> Settings:
 
 
 def assess_settings(_step: Step, want: Want, have: Have):
-    """Yield the risks of the whole change, because the effect of one directive depends on the others."""
+    """Yield the risks of the new settings: lost or evicted keys, reduced durability and blocked writes.
+
+    All directives are assessed together, because the effect of one depends on the others.
+    """
     data = have["data"]
     if have["destination_has_data"]:
         yield Risk(
@@ -35,7 +38,7 @@ def assess_settings(_step: Step, want: Want, have: Have):
         return
     amount = f"{have['keys']} keys" if have["running"] else data_files.describe(data)
     subject, old, new = f"{want['host']} ({amount})", have["current"], get_next_settings(want, have)
-    for assess in (_assess_paths, _assess_keyspace, _assess_memory, _assess_durability, _assess_writes):
+    for assess in (_assess_paths, _assess_keyspace, _assess_memory, _assess_durability, _assess_blocked_writes):
         yield from assess(subject, old, new, want, have)
 
 
@@ -90,7 +93,9 @@ def _assess_memory(subject, old, new, want, have):
         return
     is_lowered = not 0 < int(old["maxmemory"]) <= limit
     is_stricter = (
-        is_lowered or scope != _get_eviction_scope(old) or _changes_to(old, new, "replica-ignore-maxmemory", "no")
+        is_lowered
+        or scope != _get_eviction_scope(old)
+        or _is_setting_changing_to(old, new, "replica-ignore-maxmemory", "no")
     )
     setting = f"maxmemory {format_size(limit)} with maxmemory-policy {new['maxmemory-policy']}"
     if have["running"]:
@@ -115,12 +120,12 @@ def _assess_memory(subject, old, new, want, have):
         yield _build_unverified_risk(subject, setting, want)
 
 
-def _changes_to(old, new, name, value):
+def _is_setting_changing_to(old, new, name, value):
     return new.get(name) == value != old.get(name, value)
 
 
 def _parse_save_points(settings):
-    """Return [(changes, seconds)]."""
+    """Parse the `save` setting into a list of (changes, seconds) pairs."""
     numbers = [] if settings["save"] == TEMPORARY_SAVE_POINT else [int(word) for word in settings["save"].split()]
     return [(max(changes, 1), seconds) for seconds, changes in zip(numbers[::2], numbers[1::2])]
 
@@ -139,7 +144,7 @@ def _find_weakened_directives(old, new, have):
     elif old["appendonly"] == "yes":
         if FSYNC_POLICIES.index(new["appendfsync"]) < FSYNC_POLICIES.index(old["appendfsync"]):
             yield "appendfsync"
-        if _changes_to(old, new, "no-appendfsync-on-rewrite", "yes"):
+        if _is_setting_changing_to(old, new, "no-appendfsync-on-rewrite", "yes"):
             yield "no-appendfsync-on-rewrite"
     # Dropping a requirement that is not met restores writes, and needs no confirmation.
     if _count_required_replicas(new) == 0 < _count_required_replicas(old) <= (have["online_replicas"] or 0):
@@ -176,7 +181,7 @@ def _stops_writes_after_failed_save(settings):
     return settings["save"] and settings["stop-writes-on-bgsave-error"] == "yes"
 
 
-def _assess_writes(subject, old, new, want, have):
+def _assess_blocked_writes(subject, old, new, want, have):
     def build_risk(reason, remedy):
         return Risk(f"[REDIS_SETTING_BLOCKS_WRITES] {subject} would reject {reason}.", remedy, want["deployment_name"])
 
@@ -200,7 +205,7 @@ def _assess_writes(subject, old, new, want, have):
 
 
 def assess_disk_space(_step: Step, want: Want, have: Have):
-    """Yield a risk if a snapshot may not fit. Trying is not harmless: after a failed BGSAVE, Redis rejects writes."""
+    """Yield a risk if the disk may be too full for a snapshot. After a failed BGSAVE, Redis would reject writes."""
     data = have["data"]
     if not data or not have["running"]:
         return
@@ -216,7 +221,7 @@ def assess_disk_space(_step: Step, want: Want, have: Have):
 
 
 def assess_restart(step: Step, want: Want, have: Have):
-    """Yield the risks of saving and reloading the data."""
+    """Yield the risks of a restart: too little disk space to save, or a redis.conf that would not load the data."""
     old, new = have["current"], get_next_settings(want, have)
     is_primary = have["online_replicas"] is not None
     if data_files.is_persistent(new) or (is_primary and have["keys"]):

@@ -1,4 +1,4 @@
-"""Apply the steps of a removal."""
+"""Apply the steps that remove a Redis instance or Sentinel from its host."""
 
 import contextlib
 import os
@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe
 
 
 def apply(want: Want, step: Step) -> None:
-    """Apply one step. Missing files are ignored: an empty server may not have written a snapshot."""
+    """Apply one step of a server's removal. Missing files are ignored: an empty server may have no snapshot."""
     if step["do"] == "save":
         redis_server.save(connect(want))
         return

@@ -1,4 +1,4 @@
-"""Types for the request, the observed state and the steps of a removal."""
+"""Types for the request, the observed state and the steps of removing a Redis instance or Sentinel."""
 
 from __future__ import annotations
 

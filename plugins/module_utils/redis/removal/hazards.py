@@ -11,19 +11,22 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contrac
 
 
 def describe_unique_data(have: Have) -> str:
-    """Return the amount of data on the instance if its primary may lack some of it, otherwise ""."""
+    """Describe the instance's data, such as "120 keys", if its primary may lack some of it. Otherwise return ""."""
     state, stored, primary = have["state"], have["stored"], have["primary"]
     if primary and state and (state["keys"] or state["loading"]):
-        is_copy = _contains(primary, state["history"][0], state["offset"], state["keys"])
+        is_copy = _is_data_on_primary(primary, state["history"][0], state["offset"], state["keys"])
         return "" if is_copy else f"{state['keys']} keys"
     if primary and stored and stored["has_data"]:
-        is_copy = _contains(primary, stored["replication_id"], stored["offset"], stored["keys"])
+        is_copy = _is_data_on_primary(primary, stored["replication_id"], stored["offset"], stored["keys"])
         return "" if is_copy else data_files.describe(stored)
     return ""
 
 
-def _contains(primary: NodeState, replication_id: str | None, offset: int, keys: int) -> bool:
-    """Whether the primary's data descends from a copy. Unrelated or diverged histories are compared by key count."""
+def _is_data_on_primary(primary: NodeState, replication_id: str | None, offset: int, keys: int) -> bool:
+    """Whether the primary already has the data of an instance with this replication ID, offset and key count.
+
+    Unrelated or diverged replication histories are compared by key count.
+    """
     if not primary["answers"]:
         return False
     current, previous = primary["history"]
@@ -32,7 +35,7 @@ def _contains(primary: NodeState, replication_id: str | None, offset: int, keys:
     return primary["keys"] >= max(1, keys)
 
 
-def _assess_last_copy(_step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
+def _assess_last_data_copy(_step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
     primary, amount = have["primary"], describe_unique_data(have)
     if primary and amount:
         name = want["deployment"]["name"]
@@ -46,7 +49,7 @@ def _assess_last_copy(_step: Step, want: Want, have: Have) -> typing.Iterator[Ri
 
 
 def _assess_removal(step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
-    yield from _assess_last_copy(step, want, have)
+    yield from _assess_last_data_copy(step, want, have)
     for name in have.get("monitors", []):
         if name not in want["monitors"]:
             yield Risk(

@@ -46,7 +46,7 @@ def observe(want: Want) -> Have:
         have["stored"] = data_files.observe({**settings, "dir": want["data_dir"]}, count_keys=True)
     passwords = [want["password"], redis_conf.get_value(conf, "requirepass")]
     if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
-        view = Nodes([_build_own_node(want["deployment"])], passwords).view(want["deployment"]["me"])
+        view = Nodes([_build_local_instance_entry(want["deployment"])], passwords).view(want["deployment"]["me"])
         have["serves"] = view["knows"][view["id"]]["slots"] if view["answers"] else None
         path = os.path.join(want["data_dir"], redis_conf.get_value(conf, "cluster-config-file", "nodes.conf"))
         have["membership"] = [path] if os.path.exists(path) else []
@@ -114,18 +114,25 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
 
 def _observe_members(deployment: Deployment, passwords, sentinel_password):
     """Query the deployment including the leaving instance, which may still be the primary."""
-    whole: Deployment = {**deployment, "me": None, "nodes": [*deployment["nodes"], _build_own_node(deployment)]}
+    whole: Deployment = {
+        **deployment,
+        "me": None,
+        "nodes": [*deployment["nodes"], _build_local_instance_entry(deployment)],
+    }
     return redis_topology.observe_deployment(whole, passwords, sentinel_password)
 
 
 def wait_until_stoppable(want: Want) -> None:
-    """Wait until a reachable instance of a remaining deployment can be stopped."""
+    """Wait for any AOF rewrite that would prevent the instance from stopping.
+
+    Does nothing if the instance is unreachable, or if no deployment remains after the removal.
+    """
     if want["deployment"]:
         with contextlib.suppress(*ERRORS):
             redis_server.wait_until_stoppable(connect(want))
 
 
-def _build_own_node(deployment: Deployment) -> Node:
+def _build_local_instance_entry(deployment: Deployment) -> Node:
     address, port = str(deployment["me"]).split(" ")
     return {"host": "this instance", "address": address, "port": int(port)}
 

@@ -16,7 +16,7 @@ ACTIONS = {
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps, in order."""
+    """Return the ordered steps that stop a server and remove its files. Raises Refused if that is unsafe."""
     decision = have["decision"]
     if decision and have["unit"]["active"] == "active":
         if not decision.settled:

@@ -54,12 +54,12 @@ class Restore:
         self._backup_keyspace: dict = {}
 
     def take(self, steps, check_keys=None):
-        """Apply all steps. On an error, raises Failed with a description of the resulting state.
+        """Apply all steps of the restore. On an error, raise Failed with a description of the resulting state.
 
         `check_keys` receives the key count of the fetched backup before anything changes, and may raise LosesData.
         """
         self._check_keys = check_keys
-        self._register_leftovers()
+        self._register_undo_for_interrupted_run()
         try:
             for step in steps:
                 self.step = step
@@ -74,8 +74,8 @@ class Restore:
                 self.source.__exit__()
             self._remove_temporary_files()
 
-    def _register_leftovers(self):
-        """Register undo actions for the settings that an interrupted run has left behind."""
+    def _register_undo_for_interrupted_run(self):
+        """Register rollback actions for the temporary settings that an interrupted restore has left behind."""
         min_replicas = int(self.have["settings"][REPLICAS])
         if min_replicas >= MIN_REPLICAS_OFFSET:
             self._undo.append(
@@ -128,7 +128,7 @@ class Restore:
     def fetch(self, _step):
         path = self.want["snapshot"].get("path")
         if not path:
-            found = self.programs.run("fetch", {**self._build_selector(), "source": self.want["source"]})
+            found = self.programs.run("fetch", {**self._build_backup_selector(), "source": self.want["source"]})
             path = os.path.join(found["folder"], DUMP)
         directory = f"{self.programs.state}.restore"
         shutil.rmtree(directory, ignore_errors=True)
@@ -146,7 +146,7 @@ class Restore:
             self.have, {"memory": memory, "databases": max(count_keys_by_database(self.source.client), default=0) + 1}
         )
 
-    def _build_selector(self):
+    def _build_backup_selector(self):
         snapshot = self.want["snapshot"]
         return {"from": snapshot["id"], "moment": snapshot.get("moment")}
 
@@ -285,5 +285,5 @@ class Restore:
 
 
 def _read_replication_id(client):
-    """Return what tells the data of a server from that of any other."""
+    """Return a server's replication ID (master_replid), which identifies its data set."""
     return client.info("replication")["master_replid"]

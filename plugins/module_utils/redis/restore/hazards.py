@@ -1,4 +1,4 @@
-"""Hazards of the steps of a restore into one primary. shards/plan.py has those of a cluster."""
+"""Data-safety classification of the steps of a restore without cluster mode. For a cluster, see shards/plan.py."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 
@@ -7,7 +7,10 @@ UNBLOCKED = "Writes are allowed again after success and after a rollback; a reru
 
 
 def assess_replacement(deployment, snapshot, journal):
-    """Yield the risk of restoring a shrunk backup, unless an interrupted run has already begun to restore it."""
+    """Yield a risk if the backup to restore is much smaller than an earlier one, which suggests data loss.
+
+    There is no risk if an interrupted run has already begun to restore this backup.
+    """
     drop = snapshot.get("shrunk")
     if drop and (journal or {}).get("snapshot") != snapshot["id"]:
         when = " at the requested time" if snapshot.get("moment") else ""

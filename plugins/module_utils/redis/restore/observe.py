@@ -16,7 +16,10 @@ ROLE_REFRESH_TIMEOUT_SECONDS = 30
 
 
 def observe(servers, me, state, seconds=30) -> Have:
-    """Return the current state. `servers` is a switchover Servers object, and `state` is the backup state directory."""
+    """Return the state that a restore depends on: the primary, its settings, Sentinel timeouts and the journal.
+
+    `servers` is a switchover Servers object, and `state` is the backup state directory.
+    """
     seen, decision = redis_topology.wait_for_primary(servers.look, servers.deployment, seconds)
     local = seen["nodes"][me]
     return {
@@ -41,7 +44,7 @@ def _read_down_after(servers, endpoint):
 
 
 def wait_for_primary_role(servers, endpoint):
-    """Wait until a Sentinel sees the primary role again.
+    """Wait until a Sentinel sees that the restored server reports the primary role again.
 
     Sentinel fails over a primary that reports the replica role for too long, counted from when it first saw that role
     (sentinelCheckSubjectivelyDown in src/sentinel.c).
@@ -67,7 +70,7 @@ def read_journal(state) -> "Journal | None":
 
 
 def write_journal(state, journal: Journal):
-    """Write the journal durably, so that it survives a power failure."""
+    """Write the restore's progress file (journal) durably, so that it survives a power failure."""
     atomic.write(os.path.join(state, JOURNAL), json.dumps(journal), 0o600, durable=True)
 
 

@@ -29,7 +29,7 @@ DOWN_AFTER_OFFSET_MS = 1_000_000_000
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps for the local instance, or [] if another instance is the primary. Raises Refused."""
+    """Return the steps that restore a backup into the local instance, or [] if it is not primary. Raises Refused."""
     me = want["deployment"]["me"] or ""
     if not is_restore_target(me, have):
         return []
@@ -93,7 +93,10 @@ def _require_healthy(want: Want, have: Have, me):
 
 
 def validate_capacity(have: Have, found) -> None:
-    """Raise Refused if the backup does not fit the server. `found` is {memory: bytes, databases: count}."""
+    """Raise Refused if the backup needs more memory or databases than the server has.
+
+    `found` is {memory: bytes, databases: count}.
+    """
     limit = int(have["settings"].get("maxmemory", 0))
     if limit and found["memory"] > limit:
         raise Refused(
@@ -110,7 +113,7 @@ def validate_capacity(have: Have, found) -> None:
 
 
 def describe(step: Step, want: Want, hosts, sentinels) -> str:
-    """Return the message for a step. `hosts` and `sentinels` are {endpoint: inventory host}."""
+    """Return the operator message for a restore step. `hosts` and `sentinels` are {endpoint: inventory host}."""
     deployment, snapshot = want["deployment"], want["snapshot"]
     host = hosts.get(deployment["me"], deployment["me"])
     replicas = [name for endpoint, name in hosts.items() if endpoint != deployment["me"]]

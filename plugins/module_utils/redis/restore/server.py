@@ -75,7 +75,7 @@ class TemporaryServer:
         shutil.rmtree(self.directory, ignore_errors=True)
 
     def _generate_config(self):
-        """Yield the configuration lines, which are passed on standard input."""
+        """Yield the lines of the temporary server's configuration, which is passed on standard input."""
         yield from (f"port {self.port}", f"bind {ADDRESS}", f"dir {self.directory}", f"dbfilename {DUMP}", 'logfile ""')
         yield from ('save ""', "appendonly no", "databases 16384", "maxmemory 0", "timeout 0")
         yield from ("repl-diskless-sync yes", "repl-diskless-sync-delay 0", "repl-timeout 3600")
@@ -109,7 +109,10 @@ class TemporaryServer:
         )
 
     def filter_keys(self, only, without):
-        """Delete the keys that match a regex in `without` or, if `only` is not empty, no regex in `only`."""
+        """Delete the keys that are excluded from the restore from the temporary server.
+
+        A key is excluded if it matches a regex in `without` or, if `only` is not empty, no regex in `only`.
+        """
         includes, excludes = ([re.compile(text.encode(), re.DOTALL) for text in texts] for texts in (only, without))
         for number in count_keys_by_database(self.client) if includes or excludes else ():
             self.client.execute_command("SELECT", number)

@@ -27,17 +27,17 @@ PREVIOUS = ".previous"
 
 
 def apply(step: Step, want: Want, have: Have, link: Link):
-    """Apply one step."""
+    """Apply one planned change to a Sentinel, such as writing a file, changing a monitor or a restart."""
     do = step["do"]
     if do in ("write", "remove") and "monitors" not in step:
-        _keep_drop_in(step, want, have)
+        _back_up_drop_in(step, want, have)
         files.write(next(file for file in want["files"] if file["path"] == step["path"]), step.get("modified"))
     elif do == "write":
         files.write(
             {
                 **want["conf"],
                 "content": conf.build_initial_config(
-                    _get_supported_content(want, have), step["monitors"], want["hooks"]
+                    _get_config_for_installed_version(want, have), step["monitors"], want["hooks"]
                 ),
             }
         )
@@ -71,7 +71,7 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         log = _log(want) if conf.logs_passwords(have["running_version"] or have["version"]) else ""
         before = os.path.getsize(log) if log and os.path.exists(log) else 0
         try:
-            _apply_live(step, want, link.client)
+            _apply_at_runtime(step, want, link.client)
         finally:
             # The password is logged even if a later argument of the command is rejected.
             mask_logged_password(log, before, step.get("set", step.get("want", {})).get("auth-pass"))
@@ -100,7 +100,7 @@ def _forget(step: Step, want: Want, have: Have, link: Link):
     reset_monitor(link.client, step["name"], replicas, peers, step["endpoints"])
 
 
-def _apply_live(step: Step, want: Want, client):
+def _apply_at_runtime(step: Step, want: Want, client):
     """Apply a step to a running Sentinel. Sentinel saves its file automatically, except after ACL changes."""
     do = step["do"]
     if do == "unmonitor":
@@ -129,19 +129,24 @@ def _log(want: Want):
     return conf.get_log_file(want["conf"]["content"])
 
 
-def _get_supported_content(want: Want, have: Have):
+def _get_config_for_installed_version(want: Want, have: Have):
     return conf.adapt_to_version(want["conf"]["content"], have["version"])
 
 
 def _edit(want: Want, have: Have):
-    """Update the file of a stopped Sentinel and return its previous text. Keep one backup of a hand-written file."""
+    """Update sentinel.conf while the Sentinel is stopped, and return the file's previous text.
+
+    One backup of a hand-written file is kept.
+    """
     path = want["conf"]["path"]
     on_disk = files.observe([path])[path]
     text = on_disk["text"] if on_disk else ""
     original = path + ".before-cistern"
     if on_disk and redis_conf.HEADER_MARKER not in text and not os.path.exists(original):
         files.write({**want["conf"], "path": original, "content": text})
-    content = conf.update_config(text, _get_supported_content(want, have), want["deployments"], want["hooks"])
+    content = conf.update_config(
+        text, _get_config_for_installed_version(want, have), want["deployments"], want["hooks"]
+    )
     files.write({**want["conf"], "content": content})
     return text
 
@@ -155,8 +160,11 @@ def _list_drop_ins(want: Want) -> list[str]:
     return [file["path"] for file in want["files"] if file.get("unit") and f"/{want['unit']}.d/" in file["path"]]
 
 
-def _keep_drop_in(step: Step, want: Want, have: Have):
-    """Copy the drop-in of the last start: the previous log file and hooks need its sandbox exceptions."""
+def _back_up_drop_in(step: Step, want: Want, have: Have):
+    """Back up a systemd drop-in before it is replaced, so that a failed Sentinel start can be rolled back.
+
+    The copy is the drop-in of the last start: the previous log file and hooks need its sandbox exceptions.
+    """
     found, started = have["files"].get(step["path"]), have["unit"]["started"]
     is_in_use = found and (not started or found["mtime"] <= started)
     if is_in_use and step["path"] in _list_drop_ins(want) and "modified" not in step:

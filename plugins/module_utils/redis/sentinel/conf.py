@@ -83,7 +83,7 @@ def is_safe_unquoted(password):
 
 
 def _parse_lines(text):
-    """Yield (name, arguments, line). The name of a Sentinel directive is `sentinel OPTION`."""
+    """Yield (name, arguments, line) for each directive in sentinel.conf. Sentinel's are named `sentinel OPTION`."""
     for name, args, line in redis_conf.parse_directives(text):
         args = line.split()[1:] if args is None else args
         if name == "sentinel" and args:
@@ -93,7 +93,10 @@ def _parse_lines(text):
 
 
 def parse_config(text):
-    """Return {settings, own, monitors, passwords}: server directives, global options, monitors and password hashes."""
+    """Parse sentinel.conf into server directives, global Sentinel options, monitors and password hashes.
+
+    The result has the keys settings, own, monitors and passwords, in that order.
+    """
     found: dict = {"settings": {}, "own": {}, "monitors": {}, "passwords": []}
     users = None
     for name, args, _line in _parse_lines(text or ""):
@@ -125,7 +128,7 @@ def _extract_password_hashes(rules):
 
 
 def adapt_to_version(text, version):
-    """Return the text without options that this version does not support, and with bind ordered as it requires."""
+    """Return sentinel.conf adapted to a Redis version: unsupported options removed, and bind addresses reordered."""
     refused = [] if supports_live_config(version) else [f"sentinel {option}" for option in SINCE_6_2]
     drop = {line for name, _args, line in _parse_lines(text) if name in refused}
     ordered = {}
@@ -152,7 +155,7 @@ def _sort_bind_addresses(addresses, announced):
 
 
 def format_monitor(monitor, hooks):
-    """Return the sentinel.conf lines for a new monitor, {name, address, port, quorum, set}."""
+    """Return the sentinel.conf lines that define a new monitor. `monitor` is {name, address, port, quorum, set}."""
     name = monitor["name"]
     lines = [f"sentinel monitor {name} {monitor['address']} {monitor['port']} {monitor['quorum']}"]
     lines += [f"sentinel {option} {name} {value}" for option, value in monitor["set"].items()]
@@ -171,7 +174,7 @@ def build_initial_config(content, monitors, hooks):
 
 
 def update_config(text, content, deployments, hooks):
-    """Return the existing `text` with the managed settings replaced by `content`, keeping Sentinel's state.
+    """Return sentinel.conf (`text`) with the managed settings replaced by `content`, keeping Sentinel's saved state.
 
     The monitors of `deployments` get the `hooks`, and their members get their current plaintext or TLS port. Write the
     result only while Sentinel is stopped, or Sentinel overwrites it.
@@ -208,7 +211,7 @@ def update_config(text, content, deployments, hooks):
 
 
 def _update_endpoint(name, args, line, current_endpoints):
-    """Return a line about a member with its current endpoint."""
+    """Return a sentinel.conf line with the server's endpoint replaced by its current plaintext or TLS endpoint."""
     endpoint = current_endpoints.get(Endpoint(args[1], int(args[2])).key())
     return " ".join([name, args[0], *endpoint.split(), *args[3:]]) if endpoint else line
 

@@ -17,7 +17,7 @@ UNKNOWN_MEMBER = {
 
 
 def format_reasons(why: list[Reason]) -> str:
-    """Format the reasons for a step, with secrets masked."""
+    """Format the reasons for a Sentinel restart or change as a comma-separated string, with secrets masked."""
     return ", ".join(
         f"{each['name']}: {secrets.mask_setting(each['name'], each['have'])} -> "
         f"{secrets.mask_setting(each['name'], each['want'])}"
@@ -32,7 +32,7 @@ def _format_monitor(monitor) -> str:
 
 
 def describe(step: Step) -> str:
-    """Return the message for a step, with secrets masked."""
+    """Return the operator message that describes a planned change to a Sentinel, with secrets masked."""
     do = step["do"]
     if do in ("set", "set own"):
         prefix = f"{step['name']} " if do == "set" else ""

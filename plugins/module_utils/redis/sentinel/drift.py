@@ -22,13 +22,16 @@ FAILURES = (Refused, redis_server.WrongPassword, redis_server.RedisError, OSErro
 
 
 def detect_sentinel_drift(want: Want) -> dict:
-    """Return {differs, notes, health, ...}, with refusals in `wrong`. Phase `change` reports connection errors."""
+    """Report whether a Sentinel differs from the inventory, with its health and configuration errors.
+
+    The result is {differs, notes, health, ...}, with refusals in `wrong`. Phase `change` reports connection errors.
+    """
     try:
         have = redis_sentinel_state.observe(want, redis_server.Link())
         client_renewal = "" if have["unread"] else certificate.find_client_ca_change(want["certificate"])
         monitored = [each for each in want["deployments"] if each["name"] in have["monitors"]]
-        may_reset = any(_has_moving_replica(have, each) for each in monitored)
-        differs = bool(_plan_guarded(want, have) or have["blocked"] or client_renewal or may_reset)
+        may_reset = any(_has_replica_changed_address(have, each) for each in monitored)
+        differs = bool(_plan_and_check_data_safety(want, have) or have["blocked"] or client_renewal or may_reset)
         health = key_by_deployment(want, redis_health.check_sentinel(want, have))
         return {
             "differs": differs,
@@ -50,7 +53,7 @@ def detect_sentinel_drift(want: Want) -> dict:
 
 
 def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
-    """Return the observed state and the plan. Primaries are queried only for the monitors that need it."""
+    """Return a Sentinel's state and its planned changes. Primaries are queried only for monitors that need it."""
     have = redis_sentinel_state.observe(want, link)
     names = sorted({*list_monitors_to_query(want, have), *have["blocked"]})
     if names:
@@ -61,17 +64,20 @@ def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
             if not want["check"]:
                 raise
             have["uninspected"] = [UNINSPECTED.format(f"the current primary of {', '.join(names)}")]
-    return have, _plan_guarded(want, have)
+    return have, _plan_and_check_data_safety(want, have)
 
 
-def _plan_guarded(want: Want, have: Have) -> list[Step]:
+def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
     steps = plan(want, have)
     safety.guard(steps, STEP_HAZARDS, want, have)
     return steps
 
 
-def _has_moving_replica(have: Have, each: MonitoredDeployment) -> bool:
-    """Whether the Sentinel lists an unknown replica in place of a declared one, and so may need a reset in this run."""
+def _has_replica_changed_address(have: Have, each: MonitoredDeployment) -> bool:
+    """Whether a replica seems to have changed its address, so that the Sentinel may need SENTINEL RESET in this run.
+
+    The Sentinel then lists an unknown replica in place of a declared one.
+    """
     unknown = redis_sentinel_state.list_unknown_replicas(have, each)
     return bool(unknown) and len(have["knows"][each["name"]]["replica"]) - len(unknown) < len(each["nodes"]) - 1
 
@@ -82,7 +88,10 @@ def key_by_deployment(want: Want, by_monitor: dict) -> dict:
 
 
 def _summarize_monitor(have: Have, each: MonitoredDeployment) -> dict:
-    """Return the state from which the controller predicts whether this Sentinel can perform a switchover."""
+    """Return a monitor's primary, reachable replicas, and whether the Sentinel has a quorum and valid credentials.
+
+    From these, the controller predicts whether this Sentinel can perform a switchover.
+    """
     name, monitor = each["name"], have["monitors"][each["name"]]
     lost = have["lost"].get(name, {}).get("replica", [])
     # The Sentinels' own ACL user outlives the run that enables the default user again.

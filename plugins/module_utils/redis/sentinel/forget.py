@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 
 
 def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted, seconds=30):
-    """Reset a monitor, then wait until it reaches the expected members and lists no `unwanted` endpoint.
+    """Run SENTINEL RESET, then wait until the Sentinel has rediscovered the expected members and no `unwanted` one.
 
     `expected_replicas` and `expected_sentinels` are endpoints, the latter without this Sentinel. Reset one Sentinel at
     a time, because a reset Sentinel has no peers for a quorum. Raises RuntimeError if the primary is down or failing

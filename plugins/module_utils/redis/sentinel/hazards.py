@@ -7,7 +7,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan i
 
 
 def _assess_second_monitor(step: Step, want: Want, have: Have):
-    """Two monitors of the same servers fail over independently, and each demotes the other's primary."""
+    """Yield a risk if the Sentinel already monitors the same servers under another name.
+
+    Two monitors of the same servers fail over independently, and each demotes the other's primary.
+    """
     if step["name"] in have["monitors"]:
         return
     for name in list_unmanaged(want, have):

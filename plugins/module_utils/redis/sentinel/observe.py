@@ -28,7 +28,7 @@ def installed_version():
 
 
 def observe(want: Want, link: Link) -> Have:
-    """Return the current state. The monitors of a stopped Sentinel are read from its file.
+    """Return the current state of the local Sentinel. If it is stopped, its monitors are read from sentinel.conf.
 
     Sets `link.client` to a connection if the Sentinel is running.
     """
@@ -86,13 +86,16 @@ def observe(want: Want, link: Link) -> Have:
 
 
 def list_unknown_replicas(have: Have, each: MonitoredDeployment) -> list[str]:
-    """Return the replicas that the Sentinel lists under an endpoint that no instance is configured to announce."""
+    """Return the replica endpoints that the Sentinel lists but that belong to no instance in the inventory."""
     declared = {*map(redis_topology.get_endpoint, each["nodes"]), *redis_tls.map_alternative_endpoints(each["nodes"])}
     return sorted({*have["knows"].get(each["name"], {}).get("replica", [])} - declared)
 
 
 def _find_stale_replicas(want: Want, have: Have, each: MonitoredDeployment) -> list[str]:
-    """Return the unknown replicas that a reset would remove, unless a reset would lose track of a member."""
+    """Return the obsolete replica endpoints that SENTINEL RESET would remove, or [] if a reset is unsafe.
+
+    A reset is unsafe if it would lose track of a member.
+    """
     name, unknown = each["name"], list_unknown_replicas(have, each)
     if not unknown or have["flags"][name] != ["master"] or have["quorum"][name]:
         return []
@@ -114,7 +117,10 @@ def observe_members(want: Want, each: MonitoredDeployment) -> View:
 
 
 def _observe_users(want: Want, have: Have, link: Link):
-    """Add the normalized wanted and running rules of the managed users to `have`. "" means that a user is absent."""
+    """Add the wanted and the running ACL rules of the Sentinel's managed users to `have`.
+
+    The rules are normalized. "" means that a user is absent.
+    """
     in_file = redis_users.parse_users(have["text"] or "")
     running = redis_users.read_users(link.client) if link.client else {}
     names = redis_users.list_managed([*running, *in_file], want["users"])
@@ -223,7 +229,10 @@ def _list_expected_endpoints(deployment):
 
 
 def resolve_endpoints(endpoints):
-    """Return the endpoints under which Sentinel may list [{address, port}], including resolved host names."""
+    """Return every endpoint under which Sentinel may list these servers: as declared, and by resolved IP address.
+
+    `endpoints` is [{address, port}].
+    """
     found, answers = set(), host_names.resolve([each["address"] for each in endpoints])
     for each in endpoints:
         resolved = answers[each["address"]]["addresses"]

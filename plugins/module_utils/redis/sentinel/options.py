@@ -39,7 +39,7 @@ SENTINEL = {
 
 
 def build_want(params, phase, check=False) -> Want:
-    """Return the desired state of the Sentinel for a phase."""
+    """Convert the module options to the desired state of the Sentinel for one phase of the playbook run."""
     conf = {**params["conf"], "content": params["conf"]["secret_content"]}
     found = {
         "failed_hosts": [],

@@ -27,13 +27,13 @@ PASSWORD = "requirepass"
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps in order, or [] if the Sentinel matches the inventory."""
+    """Return the ordered steps that make the Sentinel match the inventory, or [] if it already does."""
     validate_settings(want, have)
     steps = _plan_steps(want, have)
     if not has_failed_member(want):
         return steps
     # After a failure, only the monitors of unaffected deployments change. They may need the Sentinel to be started.
-    unaffected = _list_unaffected(want)
+    unaffected = _list_monitors_without_failures(want)
     may_start = bool(unaffected) and have["running_version"] is None
     return [
         step
@@ -48,8 +48,8 @@ def has_failed_member(want: Want) -> bool:
     return bool(want["failed_hosts"]) and any(member["host"] in want["failed_hosts"] for member in members)
 
 
-def _list_unaffected(want: Want) -> list[str]:
-    """Return the monitors without an instance that has failed in this run."""
+def _list_monitors_without_failures(want: Want) -> list[str]:
+    """Return the names of the monitors whose instances have not failed in this playbook run."""
     failed = want["failed_hosts"]
     return [each["name"] for each in want["deployments"] if not any(node["host"] in failed for node in each["nodes"])]
 
@@ -67,7 +67,7 @@ def _plan_steps(want: Want, have: Have) -> list[Step]:
     if have["running_version"] is None:
         start = [_build_step("start", unit=want["unit"])]
         if have["first"]:
-            names = [name for name in _list_unaffected(want) if _may_add(name, have)]
+            names = [name for name in _list_monitors_without_failures(want) if _can_add_monitor(name, have)]
             monitors = [_build_monitor(each, have) for each in want["deployments"] if each["name"] in names]
             steps.append(_build_step("write", path=want["conf"]["path"], monitors=monitors))
             return steps + start + enable + _plan_users(want, have)
@@ -83,13 +83,15 @@ def _plan_steps(want: Want, have: Have) -> list[Step]:
         + _plan_users(want, have)
         + _plan_password_rotation(want, have, wanted)
     )
-    steps += _plan_file_removal(want, have) + (_plan_forget(want, have) if want["forget"] else _plan_resets(have))
+    steps += _plan_file_removal(want, have) + (
+        _plan_unknown_member_removal(want, have) if want["forget"] else _plan_stale_replica_removal(have)
+    )
     return sorted(steps, key=lambda step: PHASES.index(step["phase"]))
 
 
 def list_monitors_to_query(want: Want, have: Have) -> list[str]:
     """Return the monitors whose current primary must be queried before the steps are applied."""
-    names = _list_unaffected(want)
+    names = _list_monitors_without_failures(want)
     steps = plan(want, have)
     if any(step["do"] in ("restart", "write") for step in steps):
         return sorted(names)
@@ -116,7 +118,10 @@ def _plan_files(want: Want, have: Have) -> list[Step]:
 
 
 def _preserve_mtime(file: WantedFile, have: Have):
-    """Return {modified: mtime} if only the comments of a unit file change. Keeping the time avoids a restart."""
+    """Return a unit file's current mtime if only its comments change, so that rewriting it causes no restart.
+
+    The result is {modified: mtime}, or {} for any other change.
+    """
     found = have["files"].get(file["path"])
     if not found or not file.get("unit"):
         return {}
@@ -134,13 +139,19 @@ def _plan_file_removal(want: Want, have: Have) -> list[Step]:
 
 
 def find_unknown_members(each: MonitoredDeployment, have: Have) -> dict[str, list[str]]:
-    """Return {kind: endpoints} for the members that the Sentinel lists but that are not in the inventory."""
+    """Return the replicas and peer Sentinels that this Sentinel lists but that are not in the inventory.
+
+    The result is {"replica": endpoints, "sentinel": endpoints}.
+    """
     knows, expected = have["knows"].get(each["name"], {}), have["expected"][each["name"]]
     return {kind: [endpoint for endpoint in knows.get(kind, []) if endpoint not in expected[kind]] for kind in expected}
 
 
-def _plan_forget(want: Want, have: Have) -> list[Step]:
-    """Return the steps that remove unknown members. Sentinel would otherwise count them indefinitely."""
+def _plan_unknown_member_removal(want: Want, have: Have) -> list[Step]:
+    """Return the SENTINEL RESET steps that remove replicas and Sentinels which are not in the inventory.
+
+    Sentinel would otherwise count them indefinitely.
+    """
     found = {
         each["name"]: find_unknown_members(each, have)
         for each in want["deployments"]
@@ -153,8 +164,11 @@ def _plan_forget(want: Want, have: Have) -> list[Step]:
     ]
 
 
-def _plan_resets(have: Have) -> list[Step]:
-    """Remove the previous endpoints of replicas. Promoting a replica that is listed twice breaks the failover."""
+def _plan_stale_replica_removal(have: Have) -> list[Step]:
+    """Return the SENTINEL RESET steps that remove the old endpoints of replicas whose address has changed.
+
+    Promoting a replica that is listed twice breaks the failover.
+    """
     return [
         _build_step("forget", "reset", name=name, endpoints=endpoints)
         for name, endpoints in have["stale"].items()
@@ -238,7 +252,7 @@ def _find_unit_restart_reasons(want: Want, have: Have) -> list[Reason]:
 # -- Runtime changes
 
 
-def _may_add(name, have: Have) -> bool:
+def _can_add_monitor(name, have: Have) -> bool:
     return name not in have["blocked"] and name not in have["unknown"]
 
 
@@ -273,11 +287,13 @@ def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
         moved = "tls-replication" not in at_start and conf.get_primary(
             monitor or {}
         ) in redis_tls.map_alternative_endpoints(each["nodes"])
-        if moved and _may_add(each["name"], have):
+        if moved and _can_add_monitor(each["name"], have):
             steps.append(_build_step("unmonitor", name=each["name"]))
             monitor = None
         if monitor is None:
-            steps += [_build_step("monitor", **_build_monitor(each, have))] if _may_add(each["name"], have) else []
+            steps += (
+                [_build_step("monitor", **_build_monitor(each, have))] if _can_add_monitor(each["name"], have) else []
+            )
         elif each["name"] not in have["blocked"]:
             steps += _plan_monitor_settings(
                 each, monitor, redis_tls.MIGRATION_FAILOVER_TIMEOUT[:1] if "tls-replication" in at_start else ()
@@ -299,7 +315,7 @@ def _plan_monitor_settings(each: MonitoredDeployment, monitor, deferred) -> list
 
 
 def _plan_users(want: Want, have: Have) -> list[Step]:
-    """Return the steps for the managed users. Each step also saves sentinel.conf."""
+    """Return the steps that create, update or remove the Sentinel's ACL users. Each also saves sentinel.conf."""
     steps = [_build_step(**step) for step in redis_users.plan_changes(have["users"], have["users_running"])]
     return steps if steps or have["users_on_disk"] else [_build_step("flush", path=want["conf"]["path"])]
 

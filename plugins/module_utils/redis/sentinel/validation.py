@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
 
 
 def validate_settings(want: Want, have: Have) -> None:
-    """Raise Refused for the first unsupported setting."""
+    """Raise Refused if a password or setting cannot work with this Sentinel version."""
     for variable, password in [
         ("redis_sentinel_password", want["password"]),
         *[(f"redis_password of {each['name']}", each["auth_pass"]) for each in want["deployments"]],

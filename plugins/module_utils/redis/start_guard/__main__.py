@@ -1,4 +1,6 @@
-"""The start guard, which systemd runs around a replicated Redis server: `check|started|stopped UNIT`.
+"""The pre-start data check (start guard), which keeps a Redis server from overwriting newer data on its peers.
+
+systemd runs it around a replicated server: `check|started|stopped UNIT`.
 
 `check` exits with status 1 if the server must not start yet. systemd then runs it again after RestartSec.
 See docs/redis-start-guard.md.
@@ -47,7 +49,10 @@ class Guard:
             sys.stderr.write(message + "\n")
 
     def check(self, request) -> bool:
-        """Return whether the server may start, after making it safe to do so where possible."""
+        """Compare the local data with that of the other instances, and return whether the server may start.
+
+        Where possible, first make the start safe by recovering newer data or joining as a replica.
+        """
         peers = Peers(self.job["host"], self.job["members"], self.settings)
         files = data_files.observe(self.settings, count_keys=request != state.OVERRIDE)
         own = data_sets.from_files(files, state.find_origin(self.unit, self.settings))
@@ -105,7 +110,10 @@ class Guard:
             self.log(f"[REDIS_START_AS_REPLICA] Starting as a replica of {decision.peer}, which is now the primary.")
 
     def recover(self, decision: Decision, situation: Situation, peers: Peers) -> bool:
-        """Make the replica's data the authoritative copy. Return whether the server can start immediately."""
+        """Recover a replica's newer data: download it or, in a cluster, promote the replica.
+
+        Returns whether the local server can start immediately.
+        """
         action = "Promoting the replica" if situation.is_cluster else "Copying the replica's data"
         self.log(f"[REDIS_START_RECOVERY] {decision.reason} {action}.")
         try:
@@ -120,7 +128,10 @@ class Guard:
         return True
 
     def replace_files(self, download, has_data):
-        """An RDB file is also a valid single-file AOF, which Redis 7 converts if there is no manifest."""
+        """Replace the local data files with the RDB snapshot that `download(file)` writes.
+
+        An RDB file is also a valid single-file AOF, which Redis 7 converts if there is no manifest.
+        """
         is_aof = self.settings["appendonly"] == "yes"
         path = data_files.get_path(self.settings, "appendfilename" if is_aof else "dbfilename")
         with atomic.replacing(path, 0o660, durable=True) as file:
@@ -133,10 +144,14 @@ class Guard:
             state.write(self.unit, "temporary", path)
 
     def keep_files(self, is_confirmed=False):
-        """Keep a copy of the local files. Of the automatic copies, only the new one and the largest other one stay."""
+        """Make a safety copy of the local data files before they are overwritten.
+
+        Unless `is_confirmed`, the copy is an automatic one, and all earlier automatic copies except the largest are
+        deleted.
+        """
         if not is_confirmed:
             pattern = f"{glob.escape(data_files.get_path(self.settings))}/{data_files.COPY_PREFIX}automatic-*"
-            for directory in sorted(sorted(glob.glob(pattern)), key=_measure_directory)[:-1]:
+            for directory in sorted(sorted(glob.glob(pattern)), key=_measure_directory_size)[:-1]:
                 shutil.rmtree(directory, ignore_errors=True)
         files = data_files.observe(self.settings)
         if files["free_bytes"] < 2 * sum(files["files"].values()):
@@ -147,7 +162,7 @@ class Guard:
             self.log(message)
 
 
-def _measure_directory(directory):
+def _measure_directory_size(directory):
     return sum(
         os.path.getsize(os.path.join(parent, name))
         for parent, _directories, names in os.walk(directory)

@@ -1,4 +1,4 @@
-"""Pure decisions of the start guard."""
+"""Decide whether a Redis server may start, must wait, or must first recover a replica's data (start guard). Pure."""
 
 import enum
 import typing
@@ -20,7 +20,7 @@ class Action(enum.Enum):
 
 
 class Peer(typing.NamedTuple):
-    """A member that responded. In a cluster, only members of the local server's shard are peers."""
+    """Another instance of the deployment that responded. In a cluster, only the local server's shard counts."""
 
     host: str
     data: DataSet
@@ -54,19 +54,22 @@ def decide(situation: Situation) -> Decision:
     return _decide_for_replica(situation) if situation.is_replica else _decide_for_primary(situation)
 
 
-def _wait_for_load(peer: Peer) -> Decision:
+def _decide_to_wait_for_load(peer: Peer) -> Decision:
     return Decision(Action.WAIT_FOR_LOAD, reason=f"{peer.host} is loading its data.")
 
 
 def _decide_for_replica(situation: Situation) -> Decision:
-    """A replica does not wait for an unreachable primary, because the primary's guard waits for the replicas."""
+    """Decide whether a replica may start, given that its primary will overwrite its data.
+
+    A replica does not wait for an unreachable primary, because the primary's guard waits for the replicas.
+    """
     if not situation.data.has_data or not situation.is_persistent:
         return Decision(Action.START)
     primaries = [peer for peer in situation.peers if peer.is_primary and (peer.is_upstream or situation.has_sentinels)]
     if not primaries:
         return Decision(Action.JOIN)
     primary = max(primaries, key=lambda peer: (peer.is_upstream, peer.data.keys))
-    return _wait_for_load(primary) if primary.is_loading else _join(situation, primary)
+    return _decide_to_wait_for_load(primary) if primary.is_loading else _join(situation, primary)
 
 
 def _join(situation: Situation, primary: Peer) -> Decision:
@@ -88,12 +91,14 @@ def _decide_for_primary(situation: Situation) -> Decision:
         return _join(situation, successor)
     loading = [peer for peer in situation.peers if peer.is_loading]
     if loading and situation.data.origin != "complete":
-        return _wait_for_load(loading[0])
+        return _decide_to_wait_for_load(loading[0])
     if decision := _wait_for_replicas(situation, followers):
         return decision
-    newest = data_sets.select_newest({host: data for host, data in followers.items() if _is_newer(situation, data)})
+    newest = data_sets.select_newest(
+        {host: data for host, data in followers.items() if _is_replica_newer(situation, data)}
+    )
     if not newest:
-        return _start_as_primary(situation, followers)
+        return _decide_start_as_primary(situation, followers)
     reason = (
         f"The replica {newest} has newer data ({followers[newest]}) than the files on this host ({situation.data})."
     )
@@ -104,8 +109,11 @@ def _decide_for_primary(situation: Situation) -> Decision:
     return Decision(Action.RECOVER, newest, reason)
 
 
-def _start_as_primary(situation: Situation, followers) -> Decision:
-    """If the Sentinels have elected another primary, they will make the local server its replica."""
+def _decide_start_as_primary(situation: Situation, followers) -> Decision:
+    """Decide how a primary starts when no replica has newer data.
+
+    If the Sentinels have elected another primary, they will make the local server its replica.
+    """
     rivals = [peer for peer in situation.peers if peer.is_primary and not peer.is_loading]
     if not situation.has_sentinels or not rivals:
         return Decision(Action.START)
@@ -151,8 +159,11 @@ def _wait_for_replicas(situation: Situation, followers) -> typing.Optional[Decis
     return Decision(Action.BLOCK, reason=reason) if must_wait else None
 
 
-def _is_newer(situation: Situation, replica: DataSet) -> bool:
-    """Resolve an unclear order without the operator. The losing side keeps a copy of its files."""
+def _is_replica_newer(situation: Situation, replica: DataSet) -> bool:
+    """Whether a replica's data is newer than the local files, judged by key count and offset if the order is unclear.
+
+    The operator is not consulted, because the losing side keeps a copy of its files.
+    """
     own = situation.data
     newest = data_sets.find_newest(own, replica)
     if newest is not Newest.UNCLEAR or own.origin == "complete" or (situation.request and not situation.is_cluster):

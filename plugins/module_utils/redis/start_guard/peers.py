@@ -1,4 +1,4 @@
-"""The start guard's connections to the other members, using the credentials in the local redis.conf."""
+"""Connections from the pre-start data check (start guard) to the other instances, with redis.conf's credentials."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ ERRORS = (OSError, RedisError, ErrorReply)
 
 
 class Peers:
-    """`members` is {host: [endpoint, ...]}. During a TLS migration, a member may listen on either of two ports."""
+    """Queries the other instances of the deployment, and promotes a replica or downloads its data.
+
+    `members` is {host: [endpoint, ...]}. During a TLS migration, a member may listen on either of two ports.
+    """
 
     def __init__(self, host, members, settings):
         self.host, self.members, self.settings = host, members, settings
@@ -45,7 +48,7 @@ class Peers:
             return {}, ""
 
     def observe(self) -> tuple[list[Peer], list[str]]:
-        """Return the peers, and the names of the possible replicas that did not respond."""
+        """Query the other instances. Return those that responded, and the hosts of possible replicas that did not."""
         hosts = [host for host in self.members if host != self.host]
         with ThreadPoolExecutor(max_workers=16) as pool:
             infos = dict(zip(hosts, pool.map(self._query, hosts)))
@@ -53,7 +56,7 @@ class Peers:
         missing = [host for host in hosts if not infos[host]]
         if self.is_cluster:
             replicas = [node["endpoint"] for node in self.nodes.values() if node["of"] == self.node_id]
-            missing = [host for host in missing if any(self._is_at(host, endpoint) for endpoint in replicas)]
+            missing = [host for host in missing if any(self._has_endpoint(host, endpoint) for endpoint in replicas)]
         return peers, missing
 
     def _query(self, host):
@@ -80,12 +83,14 @@ class Peers:
         if not is_primary and info.get("save") == "" and not info["aof_enabled"]:
             # A restarted replica without persistence has only the file from its last full synchronization.
             data = data_sets.DataSet() if data.age is None and data.fork_offset < 0 else data
-        is_follower = not is_primary and self._is_at(self.host, f"{info['master_host']} {info['master_port']}")
+        is_follower = not is_primary and self._has_endpoint(self.host, f"{info['master_host']} {info['master_port']}")
         if not self.is_cluster:
-            return Peer(host, data, is_primary, is_loading, is_follower, self._is_at(host, self.settings["replicaof"]))
+            return Peer(
+                host, data, is_primary, is_loading, is_follower, self._has_endpoint(host, self.settings["replicaof"])
+            )
         shard = self.myself.get("of") or self.node_id
         endpoints = [node["endpoint"] for name, node in self.nodes.items() if shard in (name, node["of"])]
-        if not is_follower and not any(self._is_at(host, endpoint) for endpoint in endpoints):
+        if not is_follower and not any(self._has_endpoint(host, endpoint) for endpoint in endpoints):
             return None
         if is_primary and not is_loading:
             # A replica that has just started reports the primary role until its first cluster cron run.
@@ -95,7 +100,7 @@ class Peers:
             is_loading |= is_primary and not self.is_replica and info["node"]["epoch"] == self.myself["epoch"]
         return Peer(host, data, is_primary, is_loading, is_follower, is_upstream=is_primary)
 
-    def _is_at(self, host, endpoint) -> bool:
+    def _has_endpoint(self, host, endpoint) -> bool:
         return bool(endpoint) and any(_resolve(endpoint) & _resolve(own) for own in self.members[host])
 
     def _connect(self, host):
@@ -131,7 +136,10 @@ class Peers:
 
 
 def _resolve(endpoint) -> set[str]:
-    """Return an endpoint with its name and with each of its addresses. Cluster nodes report only addresses."""
+    """Return all forms of an endpoint: with its host name, and with each IP address that the name resolves to.
+
+    Cluster nodes report only addresses.
+    """
     address, port = endpoint.rsplit(" ", 1)
     addresses = {address}
     with contextlib.suppress(OSError):

@@ -1,4 +1,4 @@
-"""The start guard's files, named DIRECTORY/<unit>.<kind>.
+"""The state files of the pre-start data check (start guard), named DIRECTORY/<unit>.<kind>.
 
 json       the deployment's members, written by the role
 override   applies to the next start only; empty if an operator created it, otherwise one of the requests below
@@ -51,7 +51,7 @@ def remove(unit, kind):
 
 
 def take_request(unit) -> str | None:
-    """Remove the override file and return its content, or None if it is missing or has expired."""
+    """Read and delete the override file, a one-time request for the next start. Return None if missing or expired."""
     try:
         stat = os.stat(get_path(unit, "override"))
     except FileNotFoundError:
@@ -64,7 +64,7 @@ def take_request(unit) -> str | None:
 
 @contextlib.contextmanager
 def requesting(unit, request):
-    """Pass a request to the guard, if the unit has one, for a start in the block."""
+    """Pass a request to the unit's pre-start data check (start guard), if it has one, during the `with` block."""
     remove(unit, "report")
     if os.path.exists(get_path(unit, "json")):
         write(unit, "override", request)
@@ -82,7 +82,10 @@ def record_stop(unit, settings, is_clean):
 
 
 def find_origin(unit, settings) -> str:
-    """Return "complete" if the files have the server's last write, "replaced" if they changed since, or "unknown"."""
+    """Classify the data files by comparing them with the record made when the server last stopped.
+
+    Returns "complete" if they have the server's last write, "replaced" if they have changed since, or "unknown".
+    """
     try:
         record = json.loads(read(unit, "stopped") or "")
     except ValueError:

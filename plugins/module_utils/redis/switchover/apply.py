@@ -55,7 +55,7 @@ def switch_over(deployment: Deployment, passwords, sentinel_password, target=Non
 
 
 def apply_steps(servers, steps: list[Step], have: Have, report):
-    """Apply the steps and return the endpoint of the resulting primary. On an error, roll back and raise Failed."""
+    """Apply the switchover steps and return the primary's endpoint. On an error, roll back and raise Failed."""
     run = Run(servers, have)
     try:
         for step in steps:
@@ -101,7 +101,7 @@ class Run(TemporaryChanges):
         coordinator, began = self.waiting["by"], time.monotonic()
         limit, renewed, last_reply = AGREEMENT_TIMEOUT_SECONDS, began, began
         while time.monotonic() - began < limit:
-            self._demote_early()
+            self._demote_old_primary_early()
             try:
                 reported, state = self.servers.reported_primary(coordinator), self.servers.master(coordinator)
                 last_reply, limit = time.monotonic(), state["failover_timeout"] + AGREEMENT_TIMEOUT_SECONDS
@@ -139,8 +139,8 @@ class Run(TemporaryChanges):
             (endpoint for endpoint in self.hosts if endpoint != self.old and self._is_primary(endpoint)), None
         )
 
-    def _demote_early(self):
-        """Without a pause, demote the old primary as soon as a candidate is promoted.
+    def _demote_old_primary_early(self):
+        """If writes are not paused (Redis 6.0), demote the old primary as soon as a replica has been promoted.
 
         Sentinel's hello messages advance its replication offset. If that passes the new primary's offset, every replica
         needs a full synchronization.
@@ -182,7 +182,7 @@ class Run(TemporaryChanges):
     # -- Resuming writes
 
     def resume(self, step):
-        """Release the clients once all Sentinels report the new primary and it has a replica, or after 0.5 s."""
+        """End the write pause once all Sentinels report the new primary and it has a replica, or after 0.5 s."""
         until = time.monotonic() + 0.5
         while time.monotonic() < until and not self._is_new_primary_ready():
             time.sleep(POLL_SECONDS)

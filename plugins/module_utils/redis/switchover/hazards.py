@@ -8,22 +8,23 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan
 
 
 def plan_guarded(want: Want, have: Have) -> list[Step]:
-    """Return the plan, or raise Refused. A switchover never discards writes, so it accepts no confirmation."""
+    """Plan a switchover and check it for data loss. Return the steps, or raise Refused.
+
+    A switchover never discards writes, so it accepts no confirmation.
+    """
     steps = plan(want, have)
     guard(steps, STEP_HAZARDS, want, have)
     return steps
 
 
-def _assess_follow(step: Step, want: Want, have: Have):
+def _assess_attach_replica(step: Step, want: Want, have: Have):
     endpoint, primary = step["endpoint"], str(have["primary"])
     state, source = have["nodes"][endpoint], have["nodes"][primary]
     if primary in (endpoint, state["of"]):
         return
     is_related = set(state["history"]) & set(source["history"]) - {None, "0" * 40}
     # Under Sentinel, hello messages advance the offset of every primary, and Sentinel demotes the instance anyway.
-    has_forked = not modes.get_deployment_mode(want["deployment"]).has_sentinels and _has_writes_after_fork(
-        state, source
-    )
+    has_forked = not modes.get_deployment_mode(want["deployment"]).has_sentinels and _has_diverged_writes(state, source)
     if not is_related or state["offset"] > source["offset"] or has_forked:
         hosts = topology.map_endpoints_to_hosts(want["deployment"])
         yield Risk(
@@ -33,8 +34,11 @@ def _assess_follow(step: Step, want: Want, have: Have):
         )
 
 
-def _has_writes_after_fork(state: NodeState, source: NodeState) -> bool:
-    """`shared` (second_repl_offset) of the promoted server is the first offset at which the histories differ."""
+def _has_diverged_writes(state: NodeState, source: NodeState) -> bool:
+    """Whether an instance has received writes since its replication history diverged from that of `source`.
+
+    `shared` (second_repl_offset) of the promoted server is the first offset at which the histories differ.
+    """
     if state["history"][0] == source["history"][0]:
         return False
     forks = [
@@ -46,7 +50,7 @@ def _has_writes_after_fork(state: NodeState, source: NodeState) -> bool:
 _PROMOTES = Hazard(Effect.DESTROYS_DATA, safeguard="Writes are stopped, and every candidate has caught up.")
 
 STEP_HAZARDS = {
-    "follow": Hazard(Effect.DESTROYS_DATA, _assess_follow),
+    "follow": Hazard(Effect.DESTROYS_DATA, _assess_attach_replica),
     "fail over": _PROMOTES,
     "promote": _PROMOTES,
     "pause": Hazard(Effect.BLOCKS_WRITES, safeguard="The server ends the pause after a timeout."),

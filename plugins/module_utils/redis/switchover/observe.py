@@ -30,7 +30,10 @@ class Servers:
         self._clients: dict = {}
 
     def wait_for_plan(self, target, seconds=20) -> tuple[Have, list[Step]]:
-        """Return the observed state and the plan. Wait up to `seconds` for the Sentinels to discover the replicas."""
+        """Return the deployment's state and the switchover steps, waiting up to `seconds` for a Sentinel to be ready.
+
+        After a restart, the Sentinels must first discover the replicas.
+        """
         until = time.monotonic() + seconds
         while True:
             have = self.observe()
@@ -91,7 +94,10 @@ class Servers:
         return {"flags": state["flags"], "failover_timeout": int(state["failover-timeout"]) / 1000}
 
     def list_known_replicas(self, endpoint):
-        """Return {endpoint: {priority, age, flags}} for a Sentinel's replicas. `age` is the ms since its last INFO."""
+        """Return the replicas that a Sentinel knows, with their priority, flags and the age of their last INFO reply.
+
+        The result is {endpoint: {priority, age, flags}}. `age` is in milliseconds.
+        """
         known = [
             parse_pairs(each)
             for each in self.sentinel(endpoint, "REPLICAS", redis_topology.get_monitor_name(self.deployment))
@@ -111,7 +117,7 @@ class Servers:
         return redis_topology.observe_deployment(self.deployment, self._passwords, self._sentinel_password)
 
     def observe(self, seconds=30) -> Have:
-        """Return the current state, after waiting up to `seconds` for the primary to settle."""
+        """Return the state of all instances and Sentinels, after waiting up to `seconds` for any failover to finish."""
         seen, decision = redis_topology.wait_for_primary(self.look, self.deployment, seconds)
         for endpoint, state in seen["nodes"].items():
             if state["answers"]:
@@ -124,7 +130,10 @@ class Servers:
         return {**seen, "primary": decision.primary, "settled": decision.settled, "why": decision.why}
 
     def _observe_readiness(self, endpoint):
-        """Return a Sentinel's readiness for a failover: {quorum, tilt, knows}. `quorum` is an error message, or ""."""
+        """Return whether a Sentinel is ready for a failover: its quorum check, TILT mode and known replicas.
+
+        The result is {quorum, tilt, knows}. `quorum` is an error message, or "".
+        """
         try:
             self.sentinel(endpoint, "CKQUORUM", redis_topology.get_monitor_name(self.deployment))
             quorum = ""

@@ -20,7 +20,10 @@ CATCH_UP_TIMEOUT_SECONDS, REFRESH_TIMEOUT_SECONDS, POLL_SECONDS = 1.0, 30, 0.02
 
 
 class TemporaryChanges:
-    """Makes temporary changes, and records the original values by endpoint in `changed` and `priorities`."""
+    """Changes replica priorities and pauses writes for a switchover, and records the original values for rollback.
+
+    `changed` and `priorities` have the original values by endpoint.
+    """
 
     def __init__(self, servers, have: Have):
         self.servers, self.have, self.hosts = servers, have, servers.hosts
@@ -42,7 +45,7 @@ class TemporaryChanges:
         self.priorities.pop(step["endpoint"], None)
 
     def restore(self, step):
-        """Restore a setting that an interrupted run has left behind, and end its pause."""
+        """Restore a setting that an interrupted switchover has left changed, and end that server's write pause."""
         endpoint, setting = step["endpoint"], step["setting"]
         self.servers.together(
             endpoint,
@@ -100,7 +103,7 @@ class TemporaryChanges:
     # -- Pausing writes
 
     def _align_with_sentinel_poll(self, moment):
-        """Delay the pause so that Sentinel's next INFO poll comes just after the promotion, which shortens the pause.
+        """Delay the write pause until Sentinel's next INFO poll would come just after the promotion, to shorten it.
 
         Sentinel polls every 10 s, or 1 s after the previous poll during a failover. It promotes the replica after 0.2
         s.

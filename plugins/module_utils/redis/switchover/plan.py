@@ -18,7 +18,7 @@ class SentinelsNotReady(Refused):
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps in order, or [] if the target is already the primary and no earlier run needs cleanup."""
+    """Return the ordered steps of a switchover, or [] if the target is already primary and no cleanup is needed."""
     deployment, target, primary = want["deployment"], want["target"], have["primary"]
     hosts = redis_topology.map_endpoints_to_hosts(deployment)
     if target is not None and target not in hosts:
@@ -186,7 +186,10 @@ def _is_healthy(seen):
 
 
 def describe(step: Step, hosts, took=None) -> str:
-    """Return the message for a step. `hosts` is {endpoint: inventory host}; `took` is the write pause in seconds."""
+    """Return the operator message for a switchover step.
+
+    `hosts` is {endpoint: inventory host}; `took` is the write pause in seconds.
+    """
     host, among = hosts.get(step.get("endpoint")), [hosts[each] for each in step.get("among", [])]
     if step["do"] == "prefer":
         return (

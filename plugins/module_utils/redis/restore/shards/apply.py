@@ -49,7 +49,10 @@ class Restore:
         return self.journal.get("way_back", "")
 
     def take(self, steps, check_keys=None):
-        """Apply all steps. On an error, raises Failed with the resulting state. For `check_keys`, see ../apply.py."""
+        """Apply all steps of the cluster restore. On an error, raise Failed with a description of the resulting state.
+
+        For `check_keys`, see ../apply.py.
+        """
         self._check_keys = check_keys
         try:
             for step in steps:

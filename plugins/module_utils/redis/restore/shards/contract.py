@@ -32,7 +32,10 @@ class Journal(typing.TypedDict, total=False):
 
 
 class Have(typing.TypedDict):
-    """`nodes` has the views of all nodes by endpoint. `settings` are those of the local instance."""
+    """The observed state of a cluster before a restore.
+
+    `nodes` has the views of all nodes by endpoint. `settings` are those of the local instance.
+    """
 
     nodes: dict[str, NodeView]
     # whether a restore, from any host, has blocked writes

@@ -11,7 +11,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.
 
 
 def observe(nodes: Nodes, me: str, state: str) -> Have:
-    """Return the current state. `me` is the local endpoint, and `state` is the backup state directory."""
+    """Return the state that a cluster restore depends on: node views, write block, local settings and journal.
+
+    `me` is the local endpoint, and `state` is the backup state directory.
+    """
     found = nodes.observe()
     reachable = cluster_state.select_reachable(found)
     return {

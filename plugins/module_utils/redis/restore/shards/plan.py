@@ -27,7 +27,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.
 ALL_SLOTS = [f"0-{redis_slots.COUNT - 1}"]
 
 
-def _assess_empty(_step, want, have):
+def _assess_flush(_step, want, have):
     return hazards.assess_replacement(want["name"], want["snapshot"], have["journal"])
 
 
@@ -35,7 +35,7 @@ STEP_HAZARDS = {
     "fetch": HARMLESS,
     "close": Hazard(Effect.BLOCKS_WRITES, safeguard=hazards.UNBLOCKED),
     "save": HARMLESS,
-    "empty": Hazard(Effect.DESTROYS_DATA, _assess_empty, hazards.SAVED_FIRST),
+    "empty": Hazard(Effect.DESTROYS_DATA, _assess_flush, hazards.SAVED_FIRST),
     "send": Hazard(Effect.DESTROYS_DATA, safeguard=hazards.SAVED_FIRST),
     "compare": HARMLESS,
     "open": HARMLESS,
@@ -63,7 +63,7 @@ def list_parts(snapshot: dict[str, typing.Any]) -> list[dict]:
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps for the coordinating host. Raises Refused."""
+    """Return the steps that restore a backup into a cluster, to run on the coordinating host. Raises Refused."""
     missing_slots = want["snapshot"].get("lacks")
     if missing_slots:
         raise Refused(
@@ -87,7 +87,9 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def validate_capacity(want: Want, have: Have, memory: list[int]) -> None:
-    """Raise Refused if a node would exceed maxmemory. `memory` has the size of each part in bytes.
+    """Raise Refused if the restored keys would exceed a node's maxmemory.
+
+    `memory` has the size in bytes of each shard's part of the backup.
 
     The estimate assumes that keys are spread evenly over the slots of a part.
     """
@@ -110,7 +112,7 @@ def validate_capacity(want: Want, have: Have, memory: list[int]) -> None:
 
 
 def describe(step: Step, want: Want) -> str:
-    """Return the message for a step."""
+    """Return the operator message for a step of a cluster restore."""
     snapshot, hosts = want["snapshot"], want["hosts"]
     me = hosts[want["me"]]
     count = len(list_parts(snapshot))

@@ -44,7 +44,7 @@ class Sender:
         return self._serving
 
     def send(self, source, slots: list[str]) -> int:
-        """Send all keys in these slot ranges, replacing existing keys. Return the number of keys."""
+        """Copy the backup's keys in these slot ranges to the cluster, replacing existing keys. Return the key count."""
         wanted, count = set(redis_slots.expand_ranges(slots)), 0
         for page in scan_batches(source):
             keys = {key: redis_slots.compute_key_slot(key.encode(errors="surrogateescape")) for key in page}
@@ -56,7 +56,7 @@ class Sender:
         return count
 
     def _send_batches(self, source, keys, until):
-        """Send {key: slot} with one MIGRATE per node. Return the keys that must be retried."""
+        """Send `keys` ({key: slot}) to their slot owners with one MIGRATE per node. Return the keys to retry."""
         batches: dict[str, list[str]] = {}
         for key, slot in keys.items():
             batches.setdefault(self.serving()[slot], []).append(key)
@@ -116,7 +116,7 @@ class Sender:
             self.writer(endpoint).execute_command("FLUSHALL", "ASYNC")
 
     def writer(self, endpoint):
-        """Return a connection as the restore user."""
+        """Return a connection to a node as the temporary ACL user that may write during the restore."""
         address, port = endpoint.rsplit(" ", 1)
         return redis_server.Client(address, int(port), username=USER, password=self._login[-1])
 
