@@ -143,7 +143,7 @@ def write_ca_file(job, directory):
 
 
 def check(module, job):
-    """Exit with the check mode result. Writes only to the module's temporary directory."""
+    """Report in check mode what would be warmed, and exit. Writes only to the module's temporary directory."""
     # Access tmpdir only if needed, because Ansible warns when it creates the directory.
     directory = module.tmpdir if job["database"].get("ca") else ""
     found = warm_job.preview(write_ca_file(job, directory), module.params["samples"])
@@ -167,7 +167,7 @@ def describe_skipped_replica(job):
 
 
 def run(module, job, directory):
-    """Start a job or poll the running one, and return the module's result."""
+    """Start a cache warming job or poll the running one, and return the module's result."""
     until = time.monotonic() + min(module.params["poll"], module.params["seconds"])
     name = module.params["follow"]
     has_timed_out = name and not module.params["seconds"]
@@ -238,7 +238,7 @@ def create_state_directory(directory):
 
 
 def _try_start(job, directory, until):
-    """Start a job and return its ID, or None if another job still holds the lock at `until`."""
+    """Start a warming job and return its ID, or None if another job still holds the lock at the deadline `until`."""
     while True:
         try:
             return warm_worker.start(job, directory)

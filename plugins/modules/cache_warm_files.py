@@ -62,7 +62,10 @@ MODE = 0o640
 
 
 def observe(directory):
-    """Return {family: {sha256, gid, mode}} for the existing files."""
+    """Return the checksum, group and mode of each cache warming source file in the directory.
+
+    The result is {cache key family: {sha256, gid, mode}}.
+    """
     found = {}
     for name in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
         path = os.path.join(directory, name)
@@ -81,7 +84,10 @@ def _digest(path):
 
 
 def plan(files, gid, have):
-    """Return the steps as (action, family)."""
+    """Return the steps that write, remove or fix the permissions of cache warming source files.
+
+    A step is (action, cache key family).
+    """
     steps = []
     for file in files:
         current = have.get(file["family"])

@@ -97,7 +97,7 @@ ROUNDS = 4
 
 
 def apply(connection, step: Step, want: Want, until):
-    """Run one step. Return the progress if shard moves are still running, otherwise None."""
+    """Apply one planned node change. Return the progress if shard moves are still running, otherwise None."""
     do, address = step["do"], citus_cluster.split_endpoint(step["endpoint"]) if "endpoint" in step else None
     if do == "coordinator":
         citus_sql.run(connection, "SELECT pg_catalog.citus_set_coordinator_host(%s, %s)", address)
@@ -140,7 +140,7 @@ def wait_for_sync(connection, seconds=60):
 
 
 def cancel_drain(connection, want: Want):
-    """Cancel the moves and allow shards on the draining nodes again, so that new tables use them."""
+    """Cancel the shard moves and allow shards on the draining nodes again, so that new tables use those nodes."""
     citus_moves.stop(connection)
     found = citus_cluster.read_nodes(connection)
     for node in want["nodes"]:
@@ -150,7 +150,10 @@ def cancel_drain(connection, want: Want):
 
 
 def converge_nodes(module, connection, want: Want):
-    """Observe, plan and apply until no steps remain. Return {steps, notes, health, diff, moving}."""
+    """Add, drain and remove Citus nodes until the cluster matches the inventory.
+
+    Return {steps, notes, health, diff, moving}.
+    """
     hosts, until = map_host_names(want), time.monotonic() + want["seconds"]
     result: dict = {"steps": []}
     for _round in range(ROUNDS):
@@ -181,7 +184,10 @@ def converge_nodes(module, connection, want: Want):
 
 
 def verify_connections(module, connection, want: Want, result):
-    """After a change, fail if nodes cannot open new connections to each other. Open ones would hide the problem."""
+    """After a change, fail the module if the nodes cannot open new connections to each other.
+
+    Existing connections would hide the problem.
+    """
     if module.check_mode or "moving" in result or not (want["prove"] or result["steps"]):
         return
     failed = citus_health.find_failed_connections(connection, map_host_names(want))

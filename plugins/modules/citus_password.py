@@ -68,7 +68,7 @@ QUIET_SECONDS = 10
 
 
 def observe(module):
-    """Report which role is in use."""
+    """Exit the module, reporting which of the application's two login roles is active."""
     params = module.params
     have = citus_roles.observe(citus_sql.connect(params), params["roles"], params["password"])
     state = citus_roles.determine_state(params["roles"], have)
@@ -106,7 +106,10 @@ def converge_roles(module):
 
 
 def wait_for_clients(module):
-    """Wait for the grace period or, if all applications were restarted, until the other role is idle."""
+    """Wait for clients to stop using the old login role during a password rotation.
+
+    The wait lasts for the grace period or, if all applications were restarted, until the old role is idle.
+    """
     params, left = module.params, []
     others = [name for name in params["roles"] if name != params["role"]]
     began = seen = time.monotonic()

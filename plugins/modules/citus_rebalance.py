@@ -91,7 +91,7 @@ def observe(connection, want: Want) -> Have:
 
 
 def apply(connection, step: Step, want: Want, until):
-    """Run one step. Return the progress if shard moves are still running, otherwise None."""
+    """Apply one rebalance step. Return the progress if shard moves are still running, otherwise None."""
     if step["do"] == "start":
         citus_moves.start(connection, want["shard_transfer_mode"], want["strategy"] or None)
     elif step["do"] == "stop":
@@ -104,7 +104,7 @@ def apply(connection, step: Step, want: Want, until):
 
 
 def run_rebalance(module, connection, want: Want):
-    """Observe, plan and apply until no steps remain. Return {steps, notes, moves, moving}."""
+    """Start, monitor or cancel a shard rebalance. Return the module's result, {steps, notes, moves, moving}."""
     hosts, until = map_host_names(want), time.monotonic() + want["seconds"]
     result: dict = {"steps": [], "moves": []}
     for _round in range(ROUNDS):

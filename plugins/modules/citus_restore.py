@@ -84,7 +84,10 @@ ERRORS = (Refused, Failed, RuntimeError, OSError, citus_sql.Error, citus_sql.Abs
 
 
 def observe(params, programs):
-    """Return the journal, disk space and repository contents. A repository error is returned in `away`."""
+    """Return the node's restore progress, free disk space, restore points and backups.
+
+    A repository error is returned in `away`.
+    """
     found = {"journal": journals.read(params["state"]), "points": [], "backups": {}, "away": ""}
     found["disk"] = observe_disk(params["node"]["data_dir"])
     try:
@@ -95,7 +98,7 @@ def observe(params, programs):
 
 
 def run_phase(params, programs):
-    """Run a phase and return (steps, notes, problem)."""
+    """Run one phase of the restore on this node. Return (step messages, notes, error message or "")."""
     restore, phase = Restore(params["node"], programs, params["plan"], params["hba"]), params["phase"]
     if phase == "finish" and params["problems"]:
         if params["plan"].get("let_in"):

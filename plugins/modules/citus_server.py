@@ -110,12 +110,15 @@ def select_restart_steps(steps: list[Step], reports_only) -> list[Step]:
 
 
 def list_trust_files(want, have):
-    """Return the files that authenticate other nodes: the CA file, and pg_ident.conf if the cluster exists."""
+    """Return the paths of the files that authenticate other nodes: the CA bundle and pg_ident.conf.
+
+    pg_ident.conf is omitted until the database cluster exists.
+    """
     return [want["tls"]["ca"], *([f"{config_dir(want)}/pg_ident.conf"] if have["exists"] else [])]
 
 
 def update_trust(module):
-    """Write the trusted CAs and node names, and reload a running server."""
+    """Update the CA bundle and pg_ident.conf, and reload PostgreSQL if it is running."""
     want, have = inspect_node(module.params)
     want["files"] = [file for file in want["files"] if file["path"] in list_trust_files(want, have)]
     outdated = [file["path"] for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
@@ -129,7 +132,7 @@ def update_trust(module):
 
 
 def revert(module):
-    """Withdraw settings that another node failed to start with."""
+    """Roll back this node's PostgreSQL settings after another node failed to start with the new ones."""
     want, have = inspect_node(module.params)
     changed = bool(have["running"]) and not module.check_mode and rollback.restore({**want, "files": []}, have)
     if changed:

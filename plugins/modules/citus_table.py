@@ -66,7 +66,7 @@ SPEC = TABLES
 
 
 def apply(connection, step: Step):
-    """Run one step in its own transaction."""
+    """Create one distributed or reference table, in a separate transaction."""
     for name, value in step["settings"].items():
         citus_sql.run(connection, "SELECT pg_catalog.set_config(%s, %s, false)", (name, value))
     if step["do"] == "reference":

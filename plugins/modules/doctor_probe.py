@@ -126,7 +126,7 @@ SPEC = {
 
 
 def observe(params):
-    """Inspect the components concurrently, so that their timeouts do not add up."""
+    """Collect diagnostics from the host's components concurrently, so that their timeouts do not add up."""
     begun = time.time()
     sockets = doctor_unit.list_listening_sockets()
     parts = {"machine": lambda: doctor_machine.observe(params["directories"])}

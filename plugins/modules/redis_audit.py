@@ -57,7 +57,10 @@ SPEC = {
 
 
 def list_users(client):
-    """Return [{name, on, open, rules, connected}] for all ACL users, without password hashes."""
+    """List all ACL users with their rules and connected clients, without password hashes.
+
+    Return [{name, on, open, rules, connected}].
+    """
     connections = client_list.list_addresses_by_user(client)
     found = []
     for entry in client.execute_command("ACL", "LIST"):
@@ -71,7 +74,10 @@ def list_users(client):
 
 
 def list_denied_requests(client):
-    """Return [{user, reason, what, count, from}] for the last 128 entries of ACL LOG."""
+    """List the denied commands and logins in the last 128 entries of ACL LOG.
+
+    Return [{user, reason, what, count, from}].
+    """
     found = []
     for entry in map(parse_pairs, client.execute_command("ACL", "LOG", "128")):
         info = dict(word.partition("=")[::2] for word in entry["client-info"].split())
@@ -97,7 +103,7 @@ def _strip_subcommand(name):
 
 
 def exclude_commands(counts, allowed_commands):
-    """Return the entries of {command: call count} that are not in the set of allowed commands."""
+    """Return the call counts of the commands that are not in `allowed_commands`."""
     return {name: count for name, count in counts.items() if not {name, _strip_subcommand(name)} & allowed_commands}
 
 

@@ -121,7 +121,10 @@ MARKER_DIRECTORY = Path("/run/cistern")
 
 
 class Convergence:
-    """One module call, which converges the cluster or stops to report progress. Records its steps in `result`."""
+    """Brings a Redis Cluster to its desired state during one module call.
+
+    It stops early to report migration progress, and records its steps in `result`.
+    """
 
     def __init__(self, module, result):
         self.options, self.check_mode, self.result = module.params, module.check_mode, result
@@ -131,7 +134,7 @@ class Convergence:
         self.running = MARKER_DIRECTORY / f"redis-cluster-{self.want['name']}"
 
     def steps(self, have: Have) -> list[Step]:
-        """Return the next steps. Raises Refused, also for an unconfirmed risk."""
+        """Plan the next changes to the cluster. Raises Refused if they are impossible or risk data unconfirmed."""
         expected = have
         if self.check_mode and not self.options["balance"]:
             # A removal changes no settings, so the running limits apply.
@@ -152,7 +155,7 @@ class Convergence:
         return steps
 
     def take(self) -> None:
-        """Apply steps until none is left or it is time to report migration progress."""
+        """Apply the planned cluster changes until none is left or it is time to report slot migration progress."""
         total = self.options["total"]
         deadline = time.monotonic() + min(self.options["poll"], self.options["seconds"])
         if total and not self.running.exists():
@@ -205,13 +208,16 @@ class Convergence:
         return Run(self.nodes, self.members, ids, until, self.result["notes"], marks=not self.options["balance"])
 
     def report_progress(self, total):
-        """Report progress, which makes the action plugin call the module again."""
+        """Add the slot migration progress to the result, which makes the action plugin call the module again."""
         left = count_moved_slots(self.steps(self.nodes.observe()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
         self.result["moving"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
     def close_open_slots(self):
-        """Stop after the marker file was removed. Close all open slots except the partially migrated ones."""
+        """After a stop request, clear the migrating and importing state of all slots except partly migrated ones.
+
+        Removing the marker file requests the stop.
+        """
         have = self.nodes.observe()
         views = select_reachable(have)
         partial = {

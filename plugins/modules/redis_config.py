@@ -142,7 +142,7 @@ FAILURES = (*UNUSABLE, Refused, ConfigRejected, redis_server.WrongPassword, *STE
 
 
 def keep_data(module, have, link):
-    """Keep a copy of the data and return the steps to report."""
+    """Keep a safety copy of the instance's data before a change, and return the messages to report."""
     if module.check_mode:
         return [f"[REDIS_DATA_KEPT] A copy of the data would be kept below {have['current']['dir']}."]
     if message := persistence.keep_copy(have, link.client):
@@ -152,7 +152,7 @@ def keep_data(module, have, link):
 
 
 def run_phase(module, want: Want):
-    """Apply the steps of the phase, then plan again and fail if any remain."""
+    """Apply this phase's changes to the Redis instance, then plan again and fail if any remain."""
     link = redis_server.Link()
     have, steps = observe_and_plan(want, link)
     if want["restart"]:
@@ -194,7 +194,10 @@ def run_phase(module, want: Want):
 
 
 def wait_for_replication(module, want: Want):
-    """Wait until a replica has synchronized. In phase `prove`, also test new connections to the other members."""
+    """Wait until the replica has synchronized with its primary.
+
+    In phase `prove`, also test new connections to the other members.
+    """
     link = redis_server.Link()
     have = observe(want, link)
     if link.client and not module.check_mode:

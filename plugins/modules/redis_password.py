@@ -94,7 +94,7 @@ def connect(params, text):
 
 
 def list_inventory_users(params):
-    """Return the users whose passwords come from the inventory. Local services have generated passwords."""
+    """Return the ACL users whose passwords come from the inventory, not the generated users of local services."""
     default = {"name": redis_users.DEFAULT, "rules": "", "digests": [redis_acl_file.hash_password(params["password"])]}
     users = redis_users.adapt_to_version(params["users"], redis_server.installed_version())
     return [*([default] if params["default_user"] else []), *(user for user in users if not user["path"])]
@@ -115,7 +115,7 @@ def list_users_with_old_passwords(client, params):
 
 
 def plan(client, params):
-    """Return the remaining steps of the phase, each with its Redis command."""
+    """Return the remaining steps of this password rotation phase, each with its Redis command."""
     if params["phase"] == "use":
         link_password = params["link_password"] or params["password"]
         current = parse_pairs(client.execute_command("CONFIG", "GET", "masterauth"))["masterauth"]

@@ -164,7 +164,10 @@ def run(module):
 
 
 def select_across_members(params, selector, hosts):
-    """Return the backup from the listings of all members. If another member has it, add the `path` of its copy."""
+    """Select the backup to restore from the repositories of all hosts in the deployment.
+
+    If another host stores it, add the `path` to which it is copied on this host.
+    """
     me = hosts[params["deployment"]["me"]]
     missing = [host for host in hosts.values() if host not in params["listings"]]
     if missing and (selector == "latest" or parse_timestamp(selector) is not None):
@@ -179,7 +182,10 @@ def select_across_members(params, selector, hosts):
 
 
 def make_key_check(planner, want, have):
-    """Return a function that repeats the guard with the key count at a point in time, which only a fetch reveals."""
+    """Return a function that refuses a point-in-time restore if its key count dropped sharply, unless confirmed.
+
+    The count is known only after the backup is fetched. Return None if there is no baseline to compare with.
+    """
     baseline = want["snapshot"].get("baseline")
 
     def check(keys):
@@ -220,7 +226,10 @@ def restore_cluster(module, programs, source, started):
 
 
 def apply_and_exit(module, steps, messages, snapshot, started, make_restore, check_keys):
-    """Apply the steps, or only report them in check mode, and exit. `make_restore(report)` returns the executor."""
+    """Run the restore steps, or only report them in check mode, and exit the module.
+
+    `make_restore(report)` returns the executor.
+    """
     restore, extra_results = None, {}
     if module.check_mode and "path" in snapshot:
         transfer = {"host": snapshot["stored_on"], "moment": snapshot.get("moment", 0)}

@@ -134,13 +134,16 @@ STEP_FAILURES = (redis_server.RedisError, OSError, RuntimeError)
 
 
 def select_phase_steps(steps: list[Step], phase) -> list[Step]:
-    """Return the steps of a phase. Files are not removed while a restart is pending: Sentinel may still run them."""
+    """Select the planned steps of one phase, deferring file removals while a Sentinel restart is pending.
+
+    The running Sentinel may still execute those files.
+    """
     is_restart_pending = any(step["do"] == "restart" for step in steps)
     return [step for step in steps if step["phase"] == phase and not (is_restart_pending and step["do"] == "remove")]
 
 
 def run_phase(module, want: Want):
-    """Apply the steps of the phase, then plan again and fail if any remain."""
+    """Apply this phase's changes to the Sentinel, then plan again and fail if any remain."""
     phase = want["phase"]
     link = redis_server.Link()
     have, steps = observe_and_plan(want, link)

@@ -54,8 +54,9 @@ class Job:
             return {}
 
     def request(self):
-        """Read and delete the request file, which root writes and which may contain secrets. Return {} if there is
-        none.
+        """Read and delete the JSON file with this run's parameters. Return {} if there is no such file.
+
+        Root writes the file, which may contain secrets.
         """
         try:
             found = json.loads(read_text(self.path("request.json")))
@@ -77,7 +78,7 @@ class Job:
 
     @contextlib.contextmanager
     def locked(self, name="lock", seconds=None):
-        """Hold a file lock for this instance. The kernel releases it if the job is killed."""
+        """Hold a file lock that excludes other backup jobs of this instance. The kernel releases it on a kill."""
         with open(self.path(name), "w", encoding="utf-8") as file:
             until = time.monotonic() + (LOCK_SECONDS if seconds is None else seconds)
             while True:
@@ -123,9 +124,10 @@ def run_operation(operation, main, kind):
 
 
 def _wait_for_child_processes():
-    """Wait until this is the unit's last process. restic's ssh child exits slightly after restic.
+    """Wait until all child processes in this systemd unit's cgroup have exited.
 
-    systemd can miss the exit of the last process if the main process has exited first.
+    restic's ssh child exits slightly after restic. systemd can miss the exit of the last process if the main process
+    has exited first.
     """
     until = time.monotonic() + CHILD_EXIT_TIMEOUT_SECONDS
     with contextlib.suppress(OSError, IndexError):

@@ -15,7 +15,10 @@ ITERATIONS = 1000
 
 
 def exposition(prefix, metrics, deployment, values):
-    """Return the text of a file: `metrics` are {name: what it is}, one whose value is None is left out. Pure."""
+    """Format backup metrics in the Prometheus text format, omitting values that are None. Pure.
+
+    `metrics` is {name: help text} and `values` is {name: value}.
+    """
     return textfile.format_gauges(
         (prefix + name, metrics[name], {"deployment": deployment}, value)
         for name, value in values.items()
@@ -39,7 +42,10 @@ def period(calendar):
 
 
 def find_last_scheduled_time(calendar, now):
-    """Return the Unix time at which an OnCalendar schedule last elapsed, or None. All hosts get the same result."""
+    """Return the most recent Unix time at which a systemd OnCalendar schedule was due, or None.
+
+    All hosts get the same result.
+    """
     since, last = now - (period(calendar) or 366 * 86400) - 1, None
     while True:
         moments = _list_scheduled_times(calendar, f"--base-time=@{int(since)}")
@@ -51,7 +57,10 @@ def find_last_scheduled_time(calendar, now):
 
 
 def _list_scheduled_times(calendar, *options, **environment):
-    """Return a schedule's next Unix times. Like timers, it uses the host's time zone unless TZ is set."""
+    """Return the next trigger times of a systemd OnCalendar schedule, as Unix times.
+
+    Like a timer, the schedule uses the host's time zone unless TZ is set.
+    """
     command = [CALENDAR, "calendar", f"--iterations={ITERATIONS}", *options, calendar]
     output = subprocess.run(
         command, capture_output=True, text=True, check=False, env={**os.environ, "LC_ALL": "C", **environment}

@@ -85,7 +85,10 @@ class PgBackRest:
         return done.stdout.decode("utf-8", "replace")
 
     def info(self):
-        """Return {stanza: {backup: [...], archive: [...]}} from `pgbackrest info`, oldest backup first."""
+        """Run `pgbackrest info` and return the backups and WAL archives of each stanza.
+
+        The result is {stanza: {backup: [...], archive: [...]}}, oldest backup first.
+        """
         # pgBackRest copies undecryptable bytes into its JSON without escaping them.
         stanzas = json.loads(
             self.call("info", "--output=json", seconds=QUERY_TIMEOUT_SECONDS, stanza=False) or "[]", strict=False

@@ -55,7 +55,10 @@ IGNORED_PREFIXES = ("Is there a repository", "lock was created at", "storage ID"
 
 
 class Restic:
-    """A restic client. `where` is {repository, environment, known_hosts}; `credentials` and `state` are directories."""
+    """A restic client for one repository.
+
+    `where` is {repository, environment, known_hosts}; `credentials` and `state` are directories.
+    """
 
     def __init__(self, where, credentials, state):
         self.repository = where["repository"]

@@ -7,8 +7,9 @@ GRACE_SECONDS = 7 * 86400
 
 
 def find_drop(before, after):
-    """Return {measure, before, after} of the first amount that fell below half, or None.
+    """Compare two backups' key counts and sizes, and return the first one that fell by more than half, or None.
 
+    The result is {measure, before, after}.
     The arguments are {measure: amount}. A measure starts with its unit, as in "keys in database 0". A bare unit is the
     total, for which a loss of 90% counts at any size. Measures that only one side has are ignored.
     """
@@ -21,8 +22,9 @@ def find_drop(before, after):
 
 
 def find_shrunk(backups, compare, key="id"):
-    """Return ({name of a shrunk backup: its drop}, names of the protected backups).
+    """Find the backups that follow a sharp drop in the amount of data, and the backups that retention must keep.
 
+    Return ({name of a shrunk backup: its drop}, names of the protected backups).
     `backups` are dicts with their name in `key` and their time in "at", newest first. `compare(older, newer)` returns
     a drop as find_drop() does; the result adds "from", the name of the last backup before the drop.
 
@@ -50,10 +52,10 @@ def find_shrunk(backups, compare, key="id"):
 
 
 def describe(drop):
-    """Return a drop as a phrase, such as "0 keys, down from 5000 in 3810fb4c"."""
+    """Describe a drop in the amount of data, for example "0 keys, down from 5000 in 3810fb4c"."""
     return f"{drop['after']} {drop['measure']}, down from {drop['before']} in {drop['from']}"
 
 
 def ratio(drop):
-    """Return the fraction of the data that is left; 1 without a drop."""
+    """Return the fraction of the data that remains after a drop in size, or 1 if there was no drop."""
     return drop["after"] / drop["before"] if drop else 1

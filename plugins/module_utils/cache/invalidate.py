@@ -11,8 +11,9 @@ MAX_REMEMBERED_KEYS = 1_000_000
 
 
 def find_keys(client, target):
-    """Yield the keys that match a target, {pattern, values}, in lists of at most BATCH.
+    """Yield the Redis keys that match an invalidation pattern, in batches of at most BATCH.
 
+    `target` is {pattern, values}.
     A pattern that identifies a single key is looked up directly, without SCAN.
     """
     pattern = Pattern(target["pattern"])
@@ -37,7 +38,10 @@ def find_keys(client, target):
 
 
 def count_keys(client, target, earlier=()):
-    """Return (number of matching keys, up to three examples), excluding keys that match an `earlier` target."""
+    """Count the keys that match an invalidation pattern, excluding keys that an `earlier` pattern matches.
+
+    Return (count, up to three example keys).
+    """
     excluded = [Pattern(each["pattern"]).matcher(each["values"])[1] for each in earlier]
     examples: list = []
     seen: set = set()
@@ -51,7 +55,7 @@ def count_keys(client, target, earlier=()):
 
 
 def delete_keys(client, target):
-    """UNLINK the keys that match a target. Return (number deleted, up to three examples)."""
+    """UNLINK the keys that match an invalidation pattern. Return (number deleted, up to three example keys)."""
     examples: list = []
     deleted = 0
     for batch in find_keys(client, target):

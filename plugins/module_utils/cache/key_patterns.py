@@ -43,7 +43,7 @@ class Pattern:
         return "".join(renderers[kind](value) for kind, value in self.parts).encode()
 
     def substitute(self, values):
-        """Return the pattern with `values` substituted. Other placeholders remain."""
+        """Return the key pattern with its placeholders replaced by `values`. Placeholders without a value remain."""
         renderers = {
             "text": lambda value: value,
             "any": lambda value: value,
@@ -52,7 +52,7 @@ class Pattern:
         return "".join(renderers[kind](value) for kind, value in self.parts)
 
     def matcher(self, values):
-        """Return (glob for SCAN MATCH, compiled regular expression) for the keys with these values.
+        """Return a SCAN MATCH glob and a compiled regular expression for the keys with these placeholder values.
 
         The glob matches more keys than the pattern, because its `*` also matches colons.
         """
@@ -64,7 +64,7 @@ class Pattern:
         return glob, re.compile(regex, re.DOTALL)
 
     def tag(self):
-        """Return the parts of the hash tag, or of the whole pattern if it has none."""
+        """Return the parts of the key pattern that determine the hash slot: its hash tag, or else all parts."""
         begin = self.parts.index(("text", "{")) if ("text", "{") in self.parts else None
         return self.parts if begin is None else self.parts[begin + 1 : self.parts.index(("text", "}"))]
 
@@ -108,7 +108,10 @@ def find_common_key(one, other):
 
 
 def _build_automaton(pattern):
-    """Return the states as (character or None for any, accepts a colon, repeats)."""
+    """Convert a key pattern into the states of a finite automaton that matches its keys.
+
+    A state is (character or None for any, accepts a colon, repeats).
+    """
     letters = []
     for kind, value in pattern.parts:
         if kind == "text":
@@ -133,7 +136,7 @@ def _find_joint_transitions(steps, left, right):
 
 
 class Families:
-    """Maps keys to the families of a validated policy."""
+    """Finds the cache key family of a Redis key, using the key patterns of a validated cache policy."""
 
     def __init__(self, policy):
         self.names = list(policy["families"])
@@ -143,6 +146,6 @@ class Families:
         self._match = re.compile(joined, re.DOTALL).fullmatch if patterns else lambda _key: None
 
     def of(self, key):
-        """Return the family name for a key (bytes), or None."""
+        """Return the name of the cache key family whose pattern matches a key (bytes), or None."""
         found = self._match(key)
         return self.names[(found.lastindex or 1) - 1] if found else None

@@ -66,8 +66,9 @@ def strip_public_schema(name):
 
 
 def connect(params):
-    """Return an autocommit connection. `params` are options.CONNECTION, optionally with a `timeout` setting.
+    """Open an autocommit connection to the local PostgreSQL server over its Unix socket.
 
+    `params` are options.CONNECTION, optionally with a `timeout` setting.
     Raises Absent if the driver, server or database is missing.
     """
     if psycopg2 is None:
@@ -102,7 +103,7 @@ def connect(params):
 
 @contextlib.contextmanager
 def connect_with_lock(module):
-    """Yield a connection for a module. Except in check mode, it holds the advisory lock."""
+    """Yield a PostgreSQL connection that holds the advisory lock against concurrent runs, except in check mode."""
     connection = connect({**module.params, **LOCK_TIMEOUT})
     try:
         if not module.check_mode:
@@ -158,7 +159,7 @@ def take_lock(connection, seconds=60):
 
 
 def format_coded_error(error):
-    """Return an exception as one line that starts with a code."""
+    """Format an exception as one line that starts with an error code, such as [CITUS_SQL_ERROR]."""
     return with_default(
         "[CITUS_SQL_ERROR]" if isinstance(error, Error) else "[CITUS_OPERATION_FAILED]", format_error(error)
     )

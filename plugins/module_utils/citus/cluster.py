@@ -46,7 +46,7 @@ def format_refusal(error):
 
 
 def format_endpoint(node: Node) -> str:
-    """Return "address port", spelled exactly as in pg_dist_node."""
+    """Format a node as "address port", with the address exactly as in pg_dist_node."""
     return f"{node['address']} {node['port']}"
 
 
@@ -91,22 +91,25 @@ def observe(connection, endpoints) -> Cluster:
 
 
 def read_metadata(connection) -> Metadata:
-    """Return the metadata of the connected node."""
+    """Read the Citus metadata (node group, nodes and shard placements) of the connected node."""
     has_citus = citus_sql.fetch_value(connection, "SELECT true FROM pg_catalog.pg_extension WHERE extname = 'citus'")
     return citus_sql.fetch_value(connection, membership.METADATA_QUERY) if has_citus else membership.EMPTY
 
 
 def collect_metadata(connection, known: dict[str, NodeState], answered: dict[str, Answer]) -> dict[str, Metadata]:
-    """Return Cluster["metadata"], through a connection to any node."""
-    metadata = _collect_once(connection, known, answered)
+    """Read the Citus metadata of every reachable node, through a connection to any one node.
+
+    The result is Cluster["metadata"].
+    """
+    metadata = _collect_metadata_once(connection, known, answered)
     if not find_damage(metadata, {}):
         return metadata
     # The nodes share no snapshot, so a table that is being created or dropped can appear to lack shards.
     time.sleep(0.5)
-    return _collect_once(connection, known, answered)
+    return _collect_metadata_once(connection, known, answered)
 
 
-def _collect_once(connection, known, answered) -> dict[str, Metadata]:
+def _collect_metadata_once(connection, known, answered) -> dict[str, Metadata]:
     local = read_metadata(connection)
     found = {endpoint: membership.EMPTY for endpoint, answer in answered.items() if answer["ok"]}
     coordinator = next((endpoint for endpoint, node in known.items() if node["group"] == 0), "")
@@ -123,8 +126,9 @@ def _collect_once(connection, known, answered) -> dict[str, Metadata]:
 
 
 def find_damage(metadata: dict[str, Metadata], hosts) -> list[Risk]:
-    """Return the risks in Cluster["metadata"], which cannot be confirmed.
+    """Return a risk for each node whose Citus metadata shows lost shards or another node's data.
 
+    `metadata` is Cluster["metadata"]. The operator cannot override these risks with cistern_confirm.
     `hosts` is {endpoint: inventory name}, with the coordinator first.
     """
     if COORDINATOR not in metadata:
@@ -147,7 +151,7 @@ def _is_all_reachable(known, answered) -> bool:
 
 
 def read_nodes(connection) -> dict[str, NodeState]:
-    """Return {endpoint: state} from pg_dist_node. The coordinator has group 0."""
+    """Read the primary nodes from pg_dist_node, as {"address port": state}. The coordinator has group 0."""
     found = citus_sql.fetch_rows(
         connection,
         "SELECT nodename, nodeport, groupid, isactive, metadatasynced, shouldhaveshards FROM pg_catalog.pg_dist_node"
@@ -165,12 +169,15 @@ def read_nodes(connection) -> dict[str, NodeState]:
 
 
 def probe_nodes(connection, endpoints) -> dict[str, Answer]:
-    """Probe each endpoint. Return {endpoint: {ok, message, extension, wal_level, read_only}}."""
+    """Check that each node is reachable, and read its Citus version, wal_level and read-only state.
+
+    Return {endpoint: {ok, message, extension, wal_level, read_only}}.
+    """
     return {endpoint: _parse_probe(*row) for endpoint, row in _query_nodes(connection, endpoints, _PROBE_QUERY).items()}
 
 
 def _query_nodes(connection, endpoints, query) -> dict[str, tuple[bool, str]]:
-    """Return {endpoint: (success, the query's only value or an error message)}."""
+    """Run a single-value query on each node. Return {endpoint: (success, value or error message)}."""
     unique = list(dict.fromkeys(endpoints))
     if not unique:
         return {}
@@ -200,7 +207,10 @@ def _parse_probe(success, result) -> Answer:
 
 
 def count_shards(connection, known, sizes) -> dict[str, Shards]:
-    """Return {endpoint: {count, bytes}} of the movable shards. `bytes` is None unless `sizes` is true."""
+    """Return the number and total size of the movable shards on each node.
+
+    The result is {endpoint: {count, bytes}}. `bytes` is None unless `sizes` is true.
+    """
     found = citus_sql.fetch_rows(
         connection,
         "SELECT n.nodename || ' ' || n.nodeport AS place, count(*) AS count FROM pg_catalog.pg_dist_placement pl"
@@ -238,7 +248,7 @@ HAS_REPLICA_IDENTITY = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalo
 
 
 def find_rebalance_job(connection) -> Job | None:
-    """Return {id, state} of the active rebalance job, or None."""
+    """Return the ID and state of the active Citus rebalance job, or None."""
     found = citus_sql.fetch_rows(
         connection,
         "SELECT job_id AS id, state::text FROM pg_catalog.pg_dist_background_job WHERE job_type = 'rebalance'"
@@ -277,7 +287,7 @@ def read_rebalance_plan(connection, strategy=None) -> list[Move]:
 
 
 def _probe_local_hostname(connection) -> Local:
-    """Probe this server at citus.local_hostname, which its background workers connect to."""
+    """Test whether this server can connect to itself at citus.local_hostname, as its background workers must."""
     name = citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('citus.local_hostname')")
     port = citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('port')")
     endpoint = f"{name} {port}"

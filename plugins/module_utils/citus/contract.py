@@ -54,7 +54,10 @@ class Server(typing.TypedDict):
 
 
 class Metadata(typing.TypedDict):
-    """One node's catalogs. Shard IDs are separated by spaces, because Ansible is slow with long lists."""
+    """The Citus metadata and shard tables of one node.
+
+    Shard IDs are separated by spaces, because Ansible is slow with long lists.
+    """
 
     group: int
     # {address, port, group, id, synced} for each row of pg_dist_node.

@@ -17,16 +17,22 @@ class DataDirectory(typing.TypedDict):
 
 
 def observe(path) -> DataDirectory:
-    oids = [int(name) for name in [*_list(f"{path}/base"), *_list(f"{path}/pg_tblspc")] if name.isdigit()]
+    oids = [
+        int(name)
+        for name in [*_list_directory(f"{path}/base"), *_list_directory(f"{path}/pg_tblspc")]
+        if name.isdigit()
+    ]
     return {
         "path": os.path.realpath(path),
-        "has_files": bool(_list(path)),
-        "is_initialized": bool(oids) and "PG_VERSION" in _list(path) and "pg_control" in _list(f"{path}/global"),
+        "has_files": bool(_list_directory(path)),
+        "is_initialized": bool(oids)
+        and "PG_VERSION" in _list_directory(path)
+        and "pg_control" in _list_directory(f"{path}/global"),
         "has_databases": any(oid >= FIRST_USER_OID for oid in oids),
     }
 
 
-def _list(path):
+def _list_directory(path):
     try:
         return os.listdir(path)
     except (FileNotFoundError, NotADirectoryError):

@@ -11,7 +11,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 
 
 def evaluate_health(have: Cluster, hosts) -> list[str]:
-    """Return a message for each problem in the observed state. `hosts` is {endpoint: inventory host}. Pure."""
+    """Return a message for each node that is unreachable, inactive, read-only, out of sync or missing data. Pure.
+
+    `hosts` is {endpoint: inventory host}.
+    """
     found = [str(risk) for risk in citus_cluster.find_damage(have["metadata"], hosts)]
     for endpoint, node in have["nodes"].items():
         name, answer = hosts.get(endpoint, endpoint), have["answers"][endpoint]

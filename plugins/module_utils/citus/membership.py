@@ -58,9 +58,12 @@ def count_sole_copies(metadata: Metadata, group) -> int:
 
 
 def find_damage(coordinator: Member, workers: list[Member]) -> dict[str, Risk]:
-    """Return {host: risk} for nodes that lack their data or hold another node's. Only an empty node has a target."""
+    """Find the nodes that have lost their data or hold another node's data. Return {host: risk}.
+
+    Only the risk of an empty node has a target, so that the operator can confirm it.
+    """
     if coordinator.metadata["group"] != 0:
-        return {coordinator.host: _describe_mismatch(coordinator, 0)}
+        return {coordinator.host: _describe_group_mismatch(coordinator, 0)}
     joined = [worker.host for worker in workers if not is_empty(worker.metadata)]
     if is_empty(coordinator.metadata) and joined:
         loss = (
@@ -88,10 +91,10 @@ def _check_worker(worker: Member, cluster: Metadata) -> Risk | None:
         loss = f"[CITUS_NODE_DATA_LOST] {worker.host} is empty, but should hold the only copy of {lost} shards."
         return Risk(loss, REBUILD, worker.host) if lost else None
     if entry and entry["group"] != worker.metadata["group"]:
-        return _describe_mismatch(worker, entry["group"])
+        return _describe_group_mismatch(worker, entry["group"])
     # Group and shard IDs repeat across clusters. An unsynced worker may still list the coordinator's previous address.
     if _find_endpoint(worker.metadata, 0) != _find_endpoint(cluster, 0) and (not entry or entry["synced"]):
-        return _describe_foreign(worker)
+        return _describe_foreign_cluster(worker)
     return _check_shards(worker, cluster) if entry else _check_unregistered(worker, cluster)
 
 
@@ -108,7 +111,7 @@ def _check_unregistered(worker: Member, cluster: Metadata) -> Risk | None:
             "on the coordinator first.",
         )
     # A worker that was drained and removed keeps its metadata, and may join again.
-    return _describe_foreign(worker) if group == 0 or count_sole_copies(worker.metadata, group) else None
+    return _describe_foreign_cluster(worker) if group == 0 or count_sole_copies(worker.metadata, group) else None
 
 
 def _check_shards(member: Member, cluster: Metadata) -> Risk | None:
@@ -123,7 +126,7 @@ def _check_shards(member: Member, cluster: Metadata) -> Risk | None:
     )
 
 
-def _describe_mismatch(member: Member, group) -> Risk:
+def _describe_group_mismatch(member: Member, group) -> Risk:
     return Risk(
         f"[CITUS_NODE_IDENTITY_MISMATCH] {member.host} ({member.endpoint}) holds the data of node group "
         f"{member.metadata['group']} instead of group {group}.",
@@ -131,7 +134,7 @@ def _describe_mismatch(member: Member, group) -> Risk:
     )
 
 
-def _describe_foreign(worker: Member) -> Risk:
+def _describe_foreign_cluster(worker: Member) -> Risk:
     return Risk(
         f"[CITUS_NODE_FOREIGN] {worker.host} belongs to a cluster that does not match this coordinator's metadata. "
         f"It holds {count_sole_copies(worker.metadata, worker.metadata['group'])} shards for a coordinator at "

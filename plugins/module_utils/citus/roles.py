@@ -52,7 +52,10 @@ def derive_role_names(role: str) -> list[str]:
 
 
 def observe(connection, roles: list[str], password: str) -> dict[str, Role]:
-    """Return {name: state} for the roles that exist."""
+    """Return whether each existing role can log in, has a password, and has the given password.
+
+    The result is {name: {login, has, fits}}.
+    """
     found = citus_sql.fetch_rows(
         connection,
         "SELECT rolname AS name, rolcanlogin AS login, rolpassword AS hash FROM pg_catalog.pg_authid"
@@ -70,7 +73,10 @@ def observe(connection, roles: list[str], password: str) -> dict[str, Role]:
 
 
 def determine_state(roles: list[str], have: dict[str, Role]) -> State | None:
-    """Determine the active role and the next one. Return None if the first role does not exist."""
+    """Determine which of the two login roles is active, and which one the next password rotation uses.
+
+    Return None if the first role does not exist.
+    """
     if roles[0] not in have:
         return None
     matching, with_password = ([name for name in roles if name in have and have[name][key]] for key in ("fits", "has"))
@@ -93,7 +99,10 @@ def plan(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> lis
 
 
 def set_password(connection, roles: list[str], role: str, password: str) -> None:
-    """Set the password on `role`, or on the active role if it is empty, and remove the other role's password."""
+    """Set the password of one of the two application roles, and remove the password of the other.
+
+    An empty `role` means the active role.
+    """
     have = observe(connection, roles, password)
     in_use = determine_state(roles, have)
     for step in plan(roles, have, role or (in_use["name"] if in_use else roles[0]), alone=True):
@@ -101,7 +110,7 @@ def set_password(connection, roles: list[str], role: str, password: str) -> None
 
 
 def describe(step: Step) -> str:
-    """Return the message for a step."""
+    """Describe a planned role or password change for the operator."""
     messages = {
         "make": "[CITUS_ROLE_CREATE] create role {role}",
         "let in": "[CITUS_ROLE_ALLOW_LOGIN] allow {role} to log in",
@@ -112,7 +121,7 @@ def describe(step: Step) -> str:
 
 
 def apply(connection, step: Step, roles: list[str], password: str) -> None:
-    """Run one step. Statements contain only the password's hash."""
+    """Run the SQL for one role or password change. Statements contain only the password's hash."""
     role, first = (citus_sql.quote_identifier(connection, name) for name in (step["role"], roles[0]))
     if step["do"] == "make":
         citus_sql.run(connection, f"CREATE ROLE {role} LOGIN" + ("" if role == first else f" IN ROLE {first}"))
@@ -122,7 +131,7 @@ def apply(connection, step: Step, roles: list[str], password: str) -> None:
         citus_sql.run(connection, f"ALTER ROLE {role} PASSWORD NULL")
     else:
         if role != first:
-            _act_as(connection, role, first, _read_role_settings(connection, roles[0]))
+            _make_role_act_as_owner(connection, role, first, _read_role_settings(connection, roles[0]))
         citus_sql.run(
             connection, f"ALTER ROLE {role} PASSWORD %s", [citus_sql.hash_password(connection, step["role"], password)]
         )
@@ -140,8 +149,8 @@ def _read_role_settings(connection, role):
     )
 
 
-def _act_as(connection, role, first, settings):
-    """Make `role` switch to the first role at login, and copy that role's settings to it."""
+def _make_role_act_as_owner(connection, role, first, settings):
+    """Make sessions of `role` run as the database owner (SET role), and copy the owner's role settings to it."""
     citus_sql.run(connection, "BEGIN")
     citus_sql.run(connection, f"ALTER ROLE {role} RESET ALL")
     for each in settings:
@@ -153,7 +162,10 @@ def _act_as(connection, role, first, settings):
 
 
 def list_client_sessions(connection, roles: list[str], nodes: list[str]) -> list[str]:
-    """Describe each client session of these roles. Sessions with a certificate name in `nodes` are excluded."""
+    """Describe each client session of these roles, excluding sessions from other Citus nodes.
+
+    `nodes` are the common names in the nodes' certificates.
+    """
     found = citus_sql.fetch_rows(
         connection,
         "SELECT usename || ' from ' || coalesce(host(client_addr), 'this machine') || ' ' || application_name AS text"

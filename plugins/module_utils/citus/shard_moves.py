@@ -28,7 +28,7 @@ def start(connection, mode, strategy=None, drain_only=False):
 
 
 def read_progress(connection, job, hosts):
-    """Return a job's progress as {job, state, done, total, message, failed}."""
+    """Return the progress of a Citus rebalance job, as {job, state, done, total, message, failed}."""
     state = citus_sql.fetch_value(
         connection, "SELECT state::text FROM pg_catalog.pg_dist_background_job WHERE job_id = %s", (job,)
     )
@@ -57,7 +57,7 @@ def read_progress(connection, job, hosts):
 
 
 def _describe_running_moves(connection, hosts):
-    """Yield a description of each running copy. Colocated tables are listed together."""
+    """Yield a progress message for each running shard move. Colocated tables are listed together."""
     for row in citus_sql.fetch_rows(
         connection,
         "SELECT array_agg(DISTINCT table_name::text) AS tables, sourcename || ' ' || sourceport AS source,"
@@ -77,8 +77,9 @@ def format_task_error(message):
 
 
 def wait(connection, job, until, pause, hosts):
-    """Wait for a job. Return None once it has finished, or its progress at the monotonic time `pause`.
+    """Wait for a rebalance job. Return None once it has finished, or its progress if it still runs at `pause`.
 
+    `pause` is a monotonic time.
     Raises Failed if the job is cancelled, a move fails repeatedly, or the monotonic time `until` is reached.
     """
     while True:

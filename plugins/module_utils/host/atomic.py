@@ -9,7 +9,7 @@ import tempfile
 
 
 def write(path, text, mode=0o644, errors="strict", **more):
-    """Replace a file with UTF-8 text, preserving line endings. Other options are those of `replacing`."""
+    """Atomically replace a file with UTF-8 text, preserving line endings. `more` is passed to replacing()."""
     with replacing(path, mode, **more) as file:
         file.write(text.encode("utf-8", errors))
 

@@ -63,8 +63,8 @@ def observe(tls: Certificate) -> CertificateState:
 
 
 def find_renewal_reason(tls: Certificate) -> str:
-    """Return the coded reason why the server certificate must be replaced, or ""."""
-    if not _exists(tls):
+    """Return a message that explains why the server certificate must be replaced, or "" if it need not be."""
+    if not _has_certificate_and_key(tls):
         return CERTIFICATE_MISSING
     if not tls["authority"]:
         return CA_MISSING
@@ -80,20 +80,21 @@ def _find_renewal_reason(tls):
             return ""
         has_same_ca = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
         return REISSUED if has_same_ca else OTHER_CA
-    return _check_pair(tls, tls, tls["names"])
+    return _find_pair_renewal_reason(tls, tls, tls["names"])
 
 
 def find_client_renewal_reason(tls: Certificate, common_name="") -> str:
-    """Return the coded reason why the client certificate must be replaced, or "". Also "" without mTLS.
+    """Return a message that explains why the mTLS client certificate must be replaced, or "" if it need not be.
 
+    Also "" without mTLS.
     If `common_name` is set, the certificate's subject must match it.
     """
     pair = tls.get("client")
-    if not pair or (_exists(pair) and not tls["authority"]):
+    if not pair or (_has_certificate_and_key(pair) and not tls["authority"]):
         return ""
-    if not _exists(pair):
+    if not _has_certificate_and_key(pair):
         return CERTIFICATE_MISSING
-    return _check_pair(pair, tls, (), common_name)
+    return _find_pair_renewal_reason(pair, tls, (), common_name)
 
 
 def find_urgent_client_renewal_reason(tls: Certificate | None) -> str:
@@ -103,9 +104,9 @@ def find_urgent_client_renewal_reason(tls: Certificate | None) -> str:
 
 
 def find_client_ca_change(tls: Certificate | None) -> str:
-    """Return a reason if the client certificate can now be replaced with one from the new CA, or "".
+    """Return a renewal reason if the client certificate is from an old CA and this host already trusts the new CA.
 
-    The local servers must trust that CA first. Otherwise they would reject the run that updates their CA bundle.
+    Otherwise return "". Servers that do not trust the new CA would reject the run that updates their CA bundle.
     """
     return (
         OTHER_CA
@@ -115,8 +116,9 @@ def find_client_ca_change(tls: Certificate | None) -> str:
 
 
 def observe_offline(tls: Certificate | None) -> dict:
-    """Return {certificate, client_certificate, trusts} from the files alone, or {} without TLS.
+    """Check from the files alone whether the certificates need renewal and the CA bundle is up to date.
 
+    Return {certificate, client_certificate, trusts}, or {} without TLS.
     An expired certificate or a damaged CA bundle prevents connections, so it must be detected without one.
     """
     if not tls:
@@ -129,16 +131,16 @@ def observe_offline(tls: Certificate | None) -> dict:
     }
 
 
-def _exists(pair):
+def _has_certificate_and_key(pair):
     return os.path.exists(pair["certificate"]) and os.path.exists(pair["key"])
 
 
 def _stat_pair(pair):
-    """Return the inode and mtime of both files, as a cache key."""
+    """Return the inode and mtime of the certificate and key files, for use as a cache key."""
     return tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (pair["certificate"], pair["key"])))
 
 
-def _check_pair(pair, tls, names, common_name=""):
+def _find_pair_renewal_reason(pair, tls, names, common_name=""):
     identity = pair["certificate"], pair["key"], _stat_pair(pair)
     reason = _check_certificate(*identity, tls["authority"], tls["days_left"], tuple(names), common_name)
     return reason or (ROTATION_REQUESTED if tls.get("rotate") else "")
@@ -146,7 +148,7 @@ def _check_pair(pair, tls, names, common_name=""):
 
 @functools.lru_cache(maxsize=8)
 def _check_certificate(certificate, key, stamps, authority, days_left, names, common_name):
-    """Return the coded reason why a certificate must be replaced, or ""."""
+    """Check a certificate's key, CA, expiry and names. Return the reason to replace it, or "" if it is valid."""
     if not _is_matching_pair(certificate, key, stamps):
         # A run was killed between writing the key and writing the certificate.
         return KEY_MISMATCH
@@ -224,7 +226,7 @@ def _normalize_name(name):
 
 
 def restrict_to_phase(tls, may_rotate):
-    """Return the certificate specification for one phase of a run. Only a phase with `may_rotate` rotates it."""
+    """Return the TLS options with certificate rotation turned off, unless this phase of the run may rotate."""
     return {**tls, "rotate": tls["rotate"] and may_rotate} if tls else None
 
 

@@ -10,28 +10,28 @@ CODE = re.compile(r"\[([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\] ?")
 
 
 def code_of(message):
-    """Return the code that a string or exception starts with, or None."""
+    """Return the error code, such as UNIT_FAILED, at the start of a message or exception, or None."""
     match = CODE.match(str(message))
     return match[1] if match else None
 
 
 def text_of(message):
-    """Return a string or exception as a string without its leading code."""
+    """Return the text of a message or exception without its leading error code."""
     match = CODE.match(str(message))
     return str(message)[match.end() if match else 0 :]
 
 
 def with_context(context, message):
-    """Return "[CODE] context: text". Use it to add a host, variable or location and keep the code first."""
+    """Insert a host, variable or location after a message's error code: "[CODE] context: text"."""
     return with_prefix(f"{context}:", message)
 
 
 def with_prefix(words, message):
-    """Return "[CODE] words text", for a message that completes a phrase."""
+    """Insert words between a message's error code and its text: "[CODE] words text"."""
     code = code_of(message)
     return f"[{code}] {words} {text_of(message)}" if code else f"{words} {message}"
 
 
 def with_default(prefix, error):
-    """Return an exception's message, preceded by `prefix` (a bracketed code) unless it already has a code."""
+    """Return an exception's message, adding the default error code `prefix` (in brackets) if it has no code."""
     return str(error) if code_of(error) else f"{prefix} {error}"

@@ -18,7 +18,7 @@ def make_step_runner(apply, describe, failures=(OSError, RuntimeError)):
 
 
 def converge(module, steps, apply_all, replan, describe, result):
-    """Apply the steps, and fail the module if a new plan is not empty. Does nothing in check mode.
+    """Apply the planned steps, then plan again and fail the module if changes remain. Does nothing in check mode.
 
     `apply_all(steps)` applies them, `replan()` returns the remaining steps, and `describe(step)` returns a message.
     """

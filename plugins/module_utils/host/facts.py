@@ -25,7 +25,7 @@ PROGRAMS = (
 
 
 def observe(names, paths, claims=None):
-    """Return the facts of this machine, for the packages `names` and the files `paths`.
+    """Gather this host's OS release, hardware, and the state of the packages `names` and the files `paths`.
 
     * distribution, release, memory_mb, cores, container: the system.
     * packages: {name: {version, hold}} of the installed packages.
@@ -85,9 +85,9 @@ def explain_unknown_versions(names):
 
 
 def query_package_versions(names):
-    """Return {name: {version, offered, security}} for the given packages.
+    """Return the installed version and apt candidate of each package, and whether a security update exists.
 
-    These are the installed version, the apt candidate, and whether a security suite has a newer version.
+    The result is {name: {version, offered, security}}.
     """
     installed, found = packages.query_installed(names), {}
     known = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names), re.MULTILINE))
@@ -104,7 +104,10 @@ def query_package_versions(names):
 
 
 def _query_candidates(names):
-    """Return {offered, unseen}, as described in `observe`."""
+    """Query apt for the candidate versions of packages that are not installed.
+
+    Return {offered, unseen}, as described in observe().
+    """
     if not names:
         return {"offered": "", "unseen": ""}
     found = dict(re.findall(r"^(\S+):\n.*\n +Candidate: (\d\S*)", _run_apt_policy(names), re.MULTILINE))

@@ -37,7 +37,10 @@ ANY_OPTIONS = {
 
 
 def merge_secret_content(wanted):
-    """Return (files with `secret_content` copied to `content`, the set of secret paths)."""
+    """Copy each file specification's `secret_content` into its `content`.
+
+    Return (the file specifications, the set of paths with secret content).
+    """
     secret = {file["path"] for file in wanted if file["secret_content"] is not None}
     merged = [
         {**file, "content": file["secret_content"] if file["path"] in secret else file["content"]} for file in wanted
@@ -46,7 +49,11 @@ def merge_secret_content(wanted):
 
 
 def observe(paths):
-    """Return {path: {kind, text, owner, group, mode, mtime} or None}. Invalid UTF-8 is kept as surrogate escapes."""
+    """Read the content, owner, group, mode and mtime of each path.
+
+    Return {path: {kind, text, owner, group, mode, mtime}, or None if missing}. Invalid UTF-8 is kept as surrogate
+    escapes.
+    """
     return {path: _observe(path) for path in paths}
 
 
@@ -99,13 +106,16 @@ def list_differences(want, have):
 
 
 def compute_fingerprint(have):
-    """Return {owner, group, mode, sha256} of an observed file, so that it can be compared without its content."""
+    """Return a file's owner, group, mode and SHA-256, so that it can be compared without its content."""
     digest = hashlib.sha256((have["text"] or "").encode(errors="surrogateescape")).hexdigest()
     return {**{name: have[name] for name in ("owner", "group", "mode")}, "sha256": digest}
 
 
 def differs_from_fingerprint(want, have):
-    """Return whether a desired file differs from a fingerprint. `have` is None if the file does not exist."""
+    """Return whether a file's desired content or permissions differ from its observed checksum and permissions.
+
+    `have` is the result of compute_fingerprint(), or None if the file does not exist.
+    """
     if want.get("absent") or have is None:
         return bool(want.get("absent")) == (have is not None)
     wanted = compute_fingerprint({**want, "text": want.get("content")})
@@ -141,7 +151,10 @@ def write(want, modified=None):
 
 
 def write_once(want, modified=None):
-    """Write a shared file unless another instance on the machine already has. A second write would bump its mtime."""
+    """Write a file that several instances on a host share, under a lock and only if it differs.
+
+    A second write would bump its mtime.
+    """
     with lock.hold_machine_lock("files"):
         if list_differences(want, _observe(want["path"])):
             write(want, modified)

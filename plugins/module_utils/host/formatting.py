@@ -7,18 +7,18 @@ PG_UNITS, PG_FULL = ("bytes", "kB", "MB", "GB", "TB"), 10240
 
 def format_size(number, narrow=False):
     """Format bytes in binary units. `narrow` omits the decimal for values of 100 or more."""
-    value, unit = _scale(number, UNITS, 1024)
+    value, unit = _scale_to_unit(number, UNITS, 1024)
     is_integer = unit == UNITS[0] or (narrow and value >= 100)
     return f"{value:.0f} {unit}" if is_integer else f"{value:.1f} {unit}"
 
 
 def format_pg_size(number):
     """Format bytes like pg_size_pretty()."""
-    value, unit = _scale(number, PG_UNITS, PG_FULL)
+    value, unit = _scale_to_unit(number, PG_UNITS, PG_FULL)
     return f"{value:.0f} {unit}"
 
 
-def _scale(number, units, limit):
+def _scale_to_unit(number, units, limit):
     """Return (value, unit) for the first unit in which the value is below `limit`, or for the last unit."""
     value = float(number)
     for unit in units[:-1]:

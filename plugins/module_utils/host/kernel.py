@@ -11,7 +11,7 @@ def _path(name):
 
 
 def observe(names):
-    """Return {name: value}, omitting settings that this kernel does not have."""
+    """Return the current value of each sysctl or transparent huge page setting that this kernel has."""
     found = {}
     for name in names:
         try:
@@ -30,7 +30,10 @@ def is_container():
 
 
 def is_sufficient(name, have, want):
-    """Return whether the current value is sufficient. A higher somaxconn is, and so is `never` for huge pages."""
+    """Return whether a kernel setting's current value satisfies the wanted value.
+
+    A higher somaxconn does, and so does `never` for huge pages.
+    """
     if name == _THP:
         return have in (want, "never")
     if name == "net.core.somaxconn":

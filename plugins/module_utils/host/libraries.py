@@ -9,7 +9,10 @@ PACKAGED, SYSTEM = "/usr/lib/python3/dist-packages", "/usr/bin/python3"
 
 
 def check_libraries(names, packages):
-    """Return [message] if libraries are missing and installing the apt `packages` would not help, otherwise []."""
+    """Return an error if Python libraries are missing and this interpreter cannot use their apt packages.
+
+    The result is [message] or [].
+    """
     if _is_system_python():
         return []
     missing = [name for name in names if importlib.util.find_spec(name) is None]
@@ -29,7 +32,10 @@ def _is_system_python():
 
 
 def find_installable(packages):
-    """Return the APT packages, of {import name: package}, that this interpreter lacks and could import."""
+    """Return the apt packages to install for the Python libraries that this interpreter is missing.
+
+    `packages` is {import name: package}. Return [] if the interpreter cannot use apt's packages.
+    """
     if not _is_system_python():
         return []
     return [package for name, package in packages.items() if importlib.util.find_spec(name) is None]

@@ -4,7 +4,7 @@ import subprocess
 
 
 def query_installed(names):
-    """Return {name: {version, hold}} for the given packages, omitting any that are not installed."""
+    """Return the version and apt hold state of each installed package in `names`, as {name: {version, hold}}."""
     output = subprocess.run(
         [
             "dpkg-query",

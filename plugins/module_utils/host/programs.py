@@ -17,7 +17,7 @@ STOP_TIMEOUT_SECONDS = 100
 
 
 class BackupJobRunner:
-    """The backup jobs of one server.
+    """Runs the backup operations of one Redis or PostgreSQL server by starting their systemd units.
 
     `unit` is the template unit's name before the @, `state` is the state directory, and `playbook` installs the jobs.
     """
@@ -35,7 +35,10 @@ class BackupJobRunner:
                 return result
 
     def _run_once(self, operation, request):
-        """Return (whether the result is for this request, result). The unit may still be serving a killed module."""
+        """Start the backup unit once, and return (whether its result belongs to this request, the result).
+
+        The unit may still be serving the request of a killed module.
+        """
         self._remove(f"{operation}.json")  # The previous result.
         request_id = uuid.uuid4().hex
         self.write_file("request.json", json.dumps({**request, "id": request_id} if request else {}).encode())

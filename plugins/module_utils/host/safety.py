@@ -22,8 +22,9 @@ class Effect(enum.Flag):
 
 
 class Risk(typing.NamedTuple):
-    """`loss` is a coded sentence that quantifies the damage; `alternative` is a sentence with the safe remedy.
+    """The damage that one planned step would do to existing data, and the safe alternative.
 
+    `loss` is a coded sentence that quantifies the damage; `alternative` is a sentence with the safe remedy.
     `target` is the host, deployment or database name that confirms the risk. None means that confirmation cannot help.
     """
 
@@ -37,10 +38,11 @@ class Risk(typing.NamedTuple):
 
 
 class Hazard(typing.NamedTuple):
-    """The possible effects of a step type. A hazard with effects has `assess`, `safeguard` or both.
+    """Declares whether a type of step can destroy data, reduce durability or block writes.
 
-    `assess(step, want, have)` is pure and yields the step's risks. `safeguard` states why the step needs no assessment,
-    for example because the server ends a write pause after a timeout.
+    A hazard with effects has `assess`, `safeguard` or both. `assess(step, want, have)` is pure and yields the step's
+    risks. `safeguard` states why the step needs no assessment, for example because the server ends a write pause after
+    a timeout.
     """
 
     effects: Effect
@@ -52,8 +54,9 @@ HARMLESS = Hazard(Effect.NONE)
 
 
 def guard(steps, hazards: typing.Mapping[str, Hazard], want, have) -> list[Risk]:
-    """Return the confirmed risks of `steps`. The caller must keep a copy of the data that they affect.
+    """Refuse steps that endanger data unless the operator has confirmed them, and return the confirmed risks.
 
+    The caller must keep a copy of the affected data.
     Each step is a dict with its type in "do". `want["confirm"]`, if present, lists the confirmed targets.
     Raises LosesData with one argument per unconfirmed risk, and KeyError for an unclassified step type.
     """

@@ -42,16 +42,16 @@ def observe(unit) -> UnitState:
 
 
 def observe_all(units) -> dict[str, UnitState]:
-    """Return {name: state} for several services, with one call of systemctl."""
+    """Return the state of several systemd services by name, with one call of systemctl."""
     boot = time.time() - time.clock_gettime(time.CLOCK_MONOTONIC)
-    return {unit: _parse_state(properties, boot) for unit, properties in _query_settled_properties(units).items()}
+    return {unit: _parse_state(properties, boot) for unit, properties in _query_properties_after_reload(units).items()}
 
 
 def observe_units(names) -> dict[str, UnitOfAnyKind]:
-    """Return {name: state} for units of any type. `since` is the Unix time of activation, or 0."""
+    """Return the state of systemd units of any type by name. `since` is the Unix time of activation, or 0."""
     boot = time.time() - time.clock_gettime(time.CLOCK_MONOTONIC)
     found: dict[str, UnitOfAnyKind] = {}
-    for name, properties in _query_settled_properties(names).items():
+    for name, properties in _query_properties_after_reload(names).items():
         state, since = _parse_state(properties, boot), int(properties.get("ActiveEnterTimestampMonotonic") or 0)
         found[name] = {
             "load": state["load"],
@@ -64,9 +64,10 @@ def observe_units(names) -> dict[str, UnitOfAnyKind]:
     return found
 
 
-def _query_settled_properties(units):
-    """Return {unit: {property: text}}.
+def _query_properties_after_reload(units):
+    """Read each unit's properties with `systemctl show`, waiting briefly for a pending daemon-reload.
 
+    Return {unit: {property: text}}.
     Enabling a unit sets NeedDaemonReload on all units until the next reload (unit_file_state_outdated in systemd's
     src/core/unit.c). Another instance on the machine may be doing so, so wait briefly for the flag to clear.
     """

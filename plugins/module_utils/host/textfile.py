@@ -4,8 +4,9 @@ import sys
 
 
 def format_gauges(samples):
-    """Return the Prometheus text format of (name, help text, {label: value}, value) samples.
+    """Format samples as gauges in the Prometheus text format.
 
+    A sample is (name, help text, {label: value}, value).
     All samples of a metric must have the same label names. Raises ImportError if prometheus_client is missing.
     """
     # Jobs on unmonitored hosts load this file but do not have the library.

@@ -22,7 +22,10 @@ def _size(log):
 
 
 def _read_new_lines(log, before):
-    """Return the last lines written after the log had `before` bytes. A smaller log counts as rotated."""
+    """Return the last lines that were appended to a log file after byte offset `before`.
+
+    A log that is smaller than that counts as rotated.
+    """
     written = _size(log) - before
     if written < 0:
         written += before

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.contract import
 
 
 def apply(step: Step):
-    """Apply a step. Raises RuntimeError with the error output of a failed command."""
+    """Apply one planned change to a systemd unit or file. Raises RuntimeError with a failed command's output."""
     try:
         _apply(step)
     except (KeyError, subprocess.SubprocessError) as error:

@@ -12,7 +12,10 @@ from ansible_collections.cistern.core.plugins.module_utils.units.plan import pla
 
 
 def drift(params):
-    """Return {differs, notes, health}. Resource conflicts and missing packages count as drift."""
+    """Check whether systemd units, their files or their users differ from the desired state.
+
+    Return {differs, notes, health}. Resource conflicts and missing packages count as drift.
+    """
     want, _secret = parse_desired_state(params)
     if conflicts.find_conflicts(want["claims"], claims.observe(want["claims"])) or facts.find_missing_packages(
         want["packages"]

@@ -8,7 +8,9 @@ LINES = 3
 
 def describe_failed_units(want: Want) -> list[str]:
     """Return a message with the last journal lines for each failed unit."""
-    names = [name for unit in want["units"] if not unit["absent"] for name in _expand_timer(unit["name"])]
+    names = [
+        name for unit in want["units"] if not unit["absent"] for name in _list_unit_and_timer_service(unit["name"])
+    ]
     return [
         f"[UNIT_FAILED] {name} has failed; journal: {' | '.join(systemd.read_journal_tail(name).splitlines()[-LINES:])}"
         for name, state in systemd.observe_all(names).items()
@@ -16,6 +18,6 @@ def describe_failed_units(want: Want) -> list[str]:
     ]
 
 
-def _expand_timer(name):
+def _list_unit_and_timer_service(name):
     """Return the unit and, for a timer, the service that it starts."""
     return [name] if not name.endswith(".timer") else [name, name[: -len(".timer")] + ".service"]

@@ -21,7 +21,7 @@ def observe(want: Want) -> Have:
     is_ours = not want["mark"] or os.path.exists(want["mark"])
     # Read swept files only on the first run, when they may be unmanaged. Cache warming files are large.
     found = files.observe(list(dict.fromkeys(paths + ([] if is_ours else swept))))
-    intact = {unit["name"]: _is_intact(unit) for unit in want["units"]}
+    intact = {unit["name"]: _passes_integrity_check(unit) for unit in want["units"]}
     ready = {unit["name"]: unit["ready"] for unit in want["units"] if unit["ready"]}
     return {
         "files": found,
@@ -42,7 +42,7 @@ def observe(want: Want) -> Have:
     }
 
 
-def _is_intact(unit):
+def _passes_integrity_check(unit):
     if unit["absent"] or not unit["intact"]:
         return True
     try:

@@ -32,6 +32,6 @@ UNITS = {
 
 
 def parse_desired_state(params) -> tuple[Want, set[str]]:
-    """Return (desired state, paths with secret content)."""
+    """Convert the module's options into the desired state. Also return the paths of files with secret content."""
     merged, secret = files.merge_secret_content(params["files"])
     return typing.cast("Want", {**params, "files": merged}), secret

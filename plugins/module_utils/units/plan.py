@@ -19,7 +19,10 @@ STEP_HAZARDS = dict.fromkeys(
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps in order. Each has its type in "do"."""
+    """Return the ordered steps that bring systemd units, their files and their users to the desired state.
+
+    Each step has its type in "do".
+    """
     obsolete = [path for path in have["swept"] if path not in {file["path"] for file in want["files"]}]
     changed = [file for file in want["files"] if files.list_differences(file, have["files"][file["path"]])]
     backup_paths = have["aside"]
@@ -103,7 +106,7 @@ def summarize_steps(steps: list[Step]) -> list[str]:
 
 
 def describe(step: Step) -> str:
-    """Return the coded message for a step."""
+    """Describe a planned change to a systemd unit or file for the operator."""
     messages = {
         "stop": "[UNIT_STOP] stop and disable {unit}",
         "keep": "[FILE_RENAME] rename {path} to {to}",

@@ -34,7 +34,7 @@ def wait(unit, address):
     while True:
         try:
             _read(address)
-            if _is_stable(unit):
+            if _stays_running(unit):
                 return
             message = f"[UNIT_PORT_CONFLICT] another program responds at {address}"
         except (OSError, http.client.HTTPException) as error:
@@ -44,7 +44,7 @@ def wait(unit, address):
         time.sleep(0.1)
 
 
-def _is_stable(unit):
+def _stays_running(unit):
     before = systemd.observe(unit)
     time.sleep(STABLE_SECONDS)
     now = systemd.observe(unit)

@@ -14,15 +14,16 @@ ROOT = "{root}"
 
 
 def select_checks(want: Want, steps: list[Step]):
-    """Return the checks that cover a file that the steps write, or that an affected unit reads."""
+    """Select the validation commands for the files that the planned steps write or make a unit read."""
     read_by = {unit["name"]: unit["files"] + unit["reloads"] for unit in want["units"]}
     paths = [path for step in steps for path in [step.get("path", ""), *read_by.get(step.get("unit", ""), [])]]
     return [check for check in want["checks"] if any(path.startswith(tuple(check["files"])) for path in paths)]
 
 
 def validate(checks, wanted, may_be_missing):
-    """Run each check on the desired files, staged under a private temporary root. Raises Refused.
+    """Run each validation command on temporary copies of the new files. Raises Refused if a command fails.
 
+    The copies are staged under a private root directory.
     With `may_be_missing`, checks whose program is not installed are skipped.
     """
     for check in checks:

@@ -28,12 +28,20 @@ def find_base_backup(node, backups, at):
 
 
 def find_shrunk_points(points):
-    """Apply shrink.find_shrunk() to the restore points of one cluster, newest first."""
-    return shrink.find_shrunk(points, lambda old, new: shrink.find_drop(_amounts(old), _amounts(new)), "name")
+    """Find the restore points that follow a sharp drop in data size, and the points that retention must keep.
+
+    `points` belong to one cluster, newest first. See shrink.find_shrunk() for the result.
+    """
+    return shrink.find_shrunk(
+        points, lambda old, new: shrink.find_drop(_measure_restore_point(old), _measure_restore_point(new)), "name"
+    )
 
 
-def _amounts(point):
-    """A node is compared only while its shard count is unchanged, so that a rebalance is not taken for a loss."""
+def _measure_restore_point(point):
+    """Return the total and per-node data sizes of a restore point, for detecting data loss.
+
+    A node is compared only while its shard count is unchanged, so that a rebalance is not taken for a loss.
+    """
     sizes = point.get("sizes", {})
     by_node = {f"bytes in the {shards} shards of {stanza}": size for stanza, (size, shards) in sizes.items()}
     return {"bytes": sum(by_node.values()), **by_node} if sizes else {}

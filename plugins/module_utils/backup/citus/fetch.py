@@ -29,8 +29,9 @@ def main(job):
 
 
 def restore_and_verify(job, pgbackrest, request):
-    """Restore into request["folder"] and return TemporaryServer.count().
+    """Restore a backup into the requested directory, recover it in a temporary server and return its row counts.
 
+    The directory is request["folder"]. See TemporaryServer.count() for the result.
     Without a restore point, recovery stops at the end of the backup.
     """
     directory, point = request["folder"], request["point"]
@@ -68,7 +69,7 @@ def _check_restored_node(found, group):
 
 
 def _prepare_directory(directory):
-    """Return whether the directory holds an interrupted restore that --delta can resume; otherwise empty it."""
+    """Empty the restore directory, unless --delta can resume an interrupted restore there. Return True to resume."""
     entries = set(os.listdir(directory))
     if entries & {"backup.manifest", "PG_VERSION"}:
         # The temporary server was killed together with the job.

@@ -12,7 +12,7 @@ USER = "postgres"
 
 
 class Job(job.Job):
-    """A job whose `pgbackrest` attribute is bound to the node's stanza."""
+    """The configuration and state of a node's backup job, with a pgBackRest client for the node's stanza."""
 
     def __init__(self, declared, credentials, state):
         super().__init__(declared, credentials, state)

@@ -40,8 +40,9 @@ def open_repository(job, request):
 
 
 def list_points(found):
-    """Return [{name, at, of, nodes}] from PgBackRest.info(), newest first.
+    """Return the restore points recorded in the output of `pgbackrest info`, newest first.
 
+    Each is {name, at, of, nodes}.
     `of` is the coordinator's stanza. See point.create_restore_point() for `nodes`.
     """
     records = {
@@ -56,8 +57,9 @@ def list_points(found):
 
 
 def list_backups(found):
-    """Return {stanza: [{label, type, at, timeline, lsn, bytes, error}]} from PgBackRest.info(), oldest first.
+    """Return each stanza's backups from the output of `pgbackrest info`, oldest first.
 
+    The result is {stanza: [{label, type, at, timeline, lsn, bytes, error}]}.
     `lsn` is the WAL position at which the backup becomes consistent.
     """
     return {

@@ -34,8 +34,9 @@ METRICS = {
 
 
 def report(job, **runs):
-    """Save job results (run, check, verify, point) and write the metrics.
+    """Save the results of backup jobs in the state file, and write the Prometheus metrics file.
 
+    The keywords are run, check, verify and point.
     Return the newest backup, or None if there is none or the repository is unreachable.
     """
     known = job.load_state()
@@ -67,7 +68,7 @@ def report(job, **runs):
 
 
 def values(facts, periods, coordinates):
-    """Return {metric: value}, with None for unknown values. Pure."""
+    """Compute each backup metric's value from the saved job results. Unknown values are None. Pure."""
     run, check, verify, point = (facts.get(name, {}) for name in ("run", "check", "verify", "point"))
     previous, newest = [*[{}, {}], *facts.get("backups", [])][-2:]
     return {

@@ -44,7 +44,10 @@ def connect_coordinator(job, local):
 
 @contextlib.contextmanager
 def cluster_backup_lock(job):
-    """Hold the cluster's backup lock. Yield '', or a warning if the coordinator is unreachable."""
+    """Hold the advisory lock on the coordinator that lets only one node run a backup at a time.
+
+    Yield '', or a warning if the coordinator is unreachable.
+    """
     with contextlib.ExitStack() as stack:
         local = stack.enter_context(job.database())
         try:
@@ -108,7 +111,10 @@ def pause_worker_commits(connection, database):
 
 
 def retry_on_lock_timeout(acquire):
-    """Call `acquire` again after each lock timeout. One long wait would block all sessions queued behind it."""
+    """Retry the function `acquire` after each PostgreSQL lock timeout, for up to LOCK_SECONDS.
+
+    One long wait would block all sessions queued behind it.
+    """
     until = time.monotonic() + LOCK_SECONDS
     while True:
         try:

@@ -77,7 +77,10 @@ def main(job):
 
 
 def _validate_name(job, name):
-    """Reject an invalid or used name. Recovery stops at the first point with a name, which could differ by node."""
+    """Raise BackupFailed if a restore point name is invalid or already in use.
+
+    Recovery stops at the first point with a name, which could differ by node.
+    """
     if not re.fullmatch(NAME, name):
         raise BackupFailed(
             f"[BACKUP_POINT_NAME_INVALID] {name!r} is not a valid restore point name; use up to 63 letters, digits, "
@@ -152,7 +155,10 @@ def _wait_archived(connection, segments):
 
 
 def annotate(job):
-    """Record pending restore points as annotations of the newest full backup. Return False if that must wait."""
+    """Store new restore points in the repository, as pgBackRest annotations of the newest full backup.
+
+    Return False if there is no full backup yet or the stanza is locked.
+    """
     points = job.load_state().get("points", {})
     full = [each for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", []) if each["type"] == "full"]
     if not points or not full:

@@ -18,7 +18,10 @@ REQUIRED_POINTS = "cistern_required_points.json"
 
 
 def publish(job):
-    """Write the required restore points on the coordinator. Return the drop of the newest point, or None."""
+    """Write the list of restore points that must stay restorable to the coordinator's data directory.
+
+    Return the newest point's drop in data size (see shrink.find_shrunk()), or None.
+    """
     listed = [each for each in listing.list_points(job.pgbackrest.info()) if each["of"] == job.stanza]
     unlisted = [{"name": name, **record} for name, record in job.load_state().get("points", {}).items()]
     points = sorted([*listed, *unlisted], key=lambda each: each["at"], reverse=True)
@@ -39,7 +42,10 @@ def describe_shrink(job, name, drop):
 
 
 def expire(job):
-    """Apply `keep` to this node. Return a message if that has to wait, otherwise ''."""
+    """Expire this node's old backups according to the retention setting `keep`.
+
+    Return a message if expiry is deferred, otherwise ''.
+    """
     required = _read_required(job)
     if not required:
         return "[BACKUP_EXPIRY_DEFERRED] no backup expires until the coordinator reports a restore point"
@@ -49,7 +55,10 @@ def expire(job):
 
 
 def retention_options(keep, backups, required, stanza):
-    """Return options that raise `keep` far enough for the required points. `backups` are ordered oldest first."""
+    """Return pgBackRest retention options that keep enough backups to reach every required restore point.
+
+    The counts are at least those in `keep`. `backups` are ordered oldest first.
+    """
     full, differential = int(keep["full"]), int(keep.get("differential", 0))
     for point in required:
         for node in point["nodes"].values():

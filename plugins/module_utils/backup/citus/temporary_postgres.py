@@ -36,8 +36,9 @@ SHARDS = """SELECT s.shardid AS id, s.logicalrelid::regclass::text AS of,
 
 
 class TemporaryServer:
-    """A server on a restored data directory. `binaries` is PostgreSQL's bin directory; `work` holds the socket and
-    configuration.
+    """A context manager that runs an isolated PostgreSQL server on a restored data directory.
+
+    `binaries` is PostgreSQL's bin directory; `work` holds the socket and configuration.
     """
 
     def __init__(self, directory, binaries, work, database):
@@ -142,7 +143,10 @@ class TemporaryServer:
                 )
 
     def count(self):
-        """Count all restored rows. Return {group, tables: {name: rows}, missing: [shard name, ...]}."""
+        """Count the rows of each restored table, and list the shards that are missing from this node.
+
+        Return {group, tables: {name: rows}, missing: [shard name, ...]}.
+        """
         with self.database() as connection:
             shards = {str(row["id"]): row for row in client.fetch_rows(connection, SHARDS)}
             tables: dict = {}
@@ -164,7 +168,10 @@ class TemporaryServer:
 
 
 def _disable_subscriptions(connection):
-    """Disable all subscriptions. Their slots are on other servers, and those of shard moves no longer exist."""
+    """Disable all logical replication subscriptions in the restored database.
+
+    Their slots are on other servers, and those of shard moves no longer exist.
+    """
     in_db = "subdbid = (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database())"
     query = f"SELECT subname, pg_catalog.quote_ident(subname) AS name FROM pg_catalog.pg_subscription WHERE {in_db}"
     for row in client.fetch_rows(connection, query):

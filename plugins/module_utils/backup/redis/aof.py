@@ -21,8 +21,9 @@ _BLOCK = 1 << 20
 
 
 def copy(job, directory):
-    """Copy the instance's AOF into a directory. Return {aof_since, aof_until, aof_bytes}, or {} if it is not backed up.
+    """Copy the instance's append-only file (AOF) into a backup directory, and return its time range and size.
 
+    The result is {aof_since, aof_until, aof_bytes}, or {} if AOF backups are disabled.
     Times are Unix times from the server's clock. The copy is repeated if the server rewrites the AOF meanwhile.
     """
     if not job.aof:
@@ -70,7 +71,7 @@ def _size(path):
 
 
 def _read_time_range(path):
-    """Return {aof_since, aof_until} of an AOF file, or {} if it has no timestamps."""
+    """Return the first and last timestamp of an AOF file as {aof_since, aof_until}, or {} if it has none."""
     times: list = []
     with open(path, "rb") as file:
         rest = b""

@@ -43,7 +43,7 @@ def main(job):
 
 
 def _find_shard_snapshot(found, original_id):
-    """Return a shard's snapshot by its original ID. Adding a tag changes the current ID."""
+    """Find a shard's restic snapshot in a cluster backup by its original ID, since tagging changes the current ID."""
     [part] = [each for each in found["parts"] if each["was"] == original_id] or [None]
     if part is None:
         raise BackupFailed(

@@ -16,7 +16,7 @@ REPOSITORY_LOCK_SECONDS = 1800
 
 
 class Job(job.Job):
-    """A job whose `restic` attribute is bound to the deployment's repository."""
+    """The configuration and state of an instance's backup job, with a restic client for the repository."""
 
     def __init__(self, declared, credentials, state):
         super().__init__(declared, credentials, state)
@@ -36,7 +36,10 @@ class Job(job.Job):
         return _RemoteNodeJob({**self.declared, **there}, self._credentials, self.state)
 
     def source(self, request):
-        """Return (restic, series) of the repository named in the request, or else of the deployment's own."""
+        """Return the restic client and snapshot host name (series) of the repository to restore from.
+
+        This is the repository in the request, or else the deployment's repository.
+        """
         source = request.get("source")
         if not source:
             return self.restic, self.series

@@ -24,8 +24,9 @@ def main(job):
 
 
 def select_backup(found, wanted):
-    """Select a backup by `latest`, an ID prefix or a timestamp (see moments.parse_timestamp()). Raises BackupFailed.
+    """Select a backup by `latest`, an ID prefix or a timestamp. Raises BackupFailed if none matches.
 
+    See timestamps.parse_timestamp() for the timestamp syntax.
     For a timestamp that a backup's AOF covers, the result has it in `moment`. Otherwise, the result is the newest
     backup up to that time.
     """
@@ -55,49 +56,60 @@ def select_backup(found, wanted):
 
 
 def _find_baseline(earlier):
-    """Return {id, keys} of the newest backup that has not shrunk, as the baseline for a point-in-time restore."""
+    """Return the ID and key count of the newest backup that does not follow a sharp drop in data, or None.
+
+    A point-in-time restore is compared with this {id, keys}.
+    """
     good = [each for each in earlier if not each.get("shrunk") and "keys" in each]
     return {"id": good[0]["id"], "keys": good[0]["keys"]} if good else None
 
 
 def list_backups(snapshots):
-    """Convert restic snapshots to [{id, was, at, verified, kept, host, redis, *NUMBERS}], newest first.
+    """Convert restic snapshots into a list of Redis backups, newest first.
 
+    Each is {id, was, at, verified, kept, host, redis, *NUMBERS}.
     `was` is the original ID. `kept` marks a safety backup taken before a restore, which can be selected only by ID. A
     cluster's shard snapshots are combined by sets.merge_shard_snapshots(). For `shrunk`, see shrink.find_shrunk().
     """
-    return _sort_and_mark(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
+    return _sort_and_mark_shrunk(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
 
 
 def merge(listings, preferred=None):
-    """Combine {host: result of list_backups()} into one listing, and add the host that has each backup as `stored_on`.
+    """Merge the backup lists of several hosts into one, recording the host that stores each backup.
 
+    `listings` is {host: result of list_backups()}. The host is added as `stored_on`.
     Hosts that mount the same directory report the same backups. Those count as stored on `preferred`.
     """
     hosts = sorted(listings, key=lambda host: host == preferred)
     unique = {each["was"]: {**each, "stored_on": host} for host in hosts for each in listings[host]}
-    return _sort_and_mark(unique.values())
+    return _sort_and_mark_shrunk(unique.values())
 
 
-def _sort_and_mark(backups):
+def _sort_and_mark_shrunk(backups):
     found = sorted(backups, key=lambda each: (each["at"], each.get("taken", 0)), reverse=True)
     shrunk = find_shrunk(found)[0]
     return [{**each, "shrunk": shrunk.get(each["id"])} for each in found]
 
 
 def find_shrunk(found):
-    """Apply shrink.find_shrunk() to the complete backups of a listing."""
-    return shrink.find_shrunk(filter_usable(found), _compare)
+    """Find the complete backups that follow a sharp drop in data, and the backups that retention must keep.
+
+    See shrink.find_shrunk() for the result.
+    """
+    return shrink.find_shrunk(filter_usable(found), _find_drop_between_backups)
 
 
-def _compare(older, newer):
+def _find_drop_between_backups(older, newer):
     # INFO omits empty databases.
     emptied = dict.fromkeys(older.get("databases", ()), 0) if "databases" in newer else {}
     return shrink.find_drop(_measure_backup(older, {}), _measure_backup(newer, emptied))
 
 
 def _measure_backup(backup, emptied):
-    """A shard is compared only while its slots are unchanged, so that a rebalance is not taken for a loss."""
+    """Return a backup's size and its key counts (total, per database and per shard), for detecting data loss.
+
+    A shard is compared only while its slots are unchanged, so that a rebalance is not taken for a loss.
+    """
     databases = {**emptied, **backup.get("databases", {})}
     shards = [part for part in backup.get("parts", ()) if "keys" in part]
     return {
@@ -129,7 +141,7 @@ def _parse_snapshot(snapshot):
 
 
 def _parse_databases(tag):
-    """Return {database number as a string: keys} for a tag value such as "0:5000+3:20"."""
+    """Parse a snapshot tag such as "0:5000+3:20" into key counts by database number (a string)."""
     return {number: int(keys) for number, keys in re.findall(r"(\d+):(\d+)", tag)}
 
 

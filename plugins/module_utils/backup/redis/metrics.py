@@ -31,7 +31,7 @@ METRICS = {
 
 
 def report(job, run=None, verify=None):
-    """Save job results and write the metrics. Return the newest known backup, or None."""
+    """Save the results of backup jobs and write the Prometheus metrics file. Return the newest backup, or None."""
     known = job.load_state()
     facts = {"run": {**known.get("run", {}), **(run or {})}, "verify": verify or known.get("verify", {})}
     if facts["run"].get("reachable", True):

@@ -18,8 +18,9 @@ SPARE_BYTES = 256 << 20
 
 
 def fetch(job, client, path):
-    """Download the instance's data to a file. Return {mean, worst, answers}: PING latency in seconds, and the count.
+    """Download an RDB snapshot of the instance with `redis-cli --rdb`, and return the PING latency meanwhile.
 
+    The result is {mean, worst, answers}: two latencies in seconds, and the number of PINGs.
     redis-cli uses SYNC, so the file is a consistent snapshot. With repl-diskless-sync (the default since 7.0), the
     server writes nothing to its disk. Use check() to validate the file.
     """
@@ -49,7 +50,10 @@ def fetch(job, client, path):
 
 
 def _monitor_transfer(copier, client, path):
-    """Measure PING latency until the download ends, and detect a stall. Return {mean, worst, answers}."""
+    """Measure PING latency until the RDB download ends, and raise BackupFailed if the download stalls.
+
+    See fetch() for the result.
+    """
     latencies, size, since = [], -1, time.monotonic()
     while copier.poll() is None:
         begun = time.perf_counter()
@@ -79,7 +83,10 @@ def require_free_space(path, expected):
 
 
 def check(path):
-    """Return {keys, expires, rdb (format version), bytes} from redis-check-rdb. Raises Damaged for a corrupt file."""
+    """Validate an RDB file with redis-check-rdb and return its statistics. Raises Damaged if it is corrupt.
+
+    The result is {keys, expires, rdb (format version), bytes}.
+    """
     with open(path, "rb") as file:
         magic = file.read(9)
     if not re.fullmatch(rb"(REDIS|VALKEY)\d{3,4}", magic):

@@ -11,8 +11,9 @@ MAX_VALUE_BYTES = 1 << 20
 
 
 def sample_keys(connect, keyspace):
-    """Return {(database, key): (digest, expires)} for about COUNT keys, in proportion to the database sizes.
+    """Pick about COUNT random keys, in proportion to the database sizes, and return their digests and expiry times.
 
+    The result is {(database, key): (digest, expires)}.
     `connect(number)` returns a client for a database, and `keyspace` is {number: key count}. `expires` is a Unix time
     on this host's clock, or 0 for no expiry.
     """
@@ -28,13 +29,13 @@ def sample_keys(connect, keyspace):
 
 
 def digest(client, key):
-    """Return (digest, expires) of a key, or ('', 0) if it is missing or its type cannot be compared."""
+    """Return the hash of a key's value and its expiry time, or ('', 0) if the key is missing or not comparable."""
     found, ttl_ms = value.hash_value(client.execute_command, key), client.pttl(key)
     return (found, round(time.time() + ttl_ms / 1000, 1) if ttl_ms >= 0 else 0) if found else ("", 0)
 
 
 def filter_unchanged(connect, drawn):
-    """Return the samples that have not changed. A backup taken since the sampling must contain them."""
+    """Return the sampled keys whose value and expiry are unchanged. A backup taken meanwhile must contain them."""
     return {(number, key): was for (number, key), was in drawn.items() if is_same(digest(connect(number), key), was)}
 
 

@@ -10,7 +10,7 @@ _COMMA = "+"
 
 
 def format_slots_tag(ranges):
-    """Return slots, such as ["0-5460", "7000"], as the value of a tag."""
+    """Join hash slot ranges, such as ["0-5460", "7000"], into the value of a restic tag."""
     return _COMMA.join(ranges)
 
 
@@ -20,12 +20,12 @@ def parse_slots_tag(tagged):
 
 
 def format_set_id(moment):
-    """Format a set's Unix time as its backup ID, which looks like a snapshot ID."""
+    """Format a cluster backup's Unix time as eight hex digits, so that it looks like a restic snapshot ID."""
     return f"{moment:08x}"
 
 
 def merge_shard_snapshots(found):
-    """Return the parsed snapshots with each set combined into one backup.
+    """Combine the per-shard snapshots of each cluster backup (set) into one entry. Other snapshots are unchanged.
 
     A set has `parts`, each with the `slots` to restore from it; `lacks`, the slots that no snapshot covers; and
     `copies`, the IDs of all its snapshots, including superseded ones.
@@ -33,10 +33,10 @@ def merge_shard_snapshots(found):
     sets: dict = {}
     for each in found:
         sets.setdefault(each.get("set", each["id"]), []).append(each)
-    return [_merge_set(parts) if "set" in parts[0] else parts[0] for parts in sets.values()]
+    return [_merge_cluster_backup(parts) if "set" in parts[0] else parts[0] for parts in sets.values()]
 
 
-def _merge_set(copies):
+def _merge_cluster_backup(copies):
     parts, uncovered = [], set(range(redis_slots.COUNT))
     # A slot that migrated between two snapshots is complete in the later one.
     for each in sorted(copies, key=lambda copy: (copy["at"], copy["was"]), reverse=True):
@@ -63,7 +63,10 @@ def _merge_set(copies):
 
 
 def _aggregate_numbers(parts):
-    """Aggregate the values that all parts have. The set's AOF range is the intersection of their ranges."""
+    """Aggregate the key counts, sizes and AOF time ranges of a cluster backup's shard snapshots.
+
+    A value that any snapshot lacks is omitted. The AOF range is the intersection of the snapshots' ranges.
+    """
     aggregates: dict[str, typing.Any] = {
         "keys": sum,
         "bytes": sum,
@@ -80,11 +83,14 @@ def _aggregate_numbers(parts):
 
 
 def has_first_slot(ranges):
-    """Whether the ranges include slot 0. That shard does the work that is needed once per set."""
+    """Whether the hash slot ranges include slot 0, whose shard runs the cluster-wide backup tasks."""
     return bool(ranges) and 0 in redis_slots.expand_ranges(ranges)
 
 
 def find_assigned_parts(backup, ranges):
-    """Return the snapshots of a set that the shard with these slots must verify. Each belongs to exactly one shard."""
+    """Return the snapshots of a cluster backup that the shard owning these hash slots must verify.
+
+    Each snapshot is assigned to exactly one shard.
+    """
     own = set(redis_slots.expand_ranges(ranges))
     return [part for part in backup.get("parts", []) if redis_slots.expand_ranges(part[SLOTS])[0] in own]

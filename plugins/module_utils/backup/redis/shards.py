@@ -30,7 +30,10 @@ MIGRATION_TIMEOUT_SECONDS, TRIES = 900, 3
 
 
 class Cluster(typing.NamedTuple):
-    """`moving` lists the hosts with migrating slots, `shards` each shard's slots; `text` is the CLUSTER NODES reply."""
+    """The slot assignment and open slot migrations of a Redis Cluster.
+
+    `moving` lists the hosts with migrating slots, `shards` each shard's slots; `text` is the CLUSTER NODES reply.
+    """
 
     moving: list[str]
     shards: list[list[str]]
@@ -38,7 +41,7 @@ class Cluster(typing.NamedTuple):
 
 
 def elect_backup_source(job, client):
-    """Return the Election that decides whether this instance backs up its shard."""
+    """Decide whether this instance is the one that backs up its shard, and return the decision as an Election."""
     until = time.monotonic() + FAILOVER_SECONDS
     while True:
         shard, replication = observe_shard(client), client.info("replication")
@@ -52,7 +55,10 @@ def elect_backup_source(job, client):
 
 
 def observe(job):
-    """Query all nodes. Unreachable nodes are skipped, because a promoted replica has no open migrations."""
+    """Query CLUSTER NODES on all nodes, and return the slot assignment and the hosts with migrating slots.
+
+    Unreachable nodes are skipped, because a promoted replica has no open migrations.
+    """
     moving, texts = [], {}
     for node in job.nodes:
         try:
@@ -95,7 +101,10 @@ def wait_for_migrations(job):
 
 
 def copy_without_migration(job, client, copy):
-    """Repeat `copy()` until no slot migrates during it. Return (its result, additional manifest fields)."""
+    """Call `copy()` to download the shard's data, and retry if hash slots migrated meanwhile.
+
+    Return (result of `copy()`, additional manifest fields).
+    """
     for _try in range(TRIES):
         before = wait_for_migrations(job)
         found = copy()

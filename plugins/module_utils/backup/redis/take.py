@@ -1,4 +1,4 @@
-"""The `take` and `now` operations: back up the elected instance and apply retention."""
+"""The `take` (scheduled) and `now` (manual) operations: back up one elected instance and apply retention."""
 
 import json
 import os
@@ -31,12 +31,12 @@ REPEAT_SECONDS = 60
 
 
 def main(job):
-    """Take a backup if this instance is elected. Update the metrics in any case."""
+    """Take a backup if this instance is elected as the backup source, and always update the metrics."""
     with job.locked():
         start, election = time.time(), None
         try:
             request = job.request() if job.operation == "now" else {}
-            set_fields = {"set": _choose_set_time(job, request)} if job.has_slots else {}
+            set_fields = {"set": _choose_cluster_backup_time(job, request)} if job.has_slots else {}
             election = _elect_source(job)
             job.clean()
             text, latency = (
@@ -55,14 +55,20 @@ def main(job):
     return {"text": text, "took": election.mine, "snapshot": newest, "warning": warning}
 
 
-def _choose_set_time(job, request):
-    """Return the Unix time that identifies the set: the last scheduled time, or the time in a manual request."""
+def _choose_cluster_backup_time(job, request):
+    """Return the Unix time that all shards use as the ID of this cluster backup (set).
+
+    This is the last scheduled time, or the time in a manual request.
+    """
     wanted = request.get("set") if job.operation == "now" else find_last_scheduled_time(job.schedule, time.time())
     return int(wanted or time.time())
 
 
-def _find_unused_set(job, moment):
-    """Return a set number for `moment` that no complete backup has: new copies would replace those of that backup."""
+def _find_unused_cluster_backup_id(job, moment):
+    """Return a cluster backup ID (a Unix time) at or just after `moment` that no complete backup uses.
+
+    With a used ID, the new snapshots would replace those of the existing backup.
+    """
     complete = [
         int(each["id"], 16) for each in filter_usable(list_backups(job.restic.snapshots(job.series))) if "parts" in each
     ]
@@ -104,7 +110,11 @@ def _take_backup(job, begun, set_fields, is_accepted):
     if make_connector(job)(0).info("persistence").get("loading"):
         raise BackupFailed("[BACKUP_SERVER_LOADING] the server is still loading its data")
     tags = [MANUAL if job.operation == "now" else SCHEDULED, *([ACCEPTED] if is_accepted else [])]
-    unused = {"set": _find_unused_set(job, set_fields["set"])} if set_fields and job.operation != "now" else set_fields
+    unused = (
+        {"set": _find_unused_cluster_backup_id(job, set_fields["set"])}
+        if set_fields and job.operation != "now"
+        else set_fields
+    )
     manifest, snapshot = create_snapshot(job, *tags, **unused)
     text = (
         f"[BACKUP_CREATE] backed up {manifest['keys']} keys of {job.host} ({manifest['role']}), {manifest['bytes']} "
@@ -180,7 +190,7 @@ def delete_local_copy(job):
 
 
 def upload_snapshot(job, manifest, at, *tags):
-    """Upload the working directory and return the snapshot ID. The tags hold the data needed for listings."""
+    """Upload the local backup files with restic and return the snapshot ID. Tags hold the data for listings."""
     manifest_tags = [f"{name}={manifest[name]}" for name in TAGS if name in manifest]
     databases = "+".join(f"{number}:{keys}" for number, keys in manifest["keyspace"]["after"].items())
     manifest_tags += [f"databases={databases}", f"taken={int(at * 1000)}"]
@@ -206,7 +216,10 @@ def _apply_retention(job, *tags):
 
 
 def _apply_cluster_retention(job, moment):
-    """Apply retention to a cluster's backups once this set is complete. Return a warning suffix, or ''."""
+    """Wait until all shards have uploaded this cluster backup, then expire old backups.
+
+    Return a warning to append to the job's message, or ''.
+    """
     until, name = time.monotonic() + SET_COMPLETION_TIMEOUT_SECONDS, sets.format_set_id(moment)
     while True:
         lacks = next(each["lacks"] for each in list_backups(job.restic.snapshots(job.series)) if each["id"] == name)
@@ -219,15 +232,15 @@ def _apply_cluster_retention(job, moment):
             )
         time.sleep(5)
     # Retention would otherwise keep an incomplete set as the backup of its hour.
-    _delete_incomplete_sets(job, moment)
+    _delete_incomplete_cluster_backups(job, moment)
     _apply_retention(job, FIRST)
     # Delete the rest of each set whose first snapshot has just expired.
-    _delete_incomplete_sets(job, moment)
+    _delete_incomplete_cluster_backups(job, moment)
     return ""
 
 
-def _delete_incomplete_sets(job, moment):
-    """Delete the incomplete sets that are older than this one."""
+def _delete_incomplete_cluster_backups(job, moment):
+    """Delete older cluster backups that lack the snapshot of at least one shard."""
     gone = [
         name
         for each in list_backups(job.restic.snapshots(job.series))

@@ -17,10 +17,14 @@ LOAD_SECONDS = 3600
 
 
 class TemporaryServer:
-    """Loads the RDB file in a directory. `memory` is the source server's used_memory in bytes."""
+    """A context manager that runs a temporary redis-server on the RDB file in a directory."""
 
     def __init__(self, directory, memory, appended=None):
-        """`appended` is (appenddirname, appendfilename) of an AOF to load instead of the RDB file."""
+        """Check that the host has enough free memory to load the backup.
+
+        `memory` is the source server's used_memory in bytes. `appended` is (appenddirname, appendfilename) of an AOF to
+        load instead of the RDB file.
+        """
         self._directory, self._clients, self.version, self._appended = directory, {}, "", appended
         self._limit = memory * 5 // 4 + OVERHEAD_BYTES
         free = _read_available_memory()
@@ -44,7 +48,7 @@ class TemporaryServer:
             errors="replace",
         )
         if self._server.stdin:
-            self._server.stdin.write(f'{lines}{self._append_only()}logfile ""\ndatabases 16384\n')
+            self._server.stdin.write(f'{lines}{self._render_aof_config()}logfile ""\ndatabases 16384\n')
             self._server.stdin.close()
         try:
             self._wait()
@@ -58,7 +62,7 @@ class TemporaryServer:
         self._server.stdout.close()
         self._server.wait()
 
-    def _append_only(self):
+    def _render_aof_config(self):
         if not self._appended:
             return "appendonly no\n"
         directory, name = self._appended
@@ -97,8 +101,9 @@ class TemporaryServer:
         return self._clients[number]
 
     def loaded(self):
-        """Return (keys loaded, keys skipped as expired). Before Redis 7.0, which lacks these counters, return (None,
-        0).
+        """Return how many keys the server loaded from the RDB file, and how many it skipped as expired.
+
+        Before Redis 7.0, which lacks these counters, return (None, 0).
         """
         state = self.client(0).info("persistence")
         return state.get("rdb_last_load_keys_loaded"), state.get("rdb_last_load_keys_expired", 0)

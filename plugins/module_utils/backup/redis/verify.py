@@ -20,7 +20,7 @@ WEEK = 7 * 86400
 
 
 def main(job):
-    """Verify the newest backup if this instance is elected."""
+    """Test-restore the newest backup if this instance is elected to verify it, and update the metrics."""
     with job.locked():
         start = time.time()
         try:
@@ -76,7 +76,7 @@ def _verify_shard(job):
 
 
 def _verify_snapshot(job, snapshot):
-    """Load a snapshot into a temporary server and return its manifest. Raise Damaged if they differ."""
+    """Load a snapshot into a temporary server and return its manifest. Raise Damaged if the data does not match."""
     shutil.rmtree(job.path("verify"), ignore_errors=True)
     manifest = download_snapshot(job.restic, snapshot, job.path("verify"))
     with TemporaryServer(job.path("verify"), manifest["memory"]) as shadow:
@@ -92,7 +92,10 @@ def _check_repository(job):
 
 
 def download_snapshot(restic, snapshot, directory):
-    """Restore an entry of list_backups() into a directory and return its manifest. Raise Damaged if it is corrupt."""
+    """Download a restic snapshot into a directory and return its manifest. Raise Damaged if it is corrupt.
+
+    `snapshot` is an entry of list_backups().
+    """
     os.makedirs(directory, mode=0o700, exist_ok=True)
     rdb.require_free_space(os.path.join(directory, take.DUMP), snapshot.get("bytes", 0) + snapshot.get("aof_bytes", 0))
     restic.call("restore", snapshot["id"], "--target", directory)
@@ -146,7 +149,7 @@ def find_differences(shadow, manifest):
 
 
 def _mark_verified(job, snapshots, verified):
-    """Move the `verified` tag to a snapshot. This fails without an error on an append-only repository."""
+    """Move the restic tag `verified` to a snapshot. If that fails, as on an append-only repository, only log it."""
     try:
         _remove_verified_tag(job, [each for each in snapshots if each["short_id"] != verified])
         _add_verified_tag(job, verified)
@@ -159,7 +162,10 @@ def _mark_verified(job, snapshots, verified):
 
 
 def _mark_shards_verified(job, name, parts):
-    """Tag shard snapshots as verified. The previous set keeps its tags until all of this set is tagged."""
+    """Tag the shard snapshots of a cluster backup as verified.
+
+    The previously verified backup keeps its tags until all snapshots of this one are tagged.
+    """
     try:
         for part in parts:
             _add_verified_tag(job, part["id"])

@@ -51,7 +51,10 @@ RECORD = struct.Struct("<qQII")
 
 
 class Scan:
-    """A throttled scan and its statistics: `keys`, `pages`, elapsed `seconds`, and `busy` seconds of server time."""
+    """A rate-limited SCAN of a Redis keyspace.
+
+    Its statistics are `keys`, `pages`, elapsed `seconds`, and `busy` seconds of server time.
+    """
 
     def __init__(self, client, rate, by="script", share=SHARE, page=PAGE):
         self.client, self.rate, self.by, self.share, self.page = client, rate, by, share, page
@@ -84,7 +87,7 @@ class Scan:
         self._measure_server_time(None)
 
     def _measure_server_time(self, now):
-        """Periodically measure the server time per page from INFO commandstats."""
+        """Periodically measure the server time that one SCAN page takes, from INFO commandstats."""
         if now is not None and self._measured_at is not None and now - self._measured_at < MEASURE_INTERVAL_SECONDS:
             return
         records = self.client.info("commandstats")

@@ -1,4 +1,4 @@
-"""Aggregate the scanned keys of one database by family, and compare them with the cache policy."""
+"""Aggregate the scanned keys of one database by cache key family, and compare them with the cache policy."""
 
 import heapq
 
@@ -11,7 +11,7 @@ TOLERANCE = 1000
 
 
 class Tally:
-    """Accumulates statistics from pages of keys. `families` is the policy's key_patterns.Families."""
+    """Accumulates statistics per cache key family from scanned keys. `families` is a key_patterns.Families."""
 
     def __init__(self, policy, families):
         self._find_family = families.of
@@ -27,7 +27,10 @@ class Tally:
                 self._families[name].add(key, ttl, size, kind)
 
     def summary(self):
-        """Return {keys, bytes, without_ttl, families: {name: statistics}, unknown}, with key names as text."""
+        """Return the key counts and memory use of the database, in total and per cache key family.
+
+        The result is {keys, bytes, without_ttl, families: {name: statistics}, unknown}, with key names as text.
+        """
         families = {name: family.summary() for name, family in self._families.items()}
         parts = [*families.values(), unknown := self._unknown.summary()]
         sums = {name: sum(part[name] for part in parts) for name in ("keys", "bytes", "without_ttl")}

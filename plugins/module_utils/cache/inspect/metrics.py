@@ -1,4 +1,4 @@
-"""The metrics of a walk, as the textfile collector of the node exporter reads them. Pure."""
+"""Format the results of a cache key scan for node_exporter's textfile collector. Pure."""
 
 from ...host import textfile
 
@@ -11,9 +11,10 @@ OF_FAMILY = {
 
 
 def text(found, policy, now, shard=""):
-    """Return the file: `found` as survey returns it, its databases together; `now` in seconds since the epoch.
+    """Return the results of a cache key scan in the Prometheus text format, summed over all databases.
 
-    `shard` is that of a cluster whose keys these are: figures of several add up.
+    `found` is the result of survey.scan_databases(), and `now` is a Unix time. In Redis Cluster, `shard` labels the
+    metrics, which can be summed over the shards.
     """
     labels = {"deployment": policy["deployment"], **({"shard": shard} if shard else {})}
     samples = []

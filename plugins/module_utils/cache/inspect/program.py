@@ -43,7 +43,7 @@ def _read_credential(name):
 
 
 def run(job):
-    """Scan the instance if it is elected, and return a message for the journal."""
+    """Scan the keys and write the metrics file, if this instance is elected to do so. Return a log message."""
 
     def connect(number):
         return connection.connect(job["addresses"], job["port"], job["password"], job["user"], number)

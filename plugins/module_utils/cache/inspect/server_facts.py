@@ -52,12 +52,12 @@ KEYED = set(_KEYED.split())
 
 
 def sample_info(client):
-    """Return {at, info}: the Unix time and the output of INFO."""
+    """Run INFO ALL and return its output with the current Unix time, as {at, info}."""
     return {"at": time.time(), "info": client.info("all")}
 
 
 def summarize_samples(before, after):
-    """Return the statistics of the second INFO sample, with the changes since the first under "interval"."""
+    """Return server statistics from two INFO samples: current values, and their changes under "interval"."""
     info = after["info"]
     gauges = {name: info.get(field) for name, field in {**GAUGES, **COUNTERS}.items()}
     seconds = max(after["at"] - before["at"], 1e-3)
@@ -100,7 +100,10 @@ def compute_hit_rate(found, missed):
 
 
 def select_command_stats(info):
-    """Return {command: {calls, usec}} for the most time-consuming commands and those that the advice rules need."""
+    """Return the call count and total time of the most expensive commands, from INFO commandstats.
+
+    The result is {command: {calls, usec}}. It also has the commands that the cache report's advice needs.
+    """
     found = {
         name[8:]: {"calls": each["calls"], "usec": each["usec"]}
         for name, each in info.items()
@@ -112,7 +115,7 @@ def select_command_stats(info):
 
 
 def read_slow_log(client):
-    """Return {entries, newest}: the slow log's length and latest entries. Empty if SLOWLOG is denied."""
+    """Return the slow log's length (`entries`) and latest entries (`newest`). Empty if SLOWLOG is denied."""
     try:
         # Use the raw reply, because some redis-py versions join the arguments.
         entries = client.execute_command("SLOWLOG", "GET", SLOW_ENTRIES)
@@ -138,7 +141,10 @@ def _parse_slow_entry(entry):
 
 
 def measure_latency(client):
-    """Return {threshold, events, doctor, ping_usec}. The server records no events while the threshold is 0."""
+    """Measure the median PING time and read the events of the Redis latency monitor.
+
+    Return {threshold, events, doctor, ping_usec}. The server records no events while the threshold is 0.
+    """
     threshold = read_setting(client, "latency-monitor-threshold")
     try:
         events = client.execute_command("LATENCY", "LATEST")

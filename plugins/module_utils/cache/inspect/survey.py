@@ -6,8 +6,9 @@ from .key_stats import Tally
 
 
 def scan_databases(connect, policy, rate, by="script"):
-    """Return {walk: scan statistics, databases: [key statistics]}.
+    """Scan the keys of all non-empty databases, and return statistics per database and cache key family.
 
+    The result is {walk: scan statistics, databases: [key statistics]}.
     `connect(number)` returns a client for a database. `rate` is in keys per second. `by` is "script" or "commands".
     """
     client = connect(0)

@@ -1,4 +1,4 @@
-"""Store the warming progress of each family. The file is replaced atomically, so it survives a killed run."""
+"""Store the warming progress of each cache key family. Writes are atomic, so the file survives a killed run."""
 
 import json
 import os
@@ -13,7 +13,10 @@ def write(path, positions):
 
 
 def write_text(path, text, mode=0o644):
-    """Atomically replace a file. A private file written by root gets the directory's owner, so units can read it."""
+    """Atomically replace a file with text.
+
+    A private file written by root gets the directory's owner, so that the systemd services can read it.
+    """
     owner = None
     if not mode & 0o004 and os.geteuid() == 0:
         directory = os.stat(os.path.dirname(path))
@@ -31,25 +34,35 @@ def read(path):
 
 
 class Checkpoint:
-    """The resume position of each family, valid while source and server are unchanged and no key can have expired.
+    """The saved positions from which interrupted cache warming resumes, one per cache key family.
 
-    `server` is the server's run ID. A restarted server may have lost the keys.
+    A position is valid while the source and the server are unchanged and no key can have expired. `server` is the
+    server's run ID. A restarted server may have lost the keys.
     """
 
     def __init__(self, path, server="", now=time.time):
         self._path, self.server, self._now, self._began = path, server, now, {}
 
     def position(self, name, digest, shortest):
-        """Return the resume position, or None to start over. `shortest` is the minimum TTL in seconds."""
+        """Return the source position at which warming resumes, or None to start over.
+
+        `shortest` is the minimum TTL in seconds.
+        """
         positions = self._get_valid_entry(read(self._path), name, digest)
         return tuple(positions["position"]) if positions and self._now() - positions["began"] <= shortest else None
 
     def first(self, name):
-        """Return the first keys written for a family. If one is missing, the position cannot be trusted."""
+        """Return the first keys that were warmed for a cache key family, to check that the cache still has them.
+
+        If one is missing, the saved position cannot be trusted.
+        """
         return read(self._path).get(name, {}).get("first", [])
 
     def begin(self, name):
-        """Discard a family's position and record the start time, from which expiry is calculated."""
+        """Discard the saved position of a cache key family, and record when its warming starts.
+
+        Key expiry is calculated from that time.
+        """
         self.drop(name)
         self._began[name] = self._now()
 

@@ -29,7 +29,7 @@ KEY_COSTS, ELEMENT_COSTS = 160, 64
 
 
 class InvalidRow(Exception):
-    """A row cannot be converted into a key."""
+    """A source row cannot be converted into a Redis key and value."""
 
 
 class EmptyRow(Exception):
@@ -37,12 +37,15 @@ class EmptyRow(Exception):
 
 
 def compute_min_ttl(family):
-    """Return the minimum TTL of a family's keys after jitter, in seconds."""
+    """Return the shortest TTL, in seconds, that a key of a cache key family can get after jitter."""
     return family["ttl"] * (100 - family.get("jitter", 0)) / 100
 
 
 class Packer:
-    """Encodes the rows of one family as RESP commands. `script` is the SHA of SCRIPT, needed for collections."""
+    """Encodes the source rows of one cache key family as Redis write commands (RESP).
+
+    `script` is the SHA of SCRIPT, needed for collections.
+    """
 
     def __init__(self, family, existing="keep", script="", chance=random.random):
         pattern = Pattern(family["key"])
@@ -54,7 +57,7 @@ class Packer:
         self._head = b"*%d\r\n$3\r\nSET\r\n" % (6 if self._keeps_existing else 5)
 
     def key(self, row):
-        """Return the key of a row (bytes)."""
+        """Return the Redis key (bytes) for a source row."""
         try:
             return self._build_key(row)
         except KeyError as error:
@@ -65,7 +68,7 @@ class Packer:
         return self._max_ttl_ms - int(self._chance() * self._jitter_ms) if self._jitter_ms else self._max_ttl_ms
 
     def pack(self, row):
-        """Return (encoded command, estimated server memory in bytes)."""
+        """Encode a source row as a Redis write command. Return (command, estimated server memory in bytes)."""
         key = self.key(row)
         try:
             value = row["value"]
@@ -89,7 +92,10 @@ class Packer:
 
 
 def _make_key_builder(pattern):
-    """Return a function that builds the key of a row. A prefix with one placeholder has a fast path."""
+    """Return a function that builds the Redis key for a source row.
+
+    A pattern that is a prefix and one placeholder has a fast path.
+    """
     if len(pattern.names) == 1 and len(pattern.parts) == 2 and pattern.parts[0][0] == "text":
         head, name = pattern.parts[0][1], pattern.names[0]
 
@@ -180,14 +186,17 @@ class RateLimiter:
 
 
 class MemoryBudget:
-    """The memory that warming may still use. INFO is queried again before half of the headroom is used."""
+    """Tracks how much Redis memory cache warming may still use.
+
+    INFO is queried again before half of the headroom is used.
+    """
 
     def __init__(self, connection, share, now=time.monotonic):
         self._connection, self._share, self._now = connection, share, now
         self._budget, self._refreshed_at, self.evicted, self.text = 0, None, None, ""
 
     def due(self, cost):
-        """Return whether INFO must be queried before writing `cost` bytes."""
+        """Return whether the memory budget must be refreshed from INFO before writing `cost` bytes."""
         return self._refreshed_at is None or self._budget < cost or self._now() - self._refreshed_at > 1
 
     def look(self):
@@ -230,6 +239,6 @@ CODE = re.compile(rf"(?:^|^ERR Error running script .*? -)({'|'.join(FATAL_ERROR
 
 
 def classify_fatal_error(text):
-    """Return (final state, message) for a server error that stops warming, otherwise None."""
+    """Return (final warming state, message) if a Redis error must stop cache warming, otherwise None."""
     found = CODE.search(text)
     return found and FATAL_ERRORS.get(found[1])

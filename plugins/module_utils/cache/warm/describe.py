@@ -29,7 +29,7 @@ def describe_progress(reports):
 
 
 def describe_plan(job, counts, files):
-    """Return a check mode message for each family that would be warmed."""
+    """Return a check mode message for each cache key family that would be warmed."""
     return [
         _describe_planned_family(job, job["families"][each["family"]], each, files)
         for each in counts
@@ -38,7 +38,7 @@ def describe_plan(job, counts, files):
 
 
 def would_replace_keys(job, counts):
-    """Return whether warming would overwrite existing keys of a family."""
+    """Return whether warming would overwrite existing keys of a cache key family."""
     warm = job["families"][counts["family"]]["warm"]
     return warm.get("existing") == "replace" and counts["missing"] < counts["probed"]
 
@@ -63,7 +63,7 @@ def _describe_planned_family(job, family, counts, files):
 
 
 def describe_result(report):
-    """Return a one-line summary of the result for a family."""
+    """Return a one-line summary of the warming result for a cache key family."""
     counts = f"{report['read']} rows read, {report['written']} keys written, {report['kept']} already present"
     for key, text in UNWRITTEN_LABELS.items():
         counts += f", {report[key]} {text}" if report[key] else ""

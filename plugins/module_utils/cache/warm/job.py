@@ -1,4 +1,4 @@
-"""Warm the families of one instance in sequence.
+"""Warm the cache key families of one Redis instance in sequence.
 
 A job is {host, port, user, password, families, database, rate, memory, seconds}. `families` has the policy's format.
 `database` includes the password and the statement timeout in `seconds`. The job's optional `seconds` limits the whole
@@ -27,7 +27,7 @@ class Busy(Exception):
 
 @contextlib.contextmanager
 def hold_lock(directory, seconds=0):
-    """Hold the instance's lock and yield its descriptor. Raises Busy after waiting for `seconds`."""
+    """Hold the instance's cache warming lock and yield its file descriptor. Raises Busy after `seconds`."""
     descriptor = os.open(os.path.join(directory, "lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     if os.fstat(descriptor).st_uid == os.geteuid():
         # The service user must be able to open the lock, regardless of the creator's umask.
@@ -51,7 +51,7 @@ def hold_lock(directory, seconds=0):
 
 
 def connect(job, seconds=30):
-    """Return a connection to the instance. Raises OSError or redis_connection.Refused with a coded message."""
+    """Connect to the Redis instance. Raises OSError or redis_connection.ErrorReply with a coded message."""
     connection = None
     try:
         connection = redis_connection.Connection(job["host"], job["port"], job.get("user"), job["password"], seconds)
@@ -81,8 +81,9 @@ def make_stop_check(job, stops=None):
 
 
 def run(job, directory, on_report=None, stops=None, probe=False):
-    """Warm all families of a job. Return {reports, evicted, primary}, with `slots` on a primary. Skips a replica.
+    """Warm all cache key families of a job and return a report for each. Does nothing on a replica.
 
+    The result is {reports, evicted, primary}, with `slots` on a primary.
     `on_report` receives the result whenever it changes. With `probe`, families that are already warm are skipped.
     """
     reports = [warm.create_report(name) for name in job["families"]]
@@ -120,8 +121,9 @@ def run(job, directory, on_report=None, stops=None, probe=False):
 
 
 def preview(job, samples):
-    """Return [{family, rows, certain, probed, missing, why}] for check mode, or None on a replica.
+    """Estimate for check mode how many rows each cache key family would load, and how many keys are missing.
 
+    Return [{family, rows, certain, probed, missing, why}], or None on a replica.
     `samples` is {family: {rows, keys}} for source files that are not on this host.
     """
     connection, found = connect(job), []
@@ -152,7 +154,7 @@ def preview(job, samples):
 
 
 def read_first_keys(source, family, count=200):
-    """Yield the keys of the first rows."""
+    """Yield the Redis keys for the first `count` rows of a warming source."""
     packer = Packer(family)
     with contextlib.closing(source.rows()) as rows:
         for number, (row, _position) in enumerate(rows):

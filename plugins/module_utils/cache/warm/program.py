@@ -24,7 +24,10 @@ def log(level, text):
 
 
 def read_job(names=()):
-    """Return (job, state directory). If `names` is given, the job contains only those families."""
+    """Load the warming job's configuration and passwords from systemd credentials.
+
+    Return (job, state directory). If `names` is given, the job contains only those cache key families.
+    """
     text = _read_credential("job.json")
     job = json.loads("\n".join(line for line in text.splitlines() if not line.startswith("#")))
     unknown = [name for name in names if name not in job["families"]]
@@ -45,7 +48,7 @@ def _read_credential(name):
 
 
 class Signals:
-    """Sets `stops` on SIGTERM or SIGINT."""
+    """Handles SIGTERM and SIGINT by setting the flag `stops`, so that warming can stop cleanly."""
 
     def __init__(self):
         self.stops = False
@@ -92,7 +95,10 @@ def warm_once(*names):
 
 
 def warm_watch():
-    """After each restart or failover, warm the families that list it in `warm.after`."""
+    """Monitor Redis, and after each restart or failover warm the cache key families configured for that event.
+
+    A family lists its events in `warm.after`.
+    """
     job, directory = read_job()
     os.makedirs(directory, exist_ok=True)
     signals = Signals()

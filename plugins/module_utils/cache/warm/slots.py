@@ -5,7 +5,7 @@ from ...redis.cluster.slots import COUNT, compute_key_slot, to_ranges
 
 
 class Slots:
-    """A server's slots at the start of warming. `divided` is true in Redis Cluster."""
+    """The hash slots that a server owns when warming starts. `divided` is true in Redis Cluster."""
 
     def __init__(self, connection):
         self.divided = connection.info("cluster").get("cluster_enabled") == "1"
@@ -23,7 +23,10 @@ class Slots:
         return not self.divided or compute_key_slot(key) in self._own
 
     def digest(self, source):
-        """Return a checkpoint's identity. It includes the slots, because a change makes skipped rows relevant."""
+        """Return a string that identifies the source and this node's hash slots, for validating a checkpoint.
+
+        It includes the slots because a change makes skipped rows relevant.
+        """
         return " ".join([source.digest, *to_ranges(self._own)])
 
     def moved(self, text):

@@ -30,7 +30,10 @@ class SourceLost(Failed):
 
 
 def open_source(family, database):
-    """Return a family's source. `family["warm"]` has either `sql` or the `path` of a file on this host."""
+    """Return the row source for warming a cache key family: an SQL query or a JSON Lines file.
+
+    `family["warm"]` has either `sql` or the `path` of a file on this host.
+    """
     warm = family["warm"]
     if warm.get("sql"):
         return Query(family, database)
@@ -38,7 +41,7 @@ def open_source(family, database):
 
 
 class File:
-    """JSON lines. A position is (rows, bytes)."""
+    """A warming source that reads rows from a JSON Lines file. A resume position is (rows, bytes)."""
 
     def __init__(self, path):
         self.path = path
@@ -63,7 +66,7 @@ class File:
                 yield row if row.__class__ is dict else _mark_invalid(row), (count, offset)
 
     def count(self):
-        """Return (row count, True), because the count is exact."""
+        """Count the rows in the file. Return (count, True), where True means that the count is exact."""
         with open(self.path, "rb") as file:
             return sum(not line.isspace() for line in file), True
 
@@ -86,7 +89,10 @@ def hash_file(path):
 
 
 class Query:
-    """An SQL query. A position is (rows,). Only a query with ORDER BY can be resumed."""
+    """A warming source that reads rows from a PostgreSQL query.
+
+    A resume position is (rows,). Only a query with ORDER BY can be resumed.
+    """
 
     def __init__(self, family, database):
         warm = family["warm"]
@@ -111,7 +117,7 @@ class Query:
                     yield dict(zip(self._names, values)), (count,)
 
     def count(self):
-        """Return (the planner's row estimate, False), because the count is not exact."""
+        """Estimate the query's row count with EXPLAIN. Return (count, False), where False means inexact."""
         with self._connection() as connection, connection.cursor() as cursor:
             cursor.execute(f"EXPLAIN (FORMAT JSON) {self.text}", self._parameters)
             return int(cursor.fetchone()[0][0]["Plan"]["Plan Rows"]), False

@@ -35,13 +35,16 @@ class Stopped(Exception):
 
 
 def create_report(name):
-    """Return the initial report for a family."""
+    """Return the initial progress report, with all counters at zero, for warming a cache key family."""
     counts = dict.fromkeys(("read", "written", "kept", "others", "moved", "empty", "failed"), 0)
     return {"family": name, "state": "waiting", "why": "", **counts, "from": 0, "seconds": 0.0, "wrong": []}
 
 
 class FamilyWarmer:
-    """Warms one family. `on_report(report)` receives progress, and `stops()` returns a reason to stop, or ""."""
+    """Loads the keys of one cache key family into Redis.
+
+    `on_report(report)` receives progress, and `stops()` returns a reason to stop, or "".
+    """
 
     def __init__(self, connection, report, family, options, checkpoint=None, on_report=None, stops=None, probe=False):
         self._connection, self.report, self._family = connection, report, family
@@ -57,7 +60,7 @@ class FamilyWarmer:
         self._position, self._can_advance, self._first = None, True, []
 
     def run(self, source):
-        """Warm the family from a source. Return the report, whose `state` and `why` give the outcome."""
+        """Load the source's rows into Redis. Return the report, whose `state` and `why` give the outcome."""
         report, began = self.report, time.monotonic()
         report["state"] = "filling"
         try:
@@ -80,7 +83,7 @@ class FamilyWarmer:
         except _FamilyStopped as ended:
             end = ended.args
         finally:
-            self._drain()
+            self._drain_replies()
         self._finish(*end)
         report["seconds"] = round(time.monotonic() - began, 3)
         return report
@@ -126,7 +129,7 @@ class FamilyWarmer:
         self._read_replies()
 
     def _find_resume_position(self):
-        """Return the resume position, or None to start over, for example after FLUSHDB."""
+        """Return the source position at which warming resumes, or None to start over (as after FLUSHDB)."""
         checkpoints, name = self._checkpoint, self.report["family"]
         if not checkpoints:
             return None
@@ -158,7 +161,10 @@ class FamilyWarmer:
             raise Stopped(why)
 
     def _send(self, position):
-        """Send the batch, then read the previous batch's replies, so that the server works while rows are encoded."""
+        """Send the current batch of commands to Redis, then read the replies to the previous batch.
+
+        The server thus works while the next rows are encoded.
+        """
         self._raise_if_stopped()
         if self._batch:
             self._reconnect_if_idle()
@@ -185,8 +191,8 @@ class FamilyWarmer:
                     "warm", f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present"
                 )
 
-    def _drain(self):
-        """Read the outstanding replies, which the next command would otherwise mistake for its own."""
+    def _drain_replies(self):
+        """Read all outstanding pipeline replies, so that the next command does not receive a stale reply."""
         while self._sent:
             try:
                 self._count_replies(*self._sent.popleft())
@@ -197,7 +203,7 @@ class FamilyWarmer:
                 self._sent.clear()
 
     def _count_replies(self, count, position):
-        """Count the replies to a batch. Raises _FamilyStopped at the first fatal error."""
+        """Count the written and already present keys in a batch's replies. Raises _FamilyStopped on a fatal error."""
         replies = self._connection.read_replies(count)
         written = replies.count(b"OK") + replies.count(1)
         kept = replies.count(None) + replies.count(0)
@@ -237,7 +243,7 @@ class FamilyWarmer:
             self._on_report(self.report)
 
     def _finish(self, state, why=""):
-        """Record the final state. Only an interrupted family keeps its checkpoint."""
+        """Record the final warming state, and delete the checkpoint unless warming was interrupted."""
         if state == "interrupted":
             self._save_progress()
         elif self._checkpoint:
@@ -246,4 +252,4 @@ class FamilyWarmer:
 
 
 class _FamilyStopped(Exception):
-    """Stops warming the family. The arguments are (state, message)."""
+    """Stops the warming of the current cache key family. The arguments are (state, message)."""

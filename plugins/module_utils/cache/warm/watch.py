@@ -15,12 +15,15 @@ POLL_SECONDS = 2
 
 
 def observe_server(connection):
-    """Return {run_id, primary} for the server."""
+    """Return the Redis server's run ID and whether it is a primary, as {run_id, primary}."""
     return {"run_id": connection.info("server")["run_id"], "primary": connection.primary()}
 
 
 def detect_trigger(before, now):
-    """Return "restart", "failover" or None for two observations of a server. Always None for a replica."""
+    """Compare two observations of a server, and return the event that triggers warming: restart, failover or None.
+
+    Always None for a replica.
+    """
     if not now["primary"] or not before:
         return None
     if not before["primary"]:
@@ -29,9 +32,10 @@ def detect_trigger(before, now):
 
 
 def watch(job, directory, fill, stops=lambda: False, sleep=time.sleep):
-    """Call `fill(trigger)` after each restart or failover. The last state is stored on disk, to detect reboots.
+    """Poll the Redis server, and call `fill(trigger)` to warm the cache after each restart or failover.
 
-    The state is updated only after `fill` returns True, so warming that was killed is repeated.
+    The last state is stored on disk, to detect reboots. It is updated only after `fill` returns True, so warming that
+    was killed is repeated.
     """
     path, connection = os.path.join(directory, "seen.json"), None
     before = checkpoint.read(path)

@@ -80,8 +80,9 @@ def _run(job, directory, path):
 
 
 def poll(directory, name, until):
-    """Wait until the job ends or the monotonic time `until`, and return its state. Raises Lost.
+    """Wait until a warming job ends or the monotonic time `until` is reached, and return the job's state.
 
+    Raises JobLost if the job is unknown or was killed.
     The final state is deleted when it is returned.
     """
     path = get_state_path(directory, name)

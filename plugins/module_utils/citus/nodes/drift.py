@@ -24,7 +24,11 @@ def observe(connection, want: Want) -> Have:
 
 
 def detect_membership_drift(params):
-    """Return {differs, notes, health, refused}. Other errors count as drift, so that citus_node reports them."""
+    """Check whether the cluster's nodes differ from the inventory, and report their health.
+
+    Return {differs, notes, health, refused}. Errors other than LosesData count as drift, so that citus_node reports
+    them.
+    """
     want = typing.cast("Want", {**params, "check": True})
     try:
         with contextlib.closing(citus_sql.connect({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:

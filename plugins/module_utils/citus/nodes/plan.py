@@ -17,7 +17,7 @@ FREE = "citus_node_free_bytes"
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps in order, or [] if the cluster matches the inventory. Raises Refused."""
+    """Return the ordered steps that add, drain and remove nodes to match the inventory. Raises Refused."""
     _validate_request(want, have)
     coordinator = format_endpoint(want["coordinator"])
     known = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
@@ -26,7 +26,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         for node in _list_nodes_to_drain(want, have)
         if have["shards"][format_endpoint(node)]["count"]
     ]
-    absent = [format_endpoint(node) for node in _list_absent(want)]
+    absent = [format_endpoint(node) for node in _list_absent_workers(want)]
     dead = [endpoint for endpoint in absent if endpoint in known and _is_empty_and_unreachable(endpoint, have)]
     replaced = [endpoint for endpoint in known if _is_replaceable(endpoint, have)]
     known = {endpoint: node for endpoint, node in known.items() if endpoint not in replaced}
@@ -37,7 +37,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         steps.append({"do": "sync"})
     if registered != coordinator:
         steps.append({"do": "coordinator", "endpoint": coordinator, "was": registered})
-    for node in _list_present(want):
+    for node in _list_present_workers(want):
         endpoint = format_endpoint(node)
         if endpoint not in known:
             steps.append({"do": "add", "endpoint": endpoint})
@@ -57,11 +57,11 @@ def plan(want: Want, have: Have) -> list[Step]:
     return steps
 
 
-def _list_present(want: Want) -> list[Worker]:
+def _list_present_workers(want: Want) -> list[Worker]:
     return [node for node in want["nodes"] if node["state"] == "present"]
 
 
-def _list_absent(want: Want) -> list[Worker]:
+def _list_absent_workers(want: Want) -> list[Worker]:
     return [node for node in want["nodes"] if node["state"] == "absent"]
 
 
@@ -76,7 +76,7 @@ def _is_empty_and_unreachable(endpoint, have: Have):
 
 
 def _is_replaceable(endpoint, have: Have):
-    """Whether a worker is empty and held only copies of reference tables, so that it can join again as a new node."""
+    """Whether a worker that has lost its data can rejoin as a new node, because it held only reference tables."""
     node, metadata = have["nodes"][endpoint], have["metadata"]
     if not node["active"] or endpoint not in metadata or not is_empty(metadata[endpoint]):
         return False
@@ -101,7 +101,10 @@ def _validate_request(want: Want, have: Have):
 
 
 def _plan_moves(want: Want, have: Have, steps: list[Step], drained) -> list[Step]:
-    """Return the steps that move shards. If a job is running, wait for it; the module then plans again."""
+    """Return the steps that move shards, or a wait step if a rebalance job is already running.
+
+    After the wait, the module plans again.
+    """
     has_shards = any(answer["count"] for answer in have["shards"].values())
     changes_membership = any(step["do"] in ("add", "take_shards", "drain") for step in steps)
     rebalance = want["rebalance"] and has_shards and bool(changes_membership or have["uneven"] or have["job"])
@@ -132,7 +135,10 @@ def _find_blockers(want: Want, have: Have, steps: list[Step], drained) -> list[s
 
 
 def _check_nodes(want: Want, have: Have, drained, forgotten):
-    """Yield (message, is_fatal) for each unusable node. In check mode, a new node may not be installed yet."""
+    """Yield (message, is_fatal) for each node that is unreachable, lacks Citus or has another Citus version.
+
+    In check mode, a new node may not be installed yet.
+    """
     hosts = map_host_names(want)
     for endpoint, answer in have["answers"].items():
         if endpoint in forgotten:
@@ -165,7 +171,10 @@ def _check_nodes(want: Want, have: Have, drained, forgotten):
 
 def _check_disk_space(want: Want, have: Have, drained):
     """Return a message for each node that lacks the disk space for its share of the drained shards."""
-    hosts, staying = map_host_names(want), {format_endpoint(node) for node in _list_present(want) if node["shards"]}
+    hosts, staying = (
+        map_host_names(want),
+        {format_endpoint(node) for node in _list_present_workers(want) if node["shards"]},
+    )
     receivers = [
         endpoint
         for endpoint, node in have["nodes"].items()
@@ -196,12 +205,12 @@ def _check_disk_space(want: Want, have: Have, drained):
 
 
 def map_host_names(want: Want) -> dict[str, str]:
-    """Return {endpoint: inventory name}."""
+    """Map each node's "address port" to its inventory host name."""
     return {format_endpoint(node): node["host"] for node in [want["coordinator"], *want["nodes"]]}
 
 
 def collect_notes(want: Want, have: Have) -> list[str]:
-    """Return warnings about conditions that the run does not change."""
+    """Return warnings about nodes that are not in the inventory, are unusable or hold no shards yet."""
     hosts, found = map_host_names(want), []
     unusable = list(_check_nodes(want, have, [], []))
     for endpoint, node in have["nodes"].items():
@@ -213,7 +222,7 @@ def collect_notes(want: Want, have: Have) -> list[str]:
     found += [text for text, _is_fatal in unusable]
     idle = [
         hosts[format_endpoint(node)]
-        for node in _list_present(want)
+        for node in _list_present_workers(want)
         if node["shards"]
         and format_endpoint(node) in have["nodes"]
         and not have["shards"][format_endpoint(node)]["count"]
@@ -227,7 +236,7 @@ def collect_notes(want: Want, have: Have) -> list[str]:
 
 
 def describe(step: Step, hosts) -> str:
-    """Return the message for a step. `hosts` is {endpoint: inventory name}."""
+    """Describe a planned node change for the operator. `hosts` is {endpoint: inventory name}."""
     host = hosts.get(step.get("endpoint"), step.get("endpoint"))
     if step["do"] == "coordinator":
         return f"[CITUS_COORDINATOR_SET_ADDRESS] set the coordinator's address to {step['endpoint']}" + (
@@ -255,9 +264,9 @@ def describe(step: Step, hosts) -> str:
 def predict_nodes(want: Want, have: Have) -> dict[str, NodeState]:
     """Return the expected node states after all steps have run."""
     nodes = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
-    for node in _list_present(want):
+    for node in _list_present_workers(want):
         nodes[format_endpoint(node)] = {"group": None, "active": True, "synced": True, "takes": node["shards"]}
-    for node in _list_absent(want):
+    for node in _list_absent_workers(want):
         nodes.pop(format_endpoint(node), None)
     takes = next((node["takes"] for node in have["nodes"].values() if node["group"] == 0), False)
     nodes[format_endpoint(want["coordinator"])] = {"group": 0, "active": True, "synced": True, "takes": takes}

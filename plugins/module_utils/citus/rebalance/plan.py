@@ -26,7 +26,10 @@ STEP_HAZARDS = {
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps in order. If a job is running, wait for it; the module then plans again. Raises Refused."""
+    """Return the ordered steps that start, wait for or cancel a shard rebalance. Raises Refused.
+
+    If a job is running, the only step is to wait for it; the module then plans again.
+    """
     if have["group"] != 0:
         raise Refused(
             f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); run the rebalance on the "
@@ -55,12 +58,12 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def map_host_names(want: Want) -> dict[str, str]:
-    """Return {endpoint: inventory name} for the nodes in the request."""
+    """Map each node's "address port" to its inventory host name."""
     return {format_endpoint(node): node["host"] for node in want["nodes"]}
 
 
 def describe(step: Step, hosts) -> str:
-    """Return the message for a step. `hosts` is {endpoint: inventory name}."""
+    """Describe a planned rebalance step for the operator. `hosts` is {endpoint: inventory name}."""
     if step["do"] == "move":
         endpoint, to = (hosts.get(step[end], step[end]) for end in ("from", "to"))
         return (

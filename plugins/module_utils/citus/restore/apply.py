@@ -22,8 +22,9 @@ READY_SECONDS, VERIFY_TIMEOUT_SECONDS = 300, 120
 
 
 class Restore:
-    """The restore of one node. `node` is {version, cluster, data_dir, port, database, roles}.
+    """Runs the phases of a restore on one Citus node.
 
+    `node` is {version, cluster, data_dir, port, database, roles}.
     `programs` runs the backup jobs. `hba` has two versions of pg_hba.conf: `open` admits clients and `closed` does not.
     """
 
@@ -33,7 +34,10 @@ class Restore:
         self.unit = f"postgresql@{node['version']}-{node['cluster']}.service"
 
     def _start_journal(self, **entries):
-        """Replace the journal, so that an earlier restore's previous data is not mistaken for this one's."""
+        """Write a new restore journal, discarding all existing entries.
+
+        Otherwise, the data directory that an earlier restore replaced could be mistaken for this restore's.
+        """
         self.journal = journals.write(self.programs.state, Journal(**entries))  # type: ignore[typeddict-item]
 
     def _update_journal(self, **more):
@@ -44,15 +48,16 @@ class Restore:
         return self.journal.get("state", "")
 
     def _is_in_progress(self):
-        """Whether the journal belongs to the requested restore, and that restore is unfinished on some node."""
+        """Whether the requested restore was already started on this node and is still unfinished on any node."""
         ended = self._state == "done" and not self.plan.get("goes_on")
         return not ended and self.journal.get("point") == self.plan["point"]
 
     # -- Phases, in order
 
     def fetch(self, source):
-        """Restore into a directory next to the current data, without affecting clients. Return notes.
+        """Restore the backup into a directory next to the live data directory, without affecting clients.
 
+        Return messages for the operator.
         `source` is the configuration of another cluster's repository, if any.
         """
         if self._is_in_progress() and self._state != "fetching":
@@ -85,7 +90,10 @@ class Restore:
         return [f"[RESTORE_ROW_COUNT] restored {len(found['tables'])} tables with {sum(found['tables'].values())} rows"]
 
     def _find_previous_data(self):
-        """Return the directory that the last restore replaced. Older ones would not match the other nodes."""
+        """Return the path of the data directory that the last restore replaced.
+
+        Older directories would not match the other nodes.
+        """
         candidates = glob.glob(f"{glob.escape(self.node['data_dir'].rstrip('/'))}.before-*")
         former = self.journal.get("former") or max(candidates, default="")
         if not os.path.isdir(former):
@@ -95,13 +103,13 @@ class Restore:
         return former
 
     def _discard_fetched(self):
-        """Delete data that was fetched but never put in place."""
+        """Delete a restored data directory that was never swapped in, and its tablespaces."""
         if self._state in ("fetching", "fetched") and self.journal["point"] != FORMER:
             for path in (self.journal["incoming"], self.journal["tablespaces"]):
                 shutil.rmtree(path, ignore_errors=True)
 
     def close(self):
-        """Stop the server, and configure it to accept only other nodes when it starts again."""
+        """Stop PostgreSQL, and install a pg_hba.conf that admits only other Citus nodes after the next start."""
         if self._state in ("replaced", "done"):
             return
         # Record the current role: the restored data has older roles, and a rerun could no longer query it.
@@ -162,8 +170,9 @@ class Restore:
         return []
 
     def finish(self, password):
-        """Admit clients and resume backups. Return notes on the previous data and on any failure to resume.
+        """Let clients connect again and resume backups after a restore.
 
+        Return messages about the replaced data directory and about any failure to resume backups.
         The restored data has old credentials, so the application's current role and `password` are set first.
         """
         with self._connect("postgres") as connection:
@@ -187,7 +196,7 @@ class Restore:
         return notes
 
     def roll_back(self):
-        """Put the previous data back, admit clients and delete the restored data."""
+        """Undo the restore: put the original data directory back, admit clients and delete the restored data."""
         if self._state in ("", "done"):
             return
         data, incoming = self.node["data_dir"].rstrip("/"), self.journal["incoming"]

@@ -6,7 +6,7 @@ PHASES = ("observe", "fetch", "close", "replace", "prove", "finish")
 
 
 def describe(phase, node, plan: Plan) -> str:
-    """Return the message for a phase. `node` is {version, cluster, ...}."""
+    """Describe a restore phase for the operator. `node` is {version, cluster, ...}."""
     name, is_former = f"{node['version']}/{node['cluster']}", plan["point"] == FORMER
     return {
         "fetch": "[RESTORE_USE_PREVIOUS_DATA] use the data from before the last restore"

@@ -6,7 +6,10 @@ import shutil
 
 
 def observe_disk(data_dir):
-    """Return {data_dir, is_mount, free}. `free` is in bytes and includes the copy left by an interrupted restore."""
+    """Return the disk space available for a restore, and whether the data directory is a mount point.
+
+    The result is {data_dir, is_mount, free}. `free` is in bytes and includes the copy left by an interrupted restore.
+    """
     data_dir = data_dir.rstrip("/")
     parent = os.path.dirname(data_dir)
     while not os.path.isdir(parent):

@@ -1,4 +1,7 @@
-"""Hazards of the phases of a Citus restore. A step is a node's Plan with its phase in "do" and its "host"."""
+"""Data-safety checks for the phases of a Citus restore.
+
+A step is a node's Plan with its phase in "do" and its "host".
+"""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 

@@ -62,7 +62,7 @@ def _start_or_roll_back(action, want: Want, have: Have):
     try:
         _start(action, want, have)
     except RuntimeError as error:
-        if _is_in_transition(want) or not rollback.restore(want, have):
+        if _is_starting_or_stopping(want) or not rollback.restore(want, have):
             raise
         try:
             _start("restart", want, have)
@@ -74,7 +74,7 @@ def _start_or_roll_back(action, want: Want, have: Have):
         raise _make_rollback_error(error) from error
 
 
-def _is_in_transition(want: Want):
+def _is_starting_or_stopping(want: Want):
     """Whether the server is still replaying WAL or shutting down. Line 8 of postmaster.pid is its status."""
     lines = reading.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").splitlines()
     return len(lines) > 7 and lines[7].strip() in ("starting", "stopping") and os.path.exists(f"/proc/{lines[0]}")
@@ -87,7 +87,7 @@ def _make_rollback_error(error):
 
 
 def kept_data_prefix(have: Have) -> str:
-    """Return the path, without its timestamp, to which a replaced data directory is moved."""
+    """Return the path prefix for renaming a replaced data directory. The caller appends a timestamp."""
     return f"{have['data']['path']}.replaced-"
 
 

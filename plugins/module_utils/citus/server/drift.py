@@ -40,7 +40,7 @@ def build_desired_state(params, have: Have) -> Want:
 
 
 def inspect_node(params) -> tuple[Want, Have]:
-    """Return (desired state, observed state)."""
+    """Inspect the node's PostgreSQL server and compute its desired settings. Return (desired, observed) state."""
     merged, _secret = files.merge_secret_content(params["files"])
     params = {**params, "files": merged, "database": {**params["database"], "password": params["password"]}}
     rotates = params["phase"] in ("observe", "change")
@@ -62,7 +62,10 @@ def _find_restart_settings(want: Want, running: Running, text) -> list[str]:
 
 
 def detect_server_drift(params):
-    """Return {differs, notes, facts, tls, database, free_bytes, metadata, replaces_data, refused}."""
+    """Check whether the node's PostgreSQL server differs from the inventory, and gather the node's facts.
+
+    Return {differs, notes, facts, tls, database, free_bytes, metadata, replaces_data, refused}.
+    """
     want, have = inspect_node({**params, "phase": "observe", "upgrades": {}})
     try:
         steps = plan(want, have)

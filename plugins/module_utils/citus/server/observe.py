@@ -85,7 +85,7 @@ def observe(want: Request) -> Have:
 
 
 def find_host_problems(want: Request) -> list[str]:
-    """Return errors for an inaccessible data directory and for missing Python libraries."""
+    """Return an error if postgres cannot access the data directory, and one if Python libraries are missing."""
     text = directories.explain_inaccessible_parent(want["data_dir"], USER)
     found = (
         [f"[CITUS_DATA_DIR_INACCESSIBLE] citus_data_dir: {text}; grant access (chmod o+x), or set another path"]
@@ -111,7 +111,7 @@ def _free_bytes(path):
 
 
 def installed_version(major) -> tuple[int, int] | None:
-    """Return the version of the installed server, (15, 20), or None."""
+    """Return the installed PostgreSQL version as (major, minor), or None if it is not installed."""
     program = f"/usr/lib/postgresql/{major}/bin/postgres"
     if not os.path.exists(program):
         return None
@@ -157,8 +157,9 @@ def _inspect_running_server(connection) -> Running:
 
 
 def _inspect_database(connection, want: Database) -> FoundDatabase:
-    """Return {exists, owner, role, observers}.
+    """Return whether the application's database exists, its owner, and the state of its login roles.
 
+    The result is {exists, owner, role, observers}.
     `role` is the result of roles.determine_state(). `observers` are Cistern's monitoring roles.
     """
     databases = citus_sql.fetch_rows(

@@ -15,7 +15,7 @@ NON_FILE_SOURCES = {
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps in order, or [] if the server matches the inventory. Raises Refused."""
+    """Return the ordered steps that make the PostgreSQL server match the inventory. Raises Refused."""
     running = have["running"]
     if running and running["standby"]:
         raise Refused(
@@ -73,7 +73,7 @@ def find_restart_reasons(want: Want, have: Have, running: Running) -> list[str]:
 
 
 def describe(step: Step, want: Want) -> str:
-    """Return the message for a step."""
+    """Describe a planned change to the PostgreSQL server for the operator."""
     name = f"{want['version']}/{want['cluster']}"
     reason = ", ".join(step["why"]) if isinstance(step.get("why"), list) else step.get("why")
     messages = {
@@ -92,7 +92,7 @@ def describe(step: Step, want: Want) -> str:
 
 
 def collect_notes(want: Want, have: Have) -> list[str]:
-    """Return a warning for each managed setting that another source overrides."""
+    """Return a warning for each inventory setting that is overridden on the server, as by ALTER SYSTEM."""
     found = []
     settings = have["running"]["settings"] if have["running"] else {}
     for name in sorted(set(want["settings"]) & set(settings)):

@@ -11,34 +11,40 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe 
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 
 
-def _copy_path(want: Want) -> str:
+def _get_backup_path(want: Want) -> str:
     # include_dir reads only names that end in .conf.
     return f"{want['conf']['path']}.previous"
 
 
 def save(want: Want, have: Have) -> None:
-    """Copy the settings file before it is replaced. Settings that were never in effect do not displace a copy."""
+    """Back up the PostgreSQL settings file for a rollback, before it is replaced.
+
+    An existing backup is overwritten only if the current file's settings are in effect.
+    """
     current, running = have["files"][want["conf"]["path"]], have["running"]
     is_in_effect = running and not any(row["pending_restart"] for row in running["settings"].values())
-    if current and ((is_in_effect and not have["unread"]) or not os.path.exists(_copy_path(want))):
-        files.write({**want["conf"], "path": _copy_path(want), "content": current["text"]})
+    if current and ((is_in_effect and not have["unread"]) or not os.path.exists(_get_backup_path(want))):
+        files.write({**want["conf"], "path": _get_backup_path(want), "content": current["text"]})
 
 
 def discard(want: Want) -> None:
     with contextlib.suppress(FileNotFoundError):
-        os.unlink(_copy_path(want))
+        os.unlink(_get_backup_path(want))
 
 
 def restore(want: Want, have: Have) -> bool:
-    """Restore the saved settings and the other configuration files in `have`. Return whether there were any."""
+    """Roll back the PostgreSQL configuration files. Return whether any file was restored.
+
+    The settings come from the saved copy, and the other files from `have`.
+    """
     restored = False
     for file in want["files"]:
         found = have["files"][file["path"]]
         if file["path"].startswith(f"{config_dir(want)}/") and found and found["text"] != file["content"]:
             files.write({**file, "content": found["text"]})
             restored = True
-    if os.path.exists(_copy_path(want)):
-        os.utime(_copy_path(want))  # The next run reloads the file if this one is interrupted.
-        os.replace(_copy_path(want), want["conf"]["path"])
+    if os.path.exists(_get_backup_path(want)):
+        os.utime(_get_backup_path(want))  # The next run reloads the file if this one is interrupted.
+        os.replace(_get_backup_path(want), want["conf"]["path"])
         restored = True
     return restored

@@ -22,12 +22,12 @@ GB = 1024
 
 
 def compute_settings(machine, cluster):
-    """Return {name: value} of the baseline and the managed settings, without inventory overrides."""
+    """Return the default and the mandatory PostgreSQL settings of a node, without inventory overrides."""
     return {**compute_baseline(machine, cluster), **compute_managed(cluster)}
 
 
 def compute_managed(cluster):
-    """Return the managed settings, which a cluster node requires and the inventory cannot override."""
+    """Return the PostgreSQL settings that a Citus node requires and that the inventory cannot override."""
     tls = cluster["tls"]
     found = {
         "listen_addresses": ", ".join(cluster["addresses"]),
@@ -62,9 +62,9 @@ def compute_baseline(machine, cluster):
     """Return the default settings, which the inventory may override."""
     return {
         "shared_preload_libraries": "citus",
-        **_compute_memory(machine["memory_mb"], compute_connections(cluster)["max_connections"]),
+        **_compute_memory_settings(machine["memory_mb"], compute_connections(cluster)["max_connections"]),
         **compute_connections(cluster),
-        **_compute_workers(machine["cores"], cluster["nodes"]),
+        **_compute_worker_settings(machine["cores"], cluster["nodes"]),
         "checkpoint_completion_target": 0.9,
         "max_wal_size": "4GB",
         "min_wal_size": "512MB",
@@ -78,8 +78,11 @@ def compute_baseline(machine, cluster):
     }
 
 
-def _compute_memory(total, clients):
-    """Use a quarter of `total` (MB) for shared buffers, and a quarter for work_mem if one in four clients sorts."""
+def _compute_memory_settings(total, clients):
+    """Compute the PostgreSQL memory settings from the host's memory (`total`, in MB) and the connection limit.
+
+    A quarter goes to shared buffers, and a quarter to work_mem if one in four clients sorts.
+    """
     return {
         "shared_buffers": _format_megabytes(max(128, total // 4)),
         "effective_cache_size": _format_megabytes(max(64, total * 3 // 4)),
@@ -111,14 +114,14 @@ def compute_connections(cluster):
 
 
 def round_up_node_count(nodes):
-    """Round the node count up to the capacity for which the settings are sized."""
+    """Round the node count up to a power of two (at least 8), for sizing the connection and replication limits."""
     found = MIN_NODE_CAPACITY
     while found < nodes:
         found *= 2
     return found
 
 
-def _compute_workers(cores, nodes):
+def _compute_worker_settings(cores, nodes):
     """Return the background worker settings for parallel queries and shard moves."""
     slots = 10 + MOVES * round_up_node_count(nodes)
     return {
@@ -141,7 +144,10 @@ def _format_megabytes(megabytes):
 
 
 def merge_layers(machine, cluster, layers):
-    """Apply the inventory layers to the baseline. None removes a setting; managed settings cannot be overridden."""
+    """Merge the inventory's PostgreSQL settings over the defaults, and return the final settings.
+
+    None removes a setting. The settings of compute_managed() cannot be overridden.
+    """
     found = compute_baseline(machine, cluster)
     for layer in layers:
         found.update(layer)

@@ -16,11 +16,12 @@ CONTROL_FILES = ("PG_VERSION", "postgresql.auto.conf", "global/pg_control")
 
 
 def validate_settings(want: Want, names) -> dict[str, str]:
-    """Return {name: new value in pg_settings format} for `names`. Raise Unusable if the server rejects the settings.
+    """Test the new settings with `postgres -C`, and raise ConfigRejected if PostgreSQL rejects them.
 
+    Return {name: new value in pg_settings format} for `names`.
     This also loads the preloaded libraries, which detects an incompatible library before a restart.
     """
-    with _stage_candidate(want) as command:
+    with _stage_new_config(want) as command:
         found = {name: _query(command, name) for name in names}
         # This value is computed at run time, so querying it runs most of the server's startup.
         _query(command, "shared_memory_size")
@@ -35,7 +36,7 @@ def _query(command, name):
 
 
 @contextlib.contextmanager
-def _stage_candidate(want: Want):
+def _stage_new_config(want: Want):
     """Yield a postgres command line that uses temporary copies of the new configuration and the control files."""
     work = tempfile.mkdtemp(prefix="cistern-postgres-")
     try:

@@ -19,7 +19,7 @@ Want = dict[str, dict[str, typing.Any]]
 
 
 class Group(typing.TypedDict):
-    """A colocation group. Tables with the same `head` are colocated."""
+    """A Citus colocation group, identified by the table or group name in `head`."""
 
     head: str
     default: bool

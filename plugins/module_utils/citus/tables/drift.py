@@ -20,7 +20,10 @@ def observe(connection) -> Have:
 
 
 def detect_table_drift(params):
-    """Return {differs, notes}. Errors count as drift, so that citus_table reports them."""
+    """Check whether the distribution of the tables differs from the inventory.
+
+    Return {differs, notes}. Errors count as drift, so that citus_table reports them.
+    """
     try:
         with contextlib.closing(citus_sql.connect({**params, **citus_sql.OBSERVE_TIMEOUT})) as connection:
             have = observe(connection)

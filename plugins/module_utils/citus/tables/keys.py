@@ -63,8 +63,8 @@ def _check_columns(name, table: Table, tables: dict[str, Table], groups: dict[st
             return
 
 
-def _final_type(name, tables: dict[str, Table], have: Have):
-    """Return the type that a table will have after the run."""
+def _predict_table_type(name, tables: dict[str, Table], have: Have):
+    """Return the Citus table type (local, reference or distributed) that a table will have after the run."""
     if name in tables and have["tables"][name]["type"] == "local":
         return tables[name]["type"]
     return have["tables"][name]["type"]
@@ -73,12 +73,12 @@ def _final_type(name, tables: dict[str, Table], have: Have):
 def _check_foreign_key(
     key: Key, pending: dict[str, Table], tables: dict[str, Table], groups: dict[str, Group], have: Have
 ):
-    """Yield the problems of a foreign key from or to a pending table."""
+    """Yield an error if a foreign key would be invalid in Citus once its tables are distributed."""
     one, other = key["table"], key["to"]
     if one == other or (one not in pending and other not in pending):
         return
     link = f"{strip_public_schema(one)} references {strip_public_schema(other)} ({key['name']})"
-    kinds = _final_type(one, tables, have), _final_type(other, tables, have)
+    kinds = _predict_table_type(one, tables, have), _predict_table_type(other, tables, have)
     if kinds == ("distributed", "distributed"):
         if any(groups[name]["default"] for name in (one, other) if name in groups):
             return
@@ -132,7 +132,10 @@ def _has_distribution_columns(key: Key, tables: dict[str, Table], have: Have):
 
 
 def _check_managed_local(name, have: Have):
-    """Yield an error for a Citus-managed local table. A foreign key to a reference table converts a table to one."""
+    """Yield an error if a table cannot be distributed because it is a Citus-managed local table with foreign keys.
+
+    A foreign key to a reference table converts a local table to a managed one.
+    """
     if have["tables"][name]["managed"] and _find_linked_tables(name, have) != {name}:
         yield (
             f"[CITUS_TABLE_IS_MANAGED_LOCAL] {strip_public_schema(name)} is a Citus-managed local table because "
@@ -167,13 +170,16 @@ def choose_session_settings(name, pending: dict[str, Table], have: Have) -> dict
 
 
 def _find_dependencies(name, pending: dict[str, Table], have: Have):
-    """Return the pending tables that a table references, which must be distributed first."""
+    """Return the tables that must be distributed before this one, because its foreign keys reference them."""
     needs = {key["to"] for key in have["keys"] if key["table"] == name}
     return (needs & set(pending)) - {name}
 
 
 def sort_by_dependencies(pending: dict[str, Table], have: Have) -> list[str]:
-    """Return the tables in dependency order, otherwise reference tables first. Tables in a cycle are omitted."""
+    """Sort tables so that each follows the tables that its foreign keys reference.
+
+    Reference tables come first where possible. Tables in a cycle are omitted.
+    """
     done: list = []
     remaining = sorted(pending, key=lambda name: pending[name]["type"] != "reference")
     while remaining:

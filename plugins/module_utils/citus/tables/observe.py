@@ -42,7 +42,7 @@ WHERE contype = 'f' AND conparentid = 0 AND conrelid = ANY (%s::oid[]) AND confr
 
 
 def observe(connection) -> Have:
-    """Return {group, tables, keys}."""
+    """Read the database's tables, their Citus distribution and their foreign keys, as {group, tables, keys}."""
     have = citus_cluster.identify_server(connection)
     found = citus_sql.fetch_rows(connection, _TABLES)
     tables = {row["name"]: _parse_table(row) for row in found}

@@ -23,9 +23,9 @@ STEP_HAZARDS = {"reference": COPIES_ROWS, "distribute": COPIES_ROWS}
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps in order, or [] if every existing table matches the inventory. Raises Refused."""
+    """Return the ordered steps that create the declared distributed and reference tables. Raises Refused."""
     tables = _normalize_tables(want)
-    groups = _build_groups(tables, have)
+    groups = _build_colocation_groups(tables, have)
     existing = {name: table for name, table in tables.items() if name in have["tables"]}
     problems = [text for name, table in existing.items() for text in _find_differences(name, table, groups, have)]
     pending = {
@@ -48,14 +48,17 @@ def _normalize_tables(want: Want) -> dict[str, Table]:
     return {qualify_name(name): typing.cast("Table", {**defaults, **table}) for name, table in want.items()}
 
 
-def _build_groups(tables: dict[str, Table], have: Have) -> dict[str, Group]:
-    """Return {distributed table: {head, default, shards}}. Tables with the same head are colocated."""
+def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, Group]:
+    """Assign each distributed table to its colocation group.
+
+    Return {table: {head, default, shards}}. Tables with the same head are colocated.
+    """
     distributed = {name: table for name, table in tables.items() if table["type"] == "distributed"}
     heads = {name: _resolve_colocation(name, distributed, tables, have) for name in distributed}
     groups: dict[str, Group] = {}
     for name, head in heads.items():
         members = [each for each in distributed if heads[each] == head]
-        _refuse_typo(head, members, distributed)
+        _reject_misspelled_colocate_with(head, members, distributed)
         counts = sorted({count for each in members if (count := distributed[each]["shard_count"])})
         if len(counts) > 1:
             found = ", ".join(strip_public_schema(each) for each in members)
@@ -92,7 +95,7 @@ def _resolve_colocation(name, distributed, tables: dict[str, Table], have: Have)
         seen.append(qualify_name(to))
 
 
-def _refuse_typo(head, members, distributed):
+def _reject_misspelled_colocate_with(head, members, distributed):
     near = find_closest(head, [strip_public_schema(name) for name in distributed if name not in members], 0.8)
     if len(members) == 1 and near and head not in distributed:
         raise Refused(
@@ -103,7 +106,7 @@ def _refuse_typo(head, members, distributed):
 
 
 def _find_first_distributed(head, groups: dict[str, Group], have: Have):
-    """Return the first table of a group that is already distributed, or None."""
+    """Return the first already distributed table of a colocation group, or None."""
     members = [name for name, group in groups.items() if group["head"] == head]
     return next((name for name in [head, *members] if _is_distributed(name, have)), None)
 
@@ -165,7 +168,7 @@ def _find_differences(name, table: Table, groups: dict[str, Group], have: Have):
 
 
 def _find_unwanted_colocation(name, groups: dict[str, Group], have: Have):
-    """Yield an error for each group that is colocated with this table but is declared separately."""
+    """Yield an error for each colocation group that shares this table's colocation, contrary to the inventory."""
     for head in {group["head"]: None for group in groups.values() if not group["default"]}:
         other = _find_first_distributed(head, groups, have)
         same = other and have["tables"][other]["colocation"] == have["tables"][name]["colocation"]
@@ -179,7 +182,10 @@ def _find_unwanted_colocation(name, groups: dict[str, Group], have: Have):
 
 
 def _build_steps(pending: dict[str, Table], groups: dict[str, Group], have: Have) -> typing.Iterator[Step]:
-    """Yield the steps. The first table of a group sets the shard count, and the others are colocated with it."""
+    """Yield a step for each table to distribute or to make a reference table, in foreign key order.
+
+    The first table of a colocation group sets the shard count, and the others are colocated with it.
+    """
     placed = {group["head"]: _find_first_distributed(group["head"], groups, have) for group in groups.values()}
     for name in citus_table_keys.sort_by_dependencies(pending, have):
         settings = citus_table_keys.choose_session_settings(name, pending, have)
@@ -201,7 +207,7 @@ def _build_steps(pending: dict[str, Table], groups: dict[str, Group], have: Have
 
 
 def describe(step: Step) -> str:
-    """Return the message for a step."""
+    """Describe the planned distribution of a table for the operator."""
     if step["do"] == "reference":
         return f"[CITUS_TABLE_MAKE_REFERENCE] make {strip_public_schema(step['table'])} a reference table"
     text = f"[CITUS_TABLE_DISTRIBUTE] distribute {strip_public_schema(step['table'])} by {step['column']}"

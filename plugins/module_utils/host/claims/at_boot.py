@@ -11,8 +11,9 @@ ENABLED = "/etc/systemd/system/*.wants/*.service"
 
 
 def observe(ours, directories, pattern=ENABLED):
-    """Return [{unit, program, conf, port, addresses, directory}] for enabled Redis units that are not in `ours`.
+    """List the enabled Redis systemd units that Cistern does not manage, with their ports and data directories.
 
+    Return [{unit, program, conf, port, addresses, directory}] for the units that are not in `ours`.
     Units with an unreadable configuration file are omitted. "directory" is the data directory, or "" for a Sentinel. If
     it resolves to one of the given directories, that path is returned.
     """
@@ -27,7 +28,9 @@ def observe(ours, directories, pattern=ENABLED):
 
 
 def _parse_unit(name, path):
-    command = _last(re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S.*)", read_text_or_empty(path), re.MULTILINE))
+    command = _get_last_or_empty(
+        re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S.*)", read_text_or_empty(path), re.MULTILINE)
+    )
     words = command.split()
     if not words or not SERVERS.search(words[0]):
         return None
@@ -54,5 +57,5 @@ def _parse_unit(name, path):
     }
 
 
-def _last(values):
+def _get_last_or_empty(values):
     return values[-1] if values else ""

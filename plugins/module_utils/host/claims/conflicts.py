@@ -15,7 +15,10 @@ WILDCARD_IP_VERSIONS = {"*": 4, "0.0.0.0": 4, "::": 6, "::*": 6}
 
 
 def find_conflicts(claims, found):
-    """Return a coded message for each conflict or missing prerequisite."""
+    """Return an error for each required port, directory, unit or address that is unavailable on the host.
+
+    Missing prerequisite files are also reported.
+    """
     if not claims or not found:
         return []
     messages = [
@@ -47,7 +50,7 @@ def _check_ports(claims, found):
         for each in found["listeners"]:
             if each["port"] != int(claim["port"]) or not has_address_overlap(claim["addresses"], each["address"]):
                 continue
-            if _is_ours(each, claims) or (each["process"] or {}).get("unit") in clusters:
+            if _is_managed_listener(each, claims) or (each["process"] or {}).get("unit") in clusters:
                 continue
             text = (
                 f"[HOST_PORT_IN_USE] {claim['label']}: port {each['port']} on {claims['host']} is used "
@@ -86,7 +89,7 @@ def _get_ip_version(address):
     )
 
 
-def _is_ours(listener, claims):
+def _is_managed_listener(listener, claims):
     if listener["process"]:
         return listener["process"]["unit"] in claims["ours"]
     # If the process is not visible, only its user and that user's units are known.
@@ -99,7 +102,7 @@ def _describe_listener(listener):
 
 
 def _describe_process(process):
-    """Return "unit (program, data in directory)", with the PID if there is no unit."""
+    """Describe a process by its systemd unit (or PID), executable and data directory, for an error message."""
     name = process["unit"] if process["unit"].endswith(UNITS) else f"process {process['pid']}"
     # Prefer argv[0]: on Debian, /usr/bin/redis-server is a symlink to a program with another name.
     details = [process["name"] if process["name"].startswith("/") else process["program"] or process["name"]]
@@ -130,7 +133,10 @@ def _get_cluster_unit(cluster):
 
 
 def _check_clusters(claims, found):
-    """Yield port conflicts with other PostgreSQL clusters. They share a Unix socket regardless of their addresses."""
+    """Yield an error for each unmanaged PostgreSQL cluster that uses a required port.
+
+    Clusters on the same port share a Unix socket regardless of their addresses.
+    """
     running = {(each["process"] or {}).get("unit") for each in found["listeners"]}
     ours = claims["clusters"] or []
     for cluster in found["clusters"]:
@@ -180,7 +186,7 @@ def _check_directories(claims, found):
 
 
 def _check_boot_conflicts(claims, found):
-    """Yield conflicts with stopped servers that start at the next boot."""
+    """Yield an error for each stopped Redis server that would take a required port or directory at the next boot."""
     running = [each["unit"] for each in found["servers"]]
     running += [each["process"]["unit"] for each in found["listeners"] if each["process"]]
     for each in found["at_boot"]:

@@ -33,7 +33,10 @@ SERVERS = ("redis", "valkey", "keydb", "postgres")
 
 
 def observe(claims):
-    """Return {listeners, servers, at_boot, units, overrides, unusable, own, lacks, clusters, names}, or {}."""
+    """Inspect the current use of the ports, directories, units and addresses that a run requires.
+
+    Return {listeners, servers, at_boot, units, overrides, unusable, own, lacks, clusters, names}, or {} without claims.
+    """
     if not claims:
         return {}
     found = {
@@ -49,18 +52,20 @@ def observe(claims):
     }
     # Do this last, because a resolver thread may be left running.
     found["names"] = names.resolve(claims["names"])
-    found["unusable"] += [name for bind in claims["binds"] for name in bind["addresses"] if _is_elsewhere(name, found)]
+    found["unusable"] += [
+        name for bind in claims["binds"] for name in bind["addresses"] if _is_nonlocal_name(name, found)
+    ]
     return found
 
 
-def _is_elsewhere(name, found):
+def _is_nonlocal_name(name, found):
     """Return whether a host name resolves to no local address. A timeout counts as False."""
     answer = found["names"].get(name, {"why": names.TIMED_OUT})
     return answer["why"] != names.TIMED_OUT and answer["addresses"] == addresses.find_unbindable(answer["addresses"])
 
 
 def find_custom_unit_file(name, directories=unit_overrides.DIRECTORIES):
-    """Return {path, program} for a custom unit file that overrides a packaged unit, or None."""
+    """Return the path and ExecStart program of a custom unit file that overrides a packaged unit, or None."""
     template = re.sub(r"@[^.]*\.", "@.", name)
     for path in [f"{directory}/{each}" for each in dict.fromkeys((name, template)) for directory in directories]:
         is_packaged = os.path.realpath(path).startswith(unit_overrides.PACKAGED)

@@ -13,8 +13,9 @@ LISTENS, CONNECTED = "0A", "01"
 
 
 def observe(ports):
-    """Return [{port, address, user, process, suspects}] for the sockets that listen on the given ports.
+    """List the TCP sockets that listen on the given ports, and the processes that own them.
 
+    Return [{port, address, user, process, suspects}].
     processes.py describes `process`. If it is not visible, it is None and `suspects` lists the units of the socket's
     user.
     """
@@ -38,7 +39,7 @@ def observe(ports):
 
 
 def _list_socket_units():
-    """Return {port: unit} for systemd's socket units."""
+    """Map each port that a systemd socket unit listens on to the name of that unit."""
     command = ["systemctl", "list-sockets", "--all", "--full", "--no-legend"]
     lines = subprocess.run(command, capture_output=True, text=True, check=False).stdout.splitlines()
     listeners = [(words[0].rpartition(":")[2], words[1]) for words in map(str.split, lines) if len(words) > 1]
@@ -46,7 +47,7 @@ def _list_socket_units():
 
 
 def _read_listeners(table, ports):
-    """Yield {port, address, uid, inode}."""
+    """Yield {port, address, uid, inode} for each socket in a /proc/net table that listens on one of the ports."""
     if not os.path.exists(table):  # A kernel without IPv6.
         return
     with open(table, encoding="ascii") as lines:

@@ -11,7 +11,10 @@ SETTING = re.compile(r"^\s*(port|data_directory)\s*[= ]\s*'?([^'#\n]*?)'?\s*(?:#
 
 
 def observe(pattern=DIRECTORIES):
-    """Return [{name, port, directory, start}]. `name` is version/cluster; `start` is auto, manual or disabled."""
+    """List the PostgreSQL clusters on this host, with their port, data directory and start mode.
+
+    Return [{name, port, directory, start}]. `name` is version/cluster; `start` is auto, manual or disabled.
+    """
     return [_read_cluster(path) for path in sorted(glob.glob(pattern))]
 
 

@@ -15,7 +15,7 @@ PROC = "/proc"
 
 
 def list_processes():
-    """Return [(pid, (uid, gid))] for all processes, sorted by PID."""
+    """List the PID and owner of every process as (pid, (uid, gid)), sorted by PID."""
     found = []
     for name in os.listdir(PROC):
         if name.isdigit():
@@ -28,7 +28,10 @@ def list_processes():
 
 
 def find_socket_owners(sockets):
-    """Return {inode: process} for `sockets`, {inode: uid}. Sockets without a visible process are omitted."""
+    """Find the process that has each socket open. Return {socket inode: process}.
+
+    `sockets` is {inode: uid}. Sockets without a visible process are omitted.
+    """
     found: dict = {}
     groups: dict = {}
     for pid, owner in list_processes():
@@ -43,7 +46,10 @@ def find_socket_owners(sockets):
 
 
 def find_by_working_directory(directories, names):
-    """Return the processes that work in one of the directories and whose name has a prefix in the tuple `names`."""
+    """Return the processes whose working directory is in `directories` and whose name starts with one of `names`.
+
+    `names` must be a tuple.
+    """
     # Compare inodes: a path may be a symlink, or name a different directory inside a container.
     wanted = {_get_file_id(directory) for directory in directories if os.path.isdir(directory)}
     groups: dict = {}
@@ -117,7 +123,7 @@ def _get_file_id(path):
 
 
 def _probe_processes(owner, pids, probe):
-    """Return the combined results of `probe(pid)` for processes of one user, retrying as that user if denied.
+    """Call `probe(pid)` for each process of one user and combine the results, retrying as that user if denied.
 
     In a container, root may lack CAP_SYS_PTRACE and be unable to inspect other users' processes.
     """

@@ -10,7 +10,10 @@ HARMLESS = {"--supervised": None, "--daemonize": "no"}
 
 
 def find_override_conflicts(claims, found):
-    """Yield a coded message for each conflicting drop-in. See observe.py for the shapes."""
+    """Yield an error for each custom systemd drop-in whose ExecStart or User conflicts with the inventory.
+
+    See observe.py for the shapes.
+    """
     for claim in claims["units"]:
         overrides = found.get("overrides", {}).get(claim["unit"]) or {}
         commands = overrides.get("ExecStart") or []
@@ -28,7 +31,7 @@ def find_override_conflicts(claims, found):
 
 
 def _check_command(claim, commands):
-    """Return the problem with a unit's ExecStart commands, or ""."""
+    """Return an error if a custom ExecStart conflicts with the command that Cistern expects, otherwise ""."""
     unit, line = claim["unit"], commands[-1]["value"]
     if len(commands) > 1:
         return (
@@ -41,7 +44,7 @@ def _check_command(claim, commands):
             f"[UNIT_EXECSTART_OVERRIDDEN] overrides ExecStart of {unit}, so Cistern's settings have no effect; "
             "remove the override"
         )
-    words = _split(line.lstrip("-@:+!|"))
+    words = _split_command_line(line.lstrip("-@:+!|"))
     # Wrappers such as numactl are allowed.
     words = words[words.index(claim["program"]) :] if claim["program"] in words else words
     if words[:1] != [claim["program"]]:
@@ -90,7 +93,7 @@ def _parse_options(words):
     return found
 
 
-def _split(line):
+def _split_command_line(line):
     try:
         return shlex.split(line)
     except ValueError:

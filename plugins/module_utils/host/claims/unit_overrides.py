@@ -17,18 +17,19 @@ KNOWN = {"path": "", "value": ""}
 
 
 def observe(name, directories=DIRECTORIES):
-    """Return {setting: [{path, value}]} with the effective User and each effective ExecStart.
+    """Find the custom unit files and drop-ins that override a systemd unit's ExecStart or User.
 
+    Return {setting: [{path, value}]} with the effective User and each effective ExecStart.
     Settings without a custom value are omitted. Values from the package or from Cistern appear as KNOWN.
     """
     found = {key: [KNOWN] for key in KEYS}
     for path in _find_unit_file(name, directories):
-        found = {key: _attribute_values(path, _read_setting(path, key)) for key in KEYS}
+        found = {key: _pair_values_with_file(path, _read_setting(path, key)) for key in KEYS}
     for path in _find_drop_ins(name, directories):
         for key in KEYS:
             values = _read_setting(path, key)
             resets = key == "User" and values or "" in values
-            found[key] = ([] if resets else found[key]) + _attribute_values(path, values)
+            found[key] = ([] if resets else found[key]) + _pair_values_with_file(path, values)
     return {key: values[-1:] if key == "User" else values for key, values in found.items() if _has_custom_value(values)}
 
 
@@ -40,8 +41,11 @@ def _has_custom_value(values):
     return any(each["path"] for each in values)
 
 
-def _attribute_values(path, values):
-    """Return [{path, value}] for the values after the last empty one, which resets the setting."""
+def _pair_values_with_file(path, values):
+    """Pair each effective value of a systemd setting with the file that sets it, as [{path, value}].
+
+    An empty value resets the setting, so only the values after the last empty one count.
+    """
     last = max((number for number, value in enumerate(values, 1) if not value), default=0)
     return [KNOWN if is_ours(path) else {"path": path, "value": value} for value in values[last:]]
 
