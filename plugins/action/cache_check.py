@@ -18,7 +18,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema a
 
 
 class ActionModule(InventoryCheck):
-    """Returns the cache configuration of all deployments, regardless of --limit.
+    """Validates the cache variables and returns the cache configuration of all deployments, regardless of --limit.
 
     `policies` is {deployment: policy}. `instances` is {host: {deployment, name, addresses, port, at}}: `addresses` and
     `port` are for local connections, and `at` is the {address, port} for other hosts. `databases` is {host: connection
@@ -51,7 +51,10 @@ class ActionModule(InventoryCheck):
         )
 
     def _find_warnings(self, hosts, policies):
-        """Yield hash tag warnings for Redis Cluster. They never go away, so they require the option `hash_tags`."""
+        """Yield a warning for each Redis Cluster whose invalidation events delete keys in several slots.
+
+        These warnings never go away, so they require the option `hash_tags`.
+        """
         if not boolean(self._task.args.get("hash_tags", False)):
             return
         clusters = {
@@ -63,7 +66,7 @@ class ActionModule(InventoryCheck):
                 yield text
 
     def _describe_database(self):
-        """Return {host, port, name, ca} of the Citus coordinator, or {} if the inventory has none."""
+        """Return the Citus coordinator's connection options, {host, port, name, ca}, or {} without a coordinator."""
         names = self.inventory.groups["citus_coordinator"][:1]
         for name in names:
             node = citus_node.read(self.inventory, name)

@@ -5,7 +5,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 
 
 class ActionModule(ReportingAction):
-    """Takes `policies` and `instances` from cache_check, and reads the request from the run's variables.
+    """Deletes the cache keys that the run's variables select by event, key family or flush.
+
+    Takes `policies` and `instances` from cache_check.
 
     Contacts only the hosts of the selected deployment, and only if the whole request is valid.
     """

@@ -12,7 +12,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 
 
 class ActionModule(ReportingAction):
-    """`told` is {host: result of cache_report}. Other options are as in cache_report. Check mode writes no file."""
+    """Merges the key scans of all hosts into one cache report, prints it, and saves it as JSON and HTML.
+
+    `told` is {host: result of cache_report}. Other options are as in cache_report. Check mode writes no file.
+    """
 
     _requires_connection = False
     _supports_check_mode = True
@@ -52,7 +55,7 @@ class ActionModule(ReportingAction):
 
 
 def _get_scan_result(result):
-    """Return a host's scan result, or {why} with the reason if it has none."""
+    """Return a host's key scan result, or {why: reason} if the host was skipped, unreachable or failed."""
     if not result or result.get("skipped"):
         return {"why": "[CACHE_HOST_EXCLUDED] --limit excludes the host"}
     if result.get("unreachable"):

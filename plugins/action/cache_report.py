@@ -5,7 +5,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 
 
 class ActionModule(ReportingAction):
-    """Takes `policies` and `instances` from cache_check. `deployment` may be empty if only one has key families."""
+    """Runs the cache_report module on the hosts of the selected deployment, and skips the other hosts.
+
+    Takes `policies` and `instances` from cache_check. `deployment` may be empty if only one has key families.
+    """
 
     def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")

@@ -7,7 +7,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import
 
 
 class ActionModule(PollingAction):
-    """Takes the module's options. `files` is {family: path on the controller}; the host already has copies."""
+    """Runs the cache_warm module repeatedly until cache warming finishes.
+
+    Takes the module's options. `files` is {family: path on the controller}; the host already has copies.
+    """
 
     def execute(self, args, task_vars):
         if self._task.check_mode and not boolean(args.get("stop", False)):

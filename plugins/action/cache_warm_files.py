@@ -5,7 +5,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options. Each file has `file`, its path on the controller, instead of `sha256`."""
+    """Uploads the cache warming data files whose checksum differs on the host.
+
+    Takes the module's options. Each file has `file`, its path on the controller, instead of `sha256`.
+    """
 
     def execute(self, args, task_vars):
         paths = {file["family"]: file["file"] for file in args["files"]}

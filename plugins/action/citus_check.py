@@ -25,7 +25,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server im
 
 
 class ActionModule(InventoryCheck):
-    """Returns the nodes of the cluster, with the coordinator first.
+    """Validates the Citus inventory and returns the nodes of the cluster, with the coordinator first.
 
     `names` is the variable that contains the target of a removal; those nodes are returned as absent. With `machines`,
     it also validates against the hosts' observations (the register `observed`). `upgrading` skips the comparison with
@@ -108,7 +108,7 @@ class ActionModule(InventoryCheck):
         return {**cluster, "verifier": self._select_verifier(endpoints)}
 
     def _select_verifier(self, nodes):
-        """Return the host that checks the cluster at the end of the run, or "" if repairs remain unapplied."""
+        """Return the host that runs the final health check, or "" if the run skips repairs (check mode, tags)."""
         hosts = self.vars["ansible_play_hosts_all"]
         observed = [self.inventory.get_result(name, self._get_register_name()) for name in hosts]
         applies = self.applies_changes(("citus", "citus_topology", "citus_tables", "citus_configure"))
@@ -119,7 +119,7 @@ class ActionModule(InventoryCheck):
         )
 
     def _find_node_errors(self, node):
-        """Yield the errors that a node reported, and an error if a restore is in progress on it."""
+        """Yield the errors found while inspecting a node, and an error if a restore is in progress on that node."""
         facts = self._get_facts(node)
         yield from (f"{text} [{node.name}]" for text in facts.get("wrong", []))
         if any(path.endswith(f"/{journal.CLOSED}") for path in facts.get("files", {})):
@@ -141,7 +141,7 @@ class ActionModule(InventoryCheck):
             )
 
     def _get_renewal_reason(self, name):
-        """Return why a host needs a certificate: "" if it needs none, None if the host was not observed."""
+        """Return why a host needs a new certificate: "" if it needs none, None if the host was not inspected."""
         report = self.find_report(name, self._get_register_name())
         return report and (report.get("node") or {}).get("tls", {}).get("why", "")
 
@@ -149,5 +149,5 @@ class ActionModule(InventoryCheck):
         return host_checks.get_facts(self.vars["hostvars"], node.name, self._get_register_name(), "node")
 
     def _get_register_name(self):
-        """Return the name of the register that contains the hosts' observations."""
+        """Return the name of the registered variable that contains each host's result of the observe module."""
         return self._task.args.get("observed", cluster_model.OBSERVED)

@@ -4,7 +4,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import
 
 
 class ActionModule(PollingAction):
-    """Takes the module's options, with those that describe the cluster in the dictionary `cluster`."""
+    """Runs the citus_node module repeatedly until all shard moves have finished.
+
+    Takes the module's options, with those that describe the cluster in the dictionary `cluster`.
+    """
 
     def poll_until_done(self, args, task_vars):
         return super().poll_until_done({**args.pop("cluster", {}), **args}, task_vars)

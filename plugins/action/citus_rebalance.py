@@ -4,4 +4,4 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import
 
 
 class ActionModule(PollingAction):
-    """Takes the module's options."""
+    """Runs the citus_rebalance module repeatedly until all shard moves have finished."""

@@ -5,7 +5,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering impo
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options, with those that all phases share in the dictionary `restore`."""
+    """Renders the pg_hba.conf variants and runs one phase of the citus_restore module.
+
+    Takes the module's options, with those that all phases share in the dictionary `restore`.
+    """
 
     def execute(self, args, task_vars):
         args = {**args.pop("restore"), **args}

@@ -5,7 +5,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options, with the node's in the dictionary `node`. Files have `template` or `content`."""
+    """Renders a Citus node's configuration files and runs the citus_server module.
+
+    Takes the module's options, with the node's in the dictionary `node`. Files have `template` or `content`.
+    """
 
     def execute(self, args, task_vars):
         args.update(module_args.render_node_args(self, task_vars, args.pop("node")))

@@ -55,7 +55,7 @@ class ActionModule(ActionBase):
                 "Rerun when it has finished, or stop that process.",
             }
         record.write_text("held", "ascii")
-        self._keep_in_background(result["path"], result["lease"]["duration"])
+        self._renew_lease_in_background(result["path"], result["lease"]["duration"])
         return result
 
     def _request(self, replace=""):
@@ -77,7 +77,7 @@ class ActionModule(ActionBase):
             f"Waiting up to {lease['duration']} s to find out whether that run is still active."
         )
 
-    def _keep_in_background(self, path, duration):
+    def _renew_lease_in_background(self, path, duration):
         self._connection.close()  # each process reconnects separately
         if os.fork():
             return

@@ -14,7 +14,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import D
 
 
 class ActionModule(ReportingAction):
-    """Takes `thresholds` and `json`, the path of a file or empty.
+    """Evaluates the probe results of all hosts and reports the problems found.
+
+    Takes `thresholds` and `json`, the path of a file or empty.
 
     The evidence is the register __doctor_probe_result of each host of the play.
     """
@@ -45,7 +47,10 @@ class ActionModule(ReportingAction):
 
 
 def _extract_evidence(result):
-    """Return a host's evidence. `clock` has the bounds of its clock offset from the controller, in seconds."""
+    """Return a host's diagnostic data from its doctor_probe result, or {state, why} if the probe failed.
+
+    `clock` has the bounds of the host's clock offset from the controller, in seconds.
+    """
     if "evidence" not in result:
         state = "unreachable" if result.get("unreachable") else "failed"
         message = str(result.get("msg") or "the host was not probed").strip().removeprefix("Task failed: ")
@@ -57,7 +62,7 @@ def _extract_evidence(result):
 
 
 def _format_inventory_options(task_vars):
-    """Return the -i options of this run, for the commands in remedies."""
+    """Return this run's `-i INVENTORY` options, for use in suggested fix commands."""
     sources = task_vars.get("ansible_inventory_sources") or []
     short = [min(source, os.path.relpath(source), key=len) for source in sources]
     return " ".join(f"-i {shlex.quote(source)}" for source in short)

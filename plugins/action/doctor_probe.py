@@ -10,7 +10,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import D
 
 
 class ActionModule(ActionBase):
-    """Takes no options. The registers __redis_check and __citus_check provide the topology."""
+    """Runs the doctor_probe module against the services that the inventory assigns to the host.
+
+    Takes no options. The registers __redis_check and __citus_check provide the topology.
+    """
 
     def run(self, tmp=None, task_vars=None):
         super().run(tmp, task_vars)

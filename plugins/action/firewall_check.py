@@ -21,7 +21,7 @@ TLS_COUNTERPARTS = {
 
 
 class ActionModule(InventoryCheck):
-    """Returns the protected ports of each server's machine, regardless of --limit."""
+    """Validates the firewall variables and returns the ports to protect on each machine, regardless of --limit."""
 
     ROLE = "firewall"
 

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import site, su
 
 
 class ActionModule(ReportingAction):
-    """Fails on critical problems and, with `strict`, on warnings."""
+    """Reports the health of all deployments, and fails on critical problems or, with `strict`, on warnings."""
 
     _requires_connection = False
 

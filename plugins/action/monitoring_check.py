@@ -25,7 +25,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as r
 
 
 class ActionModule(InventoryCheck):
-    """Returns each machine's exporters, the scrape targets, and the input of the alert rules.
+    """Validates the monitoring variables and returns the exporters, scrape targets and input of the alert rules.
 
     That input describes the deployments, instances, key families and known Redis vulnerabilities.
     """
@@ -104,7 +104,7 @@ class ActionModule(InventoryCheck):
         address = monitoring_host.format_connect_host(bind if isinstance(bind, list) else [])
         options = redis_schema.load_options()
         if redis_tls.has_tls_links(level):
-            address = _select_certified_address(instance, instance.sentinel_bind())
+            address = _select_tls_address(instance, instance.sentinel_bind())
             return f"rediss://{address}:{instance.sentinel_tls_port(options)}"
         return f"redis://{address}:{instance.get('redis_sentinel_port', options)}"
 
@@ -129,7 +129,7 @@ class ActionModule(InventoryCheck):
         address = monitoring_host.format_connect_host(instance.bind())
         uri = f"redis://{address}:{instance.get('redis_port', options)}"
         if redis_tls.has_tls_links(level):
-            uri = f"rediss://{_select_certified_address(instance, instance.bind())}:{instance.tls_port(options)}"
+            uri = f"rediss://{_select_tls_address(instance, instance.bind())}:{instance.tls_port(options)}"
         return {
             "deployment": instance.values["redis_deployment"],
             "uri": uri,
@@ -174,7 +174,7 @@ class ActionModule(InventoryCheck):
         }
 
     def _list_families(self, names):
-        """Return {deployment, family, ttl} for each key family. cache_check reports their errors."""
+        """Return {deployment, family, ttl} for each cache key family. Validation errors are left to cache_check."""
         baseline = cache_policy.BASELINE
         hosts = [
             cache_policy.Host(
@@ -194,6 +194,6 @@ class ActionModule(InventoryCheck):
         ]
 
 
-def _select_certified_address(instance, bind):
-    """Return an address of the server that its certificate is certain to contain."""
+def _select_tls_address(instance, bind):
+    """Return an address of the server that is always among its TLS certificate's subject alternative names."""
     return monitoring_host.format_connect_host(bind if all(map(is_loopback, bind)) else [str(instance.address())])

@@ -50,7 +50,10 @@ CHANGE_PREDICATES = {
 
 
 def _select_health_checks(args, task_vars):
-    """Return options that make one host of each deployment check all of it, including hosts excluded by --limit."""
+    """Return the module options that assign each deployment's health check to one of its hosts.
+
+    That host checks the whole deployment, including hosts excluded by --limit.
+    """
     host, batch = task_vars["inventory_hostname"], task_vars["ansible_play_batch"]
     options: dict = {}
     if "instance" in args:
@@ -66,7 +69,9 @@ def _select_health_checks(args, task_vars):
 
 
 class ActionModule(ReportingAction):
-    """Takes `requests`, a list of dictionaries with the module's options, and merges them.
+    """Inspects all components of a host in one module call, and reports which of them need changes.
+
+    Takes `requests`, a list of dictionaries with the module's options, and merges them.
 
     Each component has the form that the action of its own module takes. A request may also have `due`, which is
     {component: the requirements for its function in CHANGE_PREDICATES}. The result's `due` is {component: whether it
@@ -86,12 +91,12 @@ class ActionModule(ReportingAction):
         if result.get("needs_redis_py"):
             result = self._install_redis_py_and_observe(args, task_vars)
         if "facts" in result:
-            result["facts"]["differing_files"] = self._find_differing(files, result["facts"], task_vars)
+            result["facts"]["differing_files"] = self._find_differing_apt_files(files, result["facts"], task_vars)
             result["due"] = {name: bool(CHANGE_PREDICATES[name](result, each)) for name, each in due.items()}
         return result
 
     def _install_redis_py_and_observe(self, args, task_vars):
-        """Return the observation of a host that has Redis without python3-redis, or a failure.
+        """Install python3-redis, inspect the host again, and return the result. Fails in check mode.
 
         The role's own package task comes too late: the data-safety checks before it need the state of the servers.
         """
@@ -114,8 +119,11 @@ class ActionModule(ReportingAction):
         reason = f"The installation failed: {apt.get('msg')}" if apt.get("failed") else "The package is installed."
         return {**result, "msg": f"{result['msg']} {reason}"}
 
-    def _find_differing(self, files, host_facts, task_vars):
-        """Return the paths of the apt files that differ. A source may depend on the release, which is now known."""
+    def _find_differing_apt_files(self, files, host_facts, task_vars):
+        """Return the paths of the APT files whose content or permissions on the host differ from the desired ones.
+
+        The files are rendered only now, because an APT source may depend on the host's OS release.
+        """
         files = [{**file, "vars": {**file.get("vars", {}), "release": host_facts["release"]}} for file in files]
         return [
             file["path"]

@@ -20,7 +20,10 @@ def _read_previous_audit(path):
 
 
 class ActionModule(ReportingAction):
-    """`audited` is the name of the register that contains each host's result of redis_audit."""
+    """Merges the ACL audits of all hosts into one report, and optionally saves it as JSON.
+
+    `audited` is the name of the register that contains each host's result of redis_audit.
+    """
 
     def execute(self, args, task_vars):
         inventory = hostvars.resolve(self._templar, task_vars).inventory

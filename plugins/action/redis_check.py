@@ -25,7 +25,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection 
 
 
 class ActionModule(InventoryCheck):
-    """With `machines`, also validates against the hosts' observations (the register `observed`), and returns `due`.
+    """Validates the Redis inventory and returns the topology of all deployments.
+
+    With `machines`, also validates against the hosts' observations (the register `observed`), and returns `due`.
 
     `names` is the variable that contains the target of an operation. The hosts in redis_remove are returned as
     `leaving`, and the rest is validated without them.
@@ -114,16 +116,16 @@ class ActionModule(InventoryCheck):
                 "claims": claims,
                 "instances": [each.name for each in staying["instances"]],
                 "unjudged": [each.name for each in servers if redis_advisories.needs_post_install_check(each)],
-                "due": self._select_changes(*remaining) if self._task.args.get("machines") else {},
+                "due": self._select_hosts_and_verifiers(*remaining) if self._task.args.get("machines") else {},
             },
         )
 
     def _get_register_name(self):
-        """Return the name of the register that contains the hosts' observations."""
+        """Return the name of the registered variable that contains each host's result of the observe module."""
         return self._task.args.get("observed", "__redis_observed")
 
     def _collect_observations(self):
-        """Return {host: observation} for the hosts that run the role, and for those that have dropped out."""
+        """Return {host: result of the observe module} for the hosts that run the role or that have failed."""
         active = {*self.vars["ansible_play_hosts"]}
         results = {
             name: self.inventory.get_result(name, self._get_register_name())
@@ -131,7 +133,7 @@ class ActionModule(InventoryCheck):
         }
         return {name: result for name, result in results.items() if result or name not in active}
 
-    def _select_changes(self, instances, sentinel_hosts, deployments):
+    def _select_hosts_and_verifiers(self, instances, sentinel_hosts, deployments):
         names = {each.name for each in [*instances, *sentinel_hosts]}
         observed = {name: found for name, found in self._collect_observations().items() if name in names}
         found = select_hosts_to_change(

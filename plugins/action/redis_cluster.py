@@ -4,7 +4,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import
 
 
 class ActionModule(PollingAction):
-    """Takes the module's options; `cluster` is a deployment as redis_check returns it."""
+    """Runs the redis_cluster module repeatedly until the cluster matches the inventory.
+
+    Takes the module's options; `cluster` is a deployment as redis_check returns it.
+    """
 
     KEYS = ("name", "nodes", "replicas", "rebalance", "leaving")
 

@@ -5,7 +5,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_a
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options, with those that describe the instance in the dictionary `instance`."""
+    """Renders an instance's configuration files and runs the redis_config module.
+
+    Takes the module's options, with those that describe the instance in the dictionary `instance`.
+    """
 
     def execute(self, args, task_vars):
         args |= module_args.build_instance_args(self, task_vars, args.pop("instance"))

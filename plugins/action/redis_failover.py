@@ -8,7 +8,10 @@ KEYS = ("name", "monitor", "mode", "initial", "nodes", "sentinels")
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options, except that `deployment` is a key of the dictionary `deployments`."""
+    """Validates a switchover request and runs the redis_failover module.
+
+    Takes the module's options, except that `deployment` is a key of the dictionary `deployments`.
+    """
 
     _requires_connection = False
 

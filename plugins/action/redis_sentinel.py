@@ -7,7 +7,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_a
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options, with those that describe the Sentinel in the dictionary `sentinel`."""
+    """Renders a Sentinel's configuration files and runs the redis_sentinel module.
+
+    Takes the module's options, with those that describe the Sentinel in the dictionary `sentinel`.
+    """
 
     def execute(self, args, task_vars):
         args |= module_args.build_sentinel_args(self, task_vars, args.pop("sentinel"))

@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering impo
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options, also in the dictionary `service`."""
+    """Renders the unit files and runs the systemd_units module. Options may also be nested in `service`."""
 
     def execute(self, args, task_vars):
         args = {**args.pop("service", {}), **args}

@@ -24,7 +24,7 @@ __all__ = ["TaskVariableSource", "origin", "position", "preload_jinja_plugins", 
 
 
 def preload_jinja_plugins():
-    """Load the built-in filters and tests, as Ansible loads connection plugins: once, instead of in every worker."""
+    """Load Jinja's built-in filters and tests before Ansible forks, so that each worker need not load them again."""
     filter_loader.get("bool")
     test_loader.get("match")
 
@@ -84,7 +84,7 @@ class TaskVariableSource:
         )
 
     def get_inventory_variables(self, name):
-        """Return what `hostvars` contains: inventory variables, facts, registered results and extra variables."""
+        """Return a host's unevaluated `hostvars`: inventory variables, facts, registers and extra variables."""
         return self.current["hostvars"].raw_get(name)
 
     def get_registers(self, name):

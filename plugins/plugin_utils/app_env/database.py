@@ -12,7 +12,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 
 
 def build_database_url(host, variables, inventory, cluster):
-    """Return ({DATABASE_URL}, the path for the CA certificate or ""). Raises InvalidVariables for invalid variables."""
+    """Build an application's DATABASE_URL for the Citus coordinator.
+
+    Return ({"DATABASE_URL": URL}, the path for the CA certificate or ""). Raises InvalidVariables.
+    """
     mode = variables["app_env_database_sslmode"]
     choices = role_files.load_options("app_env")["app_env_database_sslmode"]["choices"]
     if mode not in choices:

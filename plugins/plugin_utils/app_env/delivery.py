@@ -5,7 +5,10 @@ RESTART_REGISTER = "__app_env_restarted"
 
 
 def check_delivery(inventory, deployments=None):
-    """Return {missing, restarted} for the application hosts, or for those that use one of these Redis deployments.
+    """Report which application hosts lack their new .env file, and whether all applications were restarted.
+
+    Return {missing, restarted}. With `deployments`, only the applications that use one of these Redis deployments
+    count.
 
     `missing` lists the hosts that have not received their .env file in this run. `restarted` is true if every
     application was restarted after it received the file. `inventory` is a hostvars.Inventory.

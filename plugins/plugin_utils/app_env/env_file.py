@@ -48,7 +48,7 @@ LOCATION = {
 
 
 def find_errors(hosts, inventory, deployments, baseline, cluster=None, policies=None):
-    """Return the errors of all application hosts. Each message appears once and ends with the affected hosts."""
+    """Validate the .env variables of all application hosts, and return each error once, with the affected hosts."""
     hosts_by_error: dict = {}
     for host in hosts:
         try:
@@ -81,7 +81,9 @@ def _group_by_file(hosts, inventory):
 
 
 def build_env_file(host, inventory, deployments, baseline, cluster=None, policies=None):
-    """Return {path, owner, group, values, notes, ca, policy} for a host's .env file. Raises InvalidVariables.
+    """Return the location and the values of an application host's .env file. Raises InvalidVariables.
+
+    The result is {path, owner, group, values, notes, ca, policy}.
 
     `deployments`, `cluster` and `policies` come from redis_check, citus_check and cache_check, and may be empty. `ca`
     is the path for the Citus CA certificate, or "" if the application does not verify the server. `policy` is {path,
@@ -123,7 +125,7 @@ def _validate_location(variables):
 
 
 def _merge_settings(declared, broken, baseline, ttls):
-    """Merge app_env into the baseline and add the cache TTLs. A null value removes a key."""
+    """Return the default .env settings overridden by app_env, plus the cache TTLs. A null value removes a key."""
     computed = {**COMPUTED, **dict.fromkeys(ttls, "set the deployment's cache_ttls")}
     if not isinstance(declared, dict):
         raise InvalidVariables(
@@ -266,7 +268,10 @@ def _select_node(name, nodes, host):
 
 
 def _resolve_reachable_address(host, node, inventory):
-    """Return the node with an address that `host` can reach. A remote, loopback-only node is an error."""
+    """Return the Redis node with an address that the application `host` can reach.
+
+    Raises InvalidVariables if the node is on another machine and listens only on loopback.
+    """
     bind = read(inventory, node["host"], "redis_bind", ["127.0.0.1"])
     local = [str(address).lstrip("-") for address in bind]
     if not all(is_loopback(address) for address in local):

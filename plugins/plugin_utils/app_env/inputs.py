@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 
 
 class InvalidVariables(ValueError):
-    """`args` contains one or more error messages for the operator."""
+    """Raised for invalid inventory variables. `args` contains one or more error messages for the operator."""
 
 
 def read(inventory, host, name, default=None):
@@ -29,7 +29,10 @@ def read_role_variables(inventory, host):
 
 
 def read_settings(inventory, host) -> tuple[dict, dict]:
-    """Return (app_env, {key: error}). Keys that cannot be evaluated are null in app_env."""
+    """Evaluate a host's app_env variable key by key, and return (values, {key: template error}).
+
+    A key that cannot be evaluated is null in the values.
+    """
     raw = inventory[host].select_defined("app_env").get("app_env")
     if not isinstance(raw, dict):
         return read(inventory, host, "app_env", {}), {}

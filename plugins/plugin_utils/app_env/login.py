@@ -11,7 +11,7 @@ CREDENTIAL_KEYS = ("REDIS_USERNAME", "REDIS_PASSWORD")
 
 
 def select_credentials(name, node, inventory, values):
-    """Return {REDIS_USERNAME, REDIS_PASSWORD} for a user in the node's redis_users, or {} if `name` is empty.
+    """Return REDIS_USERNAME and REDIS_PASSWORD for the ACL user `name` in redis_users, or {} if `name` is empty.
 
     `values` are the .env values so far. For a user who authenticates by certificate, both results are None, because a
     client with a user name would send AUTH with an empty password. Raises InvalidVariables if the user is unusable.

@@ -14,7 +14,10 @@ def select_policy(variables, deployments, policies):
 
 
 def build_policy_file(variables, policy):
-    """Return ({CACHE_POLICY}, {path, content}) for the policy file. Both are empty without key families."""
+    """Build the JSON file that describes the cache key families to the application.
+
+    Return ({"CACHE_POLICY": path}, {path, content}). Both are empty without key families.
+    """
     if not policy.get("families"):
         return {}, {}
     families = {name: {key: family[key] for key in _EXPORTED_FIELDS} for name, family in policy["families"].items()}

@@ -1,4 +1,4 @@
-"""Choose between plain text and TLS for an application. TLS is used as soon as its type of client can use it."""
+"""Choose between plain text and TLS for an application's Redis connections, preferring TLS when it is usable."""
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
@@ -13,7 +13,7 @@ APPLICATION = "application"
 
 
 def select_transport(deployment):
-    """Return (the deployment with the ports that the application uses, whether these ports use TLS)."""
+    """Choose the plain or the TLS ports for an application, and return (deployment with these ports, uses TLS)."""
     level = deployment.get("tls", tls.OFF)
     if tls.has_tls_links(level):
         return deployment, True

@@ -17,7 +17,7 @@ HIDDEN_DIRECTORIES = ("/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/")
 
 
 def find_errors(hosts, inventory):
-    """Return the errors of the hosts that run the example. Identical errors are merged."""
+    """Validate the hosts that run the example application, and return the errors without duplicates."""
     hosts_by_error: dict = {}
     for group, purpose in (("redis", "its cache"), ("citus_coordinator", "its database")):
         if not inventory.groups[group]:

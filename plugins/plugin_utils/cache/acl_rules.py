@@ -23,7 +23,7 @@ WARMING = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire
 
 
 def build_key_rules(families):
-    """Return the ACL key patterns for {name: family}."""
+    """Return the ACL key patterns (~pattern) that allow access to these cache key families, {name: family}."""
     return [f"~{key}" for key in sorted({Pattern(family["key"]).matcher({})[0] for family in families.values()})]
 
 

@@ -28,7 +28,7 @@ ORDER = ("high", "medium", "low")
 
 
 def advise(report, thresholds=None):
-    """Return the findings, most severe first."""
+    """Return tuning recommendations for a cache report, most severe first."""
     limits = {**THRESHOLDS, **(thresholds or {})}
     found = [*cache_advice_keys.check_keys(report, limits)]
     for host, facts in report["instances"].items():

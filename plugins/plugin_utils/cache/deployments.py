@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import s
 
 
 def select_deployment(variable, name, policies):
-    """Return (deployment, errors) for the named deployment, or for the only one with key families."""
+    """Select the deployment `name`, or else the only one with cache key families. Return (deployment, errors)."""
     if name in policies:
         return name, []
     if name:
@@ -26,7 +26,10 @@ def select_deployment(variable, name, policies):
 
 
 def resolve_warm_request(policies, deployment, names):
-    """Return {deployment, families, errors} for cache_warm and the comma-separated cache_warm_families."""
+    """Select the deployment and the cache key families to warm, and return {deployment, families, errors}.
+
+    `deployment` is cache_warm, and `names` is the comma-separated cache_warm_families.
+    """
     known = {name: select_warmed(policy["families"]) for name, policy in policies.items()}
     known = {name: families for name, families in known.items() if families}
     deployment = deployment or (next(iter(known)) if len(known) == 1 else "")

@@ -1,10 +1,10 @@
-"""Find events that delete keys in several slots, which Redis Cluster rejects in a single command."""
+"""Find cache invalidation events whose keys span several slots, which Redis Cluster rejects in one command."""
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 
 
 def find_cross_slot_events(policy):
-    """Return the events whose keys can be in different slots."""
+    """Return the cache invalidation events whose keys can be in different Redis Cluster slots."""
     found = []
     for event in policy["events"]:
         rules = [text for family in policy["families"].values() for text in family["invalidated_by"].get(event) or ()]
@@ -17,7 +17,7 @@ def find_cross_slot_events(policy):
 
 
 def describe_cross_slot_events(policy):
-    """Return a warning about cross-slot events, or None."""
+    """Return a warning about the invalidation events that delete keys in several cluster slots, or None."""
     events = find_cross_slot_events(policy)
     if not events:
         return None

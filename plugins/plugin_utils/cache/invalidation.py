@@ -7,7 +7,7 @@ VARIABLES = ("cache_invalidate", "event", "family", "flush")
 
 
 def select_deployment(variable, value, policies):
-    """Return (deployment, error) for the named deployment, or for the only one with key families."""
+    """Select the deployment named `value`, or else the only one with cache key families. Return (deployment, error)."""
     known = ", ".join(policies) or "none has key families"
     if not value and len(policies) == 1:
         return next(iter(policies)), None
@@ -21,7 +21,10 @@ def select_deployment(variable, value, policies):
 
 
 def resolve_request(variables, policies):
-    """Return ({deployment, targets, flush}, errors) for the run's `variables`, {name: value}."""
+    """Resolve the operator's `event`, `family` or `flush` variable into the key patterns to delete.
+
+    Return ({deployment, targets, flush}, errors). `variables` is {name: value}.
+    """
     selectors = [name for name in ("event", "family", "flush") if variables.get(name)]
     if len(selectors) != 1:
         given = " and ".join(selectors)

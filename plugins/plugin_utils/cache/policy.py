@@ -46,7 +46,9 @@ class Host(typing.NamedTuple):
 
 
 def check(hosts, options, baseline, cluster=None):
-    """Return ({deployment: policy}, errors). A deployment whose cache_families is null has no policy.
+    """Build and validate each deployment's cache policy, and return ({deployment: policy}, errors).
+
+    A deployment whose cache_families is null has no policy.
 
     `baseline` has the defaults of cache_families, cache_ttls and cache_events. `cluster` is {host, port, name, ca} of
     the inventory's Citus cluster, if any.
@@ -89,7 +91,7 @@ def _get_deployment(host):
 
 
 def resolve_policy(deployment, values, baseline):
-    """Merge the variables with the baseline and return the policy, without validating it."""
+    """Return a deployment's cache policy: its cache variables merged with the defaults, without validation."""
     merged = {name: {**baseline[name], **_as_mapping(values.get(name))} for name in LAYERS}
     ttls = _drop_nulls(merged["cache_ttls"])
     # Removing an event with null also removes its invalidation rules.
@@ -116,12 +118,12 @@ def resolve_policy(deployment, values, baseline):
 
 
 def resolve_families(declared):
-    """Return {name: family} for a value of cache_families, merged with the baseline. Null returns the baseline."""
+    """Return the cache key families, {name: family}: `declared` (cache_families or null) merged with the defaults."""
     return resolve_policy("", {"cache_families": declared}, BASELINE)["families"]
 
 
 def select_warmed(families):
-    """Return the families that have a `warm` key."""
+    """Return the cache key families that have cache warming configured (`warm`)."""
     return {name: family for name, family in families.items() if family["warm"]}
 
 
@@ -138,7 +140,7 @@ def _drop_nulls(merged):
 
 
 def validate_policy(host, policy):
-    """Yield the errors in a policy, with the locations of this host's variables."""
+    """Yield the errors in a cache policy, each with the file and line of the host's variable."""
     yield from _validate_ttls(host, policy)
     yield from _validate_events(host, policy)
     patterns: dict = {}

@@ -23,7 +23,10 @@ class NothingScanned(Exception):
 
 
 def build_report(deployment, policy, reported, now=None):
-    """Return the report. `reported` is {host: cache_report result}, with only {why} for unreachable hosts."""
+    """Merge the key scans of a deployment's instances into one cache report, with recommendations.
+
+    `reported` is {host: cache_report result}, with only {why} for unreachable hosts.
+    """
     scanned = cache_shards.select_scanned_hosts(reported)
     if not scanned:
         raise NothingScanned("; ".join(with_context(host, each["why"]) for host, each in reported.items()))
@@ -78,7 +81,7 @@ def format_report(data):
 
 
 def scan_text(scanned):
-    """Return a sentence that summarizes the scan."""
+    """Return a one-line summary of the key scan: host, duration and keys per second."""
     rate = scanned["keys"] / scanned["seconds"] if scanned["seconds"] else 0
     each = f", {usec(scanned['page_seconds'] * 1e6)} of server time per page" if scanned["page_seconds"] else ""
     slower = " (a primary is scanned more slowly)" if scanned["role"] == "primary" else ""

@@ -29,7 +29,7 @@ def render_page(data, template):
 
 
 def build_chart_segments(database):
-    """Return a chart segment for each non-empty family, by descending memory. Keys without a family come last."""
+    """Return a memory chart segment for each non-empty cache key family, largest first. Unmatched keys come last."""
     with_keys = [(name, family) for name, family in database["families"].items() if family["keys"]]
     with_keys.sort(key=lambda item: -item[1]["bytes"])
     bars, offset = [], 0.0
@@ -54,7 +54,10 @@ def build_chart_segments(database):
 
 
 def build_histogram(family):
-    """Return [{label, keys, height, kind}]: a bar for each tenth of the TTL, then for excessive and missing TTLs."""
+    """Return the histogram bars of the remaining TTLs of a cache key family.
+
+    Each bar is {label, keys, height, kind}: one for each tenth of the TTL, then for excessive and missing TTLs.
+    """
     ttl, duration = family["ttl"], formatting.seconds
     bars = [
         {

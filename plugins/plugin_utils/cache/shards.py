@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 
 
 def select_scanned_hosts(reported):
-    """Return the first scanned host of each shard in `reported`, {host: cache_report result}.
+    """Return one host per shard whose keys were scanned. `reported` is {host: cache_report result}.
 
     Two instances of a shard are both scanned if they cannot reach each other. Outside Redis Cluster there is one shard.
     """
@@ -19,7 +19,10 @@ def select_scanned_hosts(reported):
 
 
 def summarize_scans(reported, hosts):
-    """Return {host, role, why} and the scan statistics. Across shards, counts are summed and times are the maximum."""
+    """Combine the key scan statistics of all shards: sum the counts and take the longest times.
+
+    The result also has {host, role, why}.
+    """
     first = reported[hosts[0]]
     if "shard" not in first:
         return {"host": hosts[0], "role": first["role"], "why": first["why"], **first["found"]["walk"]}
@@ -44,7 +47,7 @@ def _describe_coverage(reported, hosts):
 
 
 def format_uncovered_slots(found):
-    """Format the slots that none of the lists of slot ranges covers. Return "" if all are covered."""
+    """Return the cluster slots that are missing from all range lists in `found`, as a string, or "" if none are."""
     seen = redis_slots.expand_ranges(text for texts in found for text in texts)
     missing = redis_slots.to_ranges(set(range(redis_slots.COUNT)) - set(seen))
     return redis_slots.format_ranges(missing) if missing else ""
@@ -73,7 +76,7 @@ def _add_fields(one, other, *names):
 
 
 def _merge_key_stats(one, other):
-    """Merge the statistics that families and unknown keys have in common."""
+    """Merge two shards' key counts, sizes, sample keys and largest keys for one group of keys."""
     samples = {
         violation: [*one["samples"].get(violation, []), *other["samples"].get(violation, [])][: key_stats.SAMPLES]
         for violation in {**one["samples"], **other["samples"]}

@@ -24,7 +24,7 @@ SPAN = rf"(?:\d+(?:\.\d+)?\s*{UNIT}?\s*)+"
 
 
 def validate_warming(family, pattern):
-    """Yield the errors in a family's `warm` settings. `pattern` is its parsed key, or None if that is invalid."""
+    """Yield the errors in a cache key family's warming settings. `pattern` is its parsed key, or None if invalid."""
     warm = family["warm"]
     if warm is None:
         return
@@ -51,7 +51,7 @@ def validate_warming(family, pattern):
         yield f"[VAR_PATH_NOT_ABSOLUTE] warm file: must be an absolute path, such as {example}, not {warm['file']!r}"
 
 
-def _is_span(text):
+def _is_time_span(text):
     return re.fullmatch(SPAN, str(text)) and re.search(r"[1-9]", str(text))
 
 
@@ -65,7 +65,7 @@ def _validate_schedule(warm):
             yield (
                 f"[VAR_INVALID_CHOICE] warm after: unknown trigger {trigger}{suggestion}; use {' or '.join(TRIGGERS)}"
             )
-    if not _is_span(every):
+    if not _is_time_span(every):
         yield f"[CACHE_INTERVAL_INVALID] warm every: must be {KEYS['every']}, not {every!r}"
     if existing not in EXISTING:
         yield f"[VAR_INVALID_CHOICE] warm existing: must be {KEYS['existing']}, not {existing!r}"
@@ -118,7 +118,7 @@ def resolve_database(values, cluster):
 
 
 def validate_limits(host):
-    """Yield the errors in a host's rate, memory and interval settings."""
+    """Yield the errors in a host's cache warming rate and memory limit, and in its metrics rate and interval."""
     memory, rate = host.values.get("cache_warm_maxmemory_ratio", 0.9), to_integer(host.values.get("cache_warm_rate"), 0)
     if isinstance(memory, (int, float)) and not 0 < memory <= 1:
         yield (
@@ -133,7 +133,7 @@ def validate_limits(host):
     rate, every = to_integer(host.values.get("cache_metrics_rate"), 1), host.values.get("cache_metrics_interval", "1s")
     if rate < 1:
         yield f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_metrics_rate')}: is {rate}, but must be at least 1 key/s"
-    if not _is_span(every):
+    if not _is_time_span(every):
         yield (
             f"[CACHE_INTERVAL_INVALID] {format_label(host, 'cache_metrics_interval')}: must be {KEYS['every']}, "
             f"not {every!r}"
@@ -141,7 +141,7 @@ def validate_limits(host):
 
 
 def validate_database(host, policy, cluster):
-    """Yield the errors in a host's database settings, if any family is warmed with SQL."""
+    """Yield the errors in a host's cache_warm_database and password, if any key family is warmed by an SQL query."""
     families = policy["families"].items()
     queried = [name for name, each in families if isinstance(each["warm"], dict) and "sql" in each["warm"]]
     if not queried:

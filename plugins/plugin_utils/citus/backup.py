@@ -148,7 +148,7 @@ def _validate_repository(declared, data_dir):
             short = re.sub(r"^repo\d*-", "", str(name))
             suggestion = f"; use {short}" if short in known else did_you_mean(name, known)
             yield f"[VAR_UNKNOWN_KEY] repository: pgBackRest has no option repo1-{name} for type {kind}{suggestion}"
-        elif not _is_plain(value):
+        elif not _is_single_line_scalar(value):
             yield f"[BACKUP_OPTION_VALUE_INVALID] repository: {name} must be a plain value on one line"
         elif name in (*needed, *others) and not isinstance(value, str) and not name.endswith(("-port", "-pays")):
             # YAML changes unquoted digits: 0123 becomes 83.
@@ -184,13 +184,13 @@ def _validate_options(declared):
     for name, value in options.items() if isinstance(options, dict) else ():
         if name not in OPTIONS:
             yield f"[VAR_UNKNOWN_KEY] options: {name} is not supported{did_you_mean(name, OPTIONS)}"
-        elif not _is_plain(value):
+        elif not _is_single_line_scalar(value):
             yield f"[BACKUP_OPTION_VALUE_INVALID] options: {name} must be a plain value on one line"
         elif name == "exclude" and re.match(REQUIRED_FILES, str(value)):
             yield f"[BACKUP_EXCLUDES_DATA] options: a backup that excludes {value} cannot be restored; remove exclude"
 
 
-def _is_plain(value):
+def _is_single_line_scalar(value):
     return isinstance(value, (str, int, float)) and "\n" not in str(value) and str(value) == str(value).strip() != ""
 
 
@@ -220,7 +220,10 @@ def is_local(declared):
 
 
 def describe_repository(declared):
-    """Return {shown: the repository's location without secrets, directory: its local directory or ''}."""
+    """Return the backup repository's location for display, and its directory if it is local.
+
+    The result is {shown: the location without secrets, directory: the local directory or ''}.
+    """
     repository = declared.get("repository") or {}
     kind = repository.get("type", "posix")
     host = repository.get(

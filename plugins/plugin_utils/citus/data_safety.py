@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import Ef
 
 
 def check(nodes, observed, operation, confirm):
-    """Return (errors, the hosts that were confirmed as lost and need a restore).
+    """Check the Citus nodes for lost data, and return (errors, hosts whose loss is confirmed and that need a restore).
 
     `nodes` are {host, address, port, state}, with the coordinator first. `observed` maps hosts to results of the
     observe module. `operation` is a key of STEP_HAZARDS, and `confirm` lists the confirmed targets.
@@ -44,15 +44,15 @@ def _find_risks(nodes, reports):
     present = [node["host"] for node in nodes if node["state"] == "present"]
     empty = [host for host in present if host in members and membership.is_empty(members[host].metadata)]
     if coordinator not in members:
-        return [_describe_unknown(host, [coordinator]) for host in empty]
+        return [_describe_unknown_membership(host, [coordinator]) for host in empty]
     damage = membership.find_damage(members[coordinator], [members[host] for host in workers if host in members])
     unknown = [host for host in workers if host not in members and (host in present or host in reports)]
     if coordinator in empty and unknown and not damage:
-        return [_describe_unknown(coordinator, unknown)]
+        return [_describe_unknown_membership(coordinator, unknown)]
     return list(damage.values())
 
 
-def _describe_unknown(host, peers):
+def _describe_unknown_membership(host, peers):
     names = ", ".join(peers)
     return Risk(
         f"[CITUS_MEMBERSHIP_UNKNOWN] {host} is empty. Without the metadata on {names}, a new node cannot be "
@@ -64,12 +64,18 @@ def _describe_unknown(host, peers):
 
 
 def _assess_converge(_step, want, reports):
-    """A missing shard fails the health check, but does not prevent changes to settings, certificates or passwords."""
+    """Return the data-loss risks that block a normal provisioning run.
+
+    A missing shard fails the health check, but does not prevent changes to settings, certificates or passwords.
+    """
     return [risk for risk in _find_risks(want["nodes"], reports) if code_of(risk.loss) != "CITUS_SHARDS_MISSING"]
 
 
 def _assess_maintenance(_step, want, reports):
-    """Recovery comes first, because a restore needs the nodes and versions that the backup was taken with."""
+    """Return the data-loss risks that block a removal, upgrade or password rotation. None can be confirmed.
+
+    Recovery comes first, because a restore needs the nodes and versions that the backup was taken with.
+    """
     return [risk._replace(target=None) for risk in _find_risks(want["nodes"], reports)]
 
 

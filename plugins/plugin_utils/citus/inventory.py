@@ -58,7 +58,7 @@ SHARED = (
 
 
 def check(nodes, options, known):
-    """Return (errors, warnings) as lists of messages. A message that applies to several hosts appears once.
+    """Validate the Citus inventory and return (errors, warnings). A message shared by several hosts appears once.
 
     `options` is the role's argument spec, and `known` is {Citus setting: {since, until}}.
     """
@@ -138,7 +138,7 @@ def _list_certificate_names(node):
 
 
 def list_external_common_names(nodes):
-    """Return the common names to accept if any current or previous certificate is from an external CA, else []."""
+    """Return the certificate common names that nodes must accept if an external CA is or was in use, otherwise []."""
     directories = {node.authority for node in nodes}
     others = [external_certificates.read_certificate(node.authority, node.name) for node in nodes] + [
         *map(certificates.read_trusted_cas, directories)

@@ -4,6 +4,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering impo
 
 
 def render_node_args(action, task_vars, args):
-    """Return the arguments of citus_server. Each file in `args` has a `template` or `content`."""
+    """Render a node's configuration files, and return the arguments of the citus_server module.
+
+    Each file in `args` has a `template` or `content`.
+    """
     [conf] = render_files(action, task_vars, [args["conf"]], "citus")
     return {**args, "conf": conf, "files": render_files(action, task_vars, args["files"], "citus")}

@@ -20,7 +20,10 @@ def read(inventory, name):
 
 
 class Node(typing.NamedTuple):
-    """An inventory host. `broken` has the variables that failed to evaluate; `authority` is the CA directory."""
+    """One Citus node's inventory variables.
+
+    `broken` has the variables that failed to evaluate, and `authority` is the CA directory.
+    """
 
     name: str
     coordinates: bool

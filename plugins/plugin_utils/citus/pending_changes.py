@@ -53,7 +53,7 @@ def choose_health_check_host(nodes, hosts):
 
 
 def has_lasting_problem(observed):
-    """Whether results of the observe module contain a problem that a run would not repair."""
+    """Whether any inspected node has a health problem that applying the Citus role would not repair."""
     repairable = {"CITUS_NODE_INACTIVE", "CITUS_METADATA_NOT_SYNCED"}
     nodes = [result["node"] for result in observed if "node" in result]
     if any(

@@ -25,7 +25,9 @@ LATEST = "latest"
 
 
 def plan(to, found, nodes, journals, source="", database="", confirm=None):
-    """Return {errors, point, nodes: {host: Plan}} for the target `to`.
+    """Plan a cluster restore: select the restore point for the target `to`, and each node's base backup.
+
+    Return {errors, point, nodes: {host: Plan}}.
 
     `found` is {points, backups, disks, away}, and `journals` is {host: Journal}.
     """
@@ -87,17 +89,20 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
 
 
 def _find_refusals(plans, want, found, journals, cluster):
-    """Return the messages of the data-safety guard. Nodes that already have the restored data need no disk space."""
+    """Return the data-safety errors that block the restore.
+
+    Nodes that already have the restored data need no disk space.
+    """
     steps = [{**each, "do": phase, "host": host} for phase in PHASES for host, each in plans.items()]
     disks = {host: disk for host, disk in found.get("disks", {}).items() if is_open(journals.get(host, {}))}
     try:
-        safety.guard(steps, STEP_HAZARDS, want, {"disks": disks, "shrunk": _find_shrunk(found, cluster)})
+        safety.guard(steps, STEP_HAZARDS, want, {"disks": disks, "shrunk": _find_shrunk_restore_points(found, cluster)})
     except LosesData as refusal:
         return list(refusal.args)
     return []
 
 
-def _find_shrunk(found, cluster):
+def _find_shrunk_restore_points(found, cluster):
     return find_shrunk_points([each for each in found["points"] if each["of"] == cluster])[0]
 
 
@@ -110,12 +115,15 @@ def _is_unfinished_point(to, begun, points):
 
 
 def _has_fetched(journal, point):
-    """Whether a node has completely fetched a restore point."""
+    """Whether a node has finished downloading the backup for a restore point."""
     return journal.get("point") == point and journal["state"] != "fetching"
 
 
 def _select_cluster_points(points, nodes, source):
-    """Return the restore points of the cluster named by `source`, or else of this cluster, or else of the only one."""
+    """Return one cluster's restore points from a repository that may contain several clusters.
+
+    Use the cluster named by `source`, or else the inventory's cluster, or else the only one.
+    """
     known = sorted({each["of"] for each in points})
     own = [node["stanza"] for node in nodes if node["coordinates"] and node["stanza"] in known]
     if not source and not own and len(known) > 1:
@@ -132,7 +140,9 @@ def _make_refusal(text):
 
 
 def assign_groups(point, nodes):
-    """Return {group: node}. Each group goes to its original host if possible, and the rest are assigned in order.
+    """Map each Citus node group in the restore point to an inventory node, and return {group ID: node}.
+
+    Each group goes to its original host if possible, and the rest are assigned in order.
 
     Group 0 always goes to the coordinator, even if the hosts have new names.
     """
@@ -185,7 +195,9 @@ def format_points(found):
     """Return one line for each usable restore point, newest first."""
     if found.get("away"):
         return [found["away"]]
-    shrunk = {cluster: _find_shrunk(found, cluster) for cluster in {each["of"] for each in found["points"]}}
+    shrunk = {
+        cluster: _find_shrunk_restore_points(found, cluster) for cluster in {each["of"] for each in found["points"]}
+    }
     return [_format_point(each, shrunk[each["of"]].get(each["name"])) for each in filter_restorable(found)] or [
         "[RESTORE_NO_USABLE_POINTS] no restore point has a base backup for every node"
     ]

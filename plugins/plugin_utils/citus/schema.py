@@ -10,7 +10,7 @@ SUPPORTED_POSTGRESQL = {"12.1": range(14, 17), "12": range(14, 16), "13": range(
 
 
 def options():
-    """Return the role's variables."""
+    """Return the argument specification of the citus role, {variable: option}."""
     return role_files.load_options("citus")
 
 
@@ -19,7 +19,7 @@ DATA = pathlib.Path(__file__).parent / "data/settings.yml"
 
 @functools.cache
 def settings():
-    """Return {name: {since, until}} for all Citus settings."""
+    """Return the known Citus settings with the versions that added and removed them: {name: {since, until}}."""
     return role_files.load(DATA)["__citus_settings"]
 
 

@@ -1,4 +1,4 @@
-"""The base of the actions whose results contain lines for the operator."""
+"""The base class of the action plugins that print a module's steps, notes and report."""
 
 from ansible import constants
 from ansible.plugins.action import ActionBase
@@ -12,7 +12,7 @@ def format_lines(host, result):
 
 
 class ReportingAction(ActionBase):
-    """Runs the module of the same name, and prints format_lines(), which Ansible's default callback would not show.
+    """Runs the module of the same name and prints its steps and notes, which Ansible's default callback omits.
 
     Subclasses override execute().
     """

@@ -2,7 +2,7 @@
 
 
 def select_affected_hosts(hosts):
-    """Return the hosts that need changes, and all hosts that transitively share a resource with one of them.
+    """Return the hosts that need changes, and all hosts linked to them by a machine, deployment or cluster.
 
     `hosts` is {name: {due, shares}}. `due` is true if the host needs changes. `shares` identifies its machine,
     deployment and cluster, on which a change by one role may affect another role.

@@ -23,7 +23,7 @@ VAULT_HEADER = b"$ANSIBLE_VAULT"
 
 
 def default_ca_dir(inventory_dir, *names):
-    """Return the default CA directory for the names ("citus") or ("redis", deployment).
+    """Return the default CA directory under `inventory_dir`. `names` is ("citus",) or ("redis", deployment).
 
     The previous default remains in use while it contains files, so that an upgrade does not create a second CA.
     """
@@ -34,7 +34,7 @@ def default_ca_dir(inventory_dir, *names):
 
 
 def read_authority(variables, role):
-    """Return {dir, certificate, key, passphrase}: the CA in a host's variables, for the certificates role.
+    """Return a role's CA settings from a host's variables, as {dir, certificate, key, passphrase}.
 
     The result contains secrets. `role` is "redis" or "citus".
     """
@@ -42,7 +42,9 @@ def read_authority(variables, role):
 
 
 def check_presence(directory, variable, reports, host_copy, certificate=""):
-    """Return (errors, warnings) about a CA that is lost, or that the run would create.
+    """Check that the controller has the CA that signed the hosts' certificates, and return (errors, warnings).
+
+    A lost CA is an error. A CA that the run would create is a warning.
 
     `reports` are (host, reason for a new certificate) for all servers that use the CA. The reason is None for a host
     that was not observed. `host_copy` is the path of ca.crt on the hosts.
@@ -130,10 +132,10 @@ def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
             )
     if certificate or key:
         files = {path: read_text_file(path) for path in existing if path not in corrupt}
-        if error := _check_variables(variable.removesuffix("_dir"), certificate, key, passphrase, own, files):
+        if error := _check_ca_variables(variable.removesuffix("_dir"), certificate, key, passphrase, own, files):
             yield error
     elif own not in corrupt and own.exists():
-        text = _check_can_sign(
+        text = _check_ca_can_sign(
             read_text_file(own), "".join(read_text_file(path) for path in existing if path not in corrupt)
         )
         if text:
@@ -145,8 +147,11 @@ def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
             yield with_prefix(f"{variable}: {key_file}", text)
 
 
-def _check_variables(prefix, certificate, key, passphrase, own, files):
-    """Return the first error in the CA variables, or "". `files` is {path: PEM} of `own` (ca.crt) and trusted/."""
+def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
+    """Return the first error in the <role>_ca_certificate and <role>_ca_key variables, or "".
+
+    `files` is {path: PEM} of `own` (ca.crt) and trusted/.
+    """
     name = f"{prefix}_certificate"
     if not certificate:
         return f"[TLS_CA_CERTIFICATE_MISSING] {name}: is empty, but {prefix}_key is set. Set both, or remove the key"
@@ -162,13 +167,16 @@ def _check_variables(prefix, certificate, key, passphrase, own, files):
         )
     # Hosts receive the variable instead of ca.crt, so ca.crt cannot complete the chain.
     trusted = [certificate, *(text for path, text in files.items() if path != own)]
-    if error := _check_can_sign(certificate, "\n".join(trusted)):
+    if error := _check_ca_can_sign(certificate, "\n".join(trusted)):
         return with_prefix(f"{name}:", error)
     return _check_key_variable(prefix, first, key, passphrase) if key else ""
 
 
 def _check_key_variable(prefix, certificate, key, passphrase):
-    """Unlike _check_key_file(), work in memory: the ssl module reads keys only from files."""
+    """Return the error in the <role>_ca_key variable, or "" if the key is readable and matches the CA certificate.
+
+    Unlike _check_key_file(), this works in memory: the ssl module reads keys only from files.
+    """
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
@@ -199,9 +207,9 @@ def _load_certificate(text):
 
 
 def find_ca_warnings(directory, variable, is_default=False, certificate=""):
-    """Yield warnings about a CA that expires soon, that some clients reject, or that is at the previous default."""
+    """Yield a warning if the CA expires soon, lacks keyUsage, or is in the deprecated default directory."""
     if is_default:
-        yield from _warn_of_previous_default(pathlib.Path(directory), variable)
+        yield from _warn_of_deprecated_ca_dir(pathlib.Path(directory), variable)
     path = pathlib.Path(directory, "ca.crt")
     subject = f"{variable.replace('_dir', '_certificate')}: the CA" if certificate else f"{variable}: {path}"
     text = certificate or (read_text_file(path) if is_valid_pem_file(path) else "")
@@ -218,7 +226,7 @@ def find_ca_warnings(directory, variable, is_default=False, certificate=""):
         yield f"[TLS_CA_NO_KEY_USAGE] {subject} {reason}. Replace it with a CA that has keyUsage: keyCertSign, cRLSign"
 
 
-def _warn_of_previous_default(directory, variable):
+def _warn_of_deprecated_ca_dir(directory, variable):
     depth = 2 if variable == "citus_ca_dir" else 3
     if directory.parts[-depth:][:1] != (PREVIOUS_PARENT,):
         return
@@ -313,8 +321,11 @@ def _parse_timestamp(text):
     return ssl.cert_time_to_seconds(text)
 
 
-def _check_can_sign(own, trusted):
-    """Return why clients would reject certificates signed by the CA `own`, or "". Both arguments are PEM."""
+def _check_ca_can_sign(own, trusted):
+    """Return why clients would reject certificates signed by this CA, or "".
+
+    `own` is the CA certificate and `trusted` contains its chain, both as PEM.
+    """
     authority = _decode_signing_ca(own)
     if not authority:
         return "[TLS_CA_CANNOT_SIGN] is not a CA certificate. Use one that has CA:TRUE and keyCertSign"

@@ -9,7 +9,10 @@ ansible_compat.preload_jinja_plugins()
 
 
 class InventoryCheck(ActionBase):
-    """Subclasses implement validate(). `vars` is the current host's HostVariables and `inventory` its Inventory."""
+    """The base class of the actions that validate the inventory on the controller.
+
+    Subclasses implement validate(). `vars` is the current host's HostVariables and `inventory` its Inventory.
+    """
 
     _requires_connection = False
     ROLE = ""
@@ -37,15 +40,18 @@ class InventoryCheck(ActionBase):
         )
 
     def validate(self):
-        """Return (errors, warnings, found): messages, and a function that returns the rest of the result."""
+        """Validate the inventory, and return (errors, warnings, a function that builds the rest of the task result)."""
         raise NotImplementedError
 
     def applies_changes(self, tags):
-        """Whether this run executes the tasks with these tags. They also inherit the tags that this task inherits."""
+        """Whether this run executes the tasks with these tags, outside check mode.
+
+        The current task's tags are added, because those tasks inherit them too.
+        """
         return health.applies_changes(self.vars, {*tags, *self._task.tags} - {"always"})
 
     def find_bystanders(self, members, register):
-        """Yield an error for hosts that skip the role, and are members only because they are in the play."""
+        """Yield an error if hosts skipped the role but count as members only because they are in the play."""
         batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
         if skipped := [name for name in members if name in batch and not self.inventory.get_result(name, register)]:
             yield (
@@ -54,7 +60,7 @@ class InventoryCheck(ActionBase):
             )
 
     def find_report(self, name, register):
-        """Return a host's observation, possibly from the start of site.yml, or None if it was not reached."""
+        """Return a host's result of the observe module, from `register` or site.yml, or None if unreachable."""
         results = (self.inventory.get_result(name, each) for each in (register, "__observed"))
         return next((result for result in results if result and not result.get("unreachable")), None)
 

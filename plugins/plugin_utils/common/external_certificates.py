@@ -61,7 +61,10 @@ def find_certificate_errors(directory, host, address, role, values, is_shown=Fal
 
 
 def find_unused_certificates(directory, hosts, role):
-    """Yield a warning if some certificates match no host while some of the CA's `hosts` have no certificate."""
+    """Yield a warning about probably misnamed certificate files, whose names match no inventory host.
+
+    The warning applies only if some of the CA's `hosts` have no certificate.
+    """
     names = {path.stem for path in pathlib.Path(directory, DIRECTORY).glob("*.crt")}
     unmatched, without = sorted(names - {*hosts}), [host for host in hosts if host not in names]
     if unmatched and without:

@@ -48,7 +48,10 @@ def applies_changes(task_vars, tags):
 
 
 def compute_verdict(hosts, strict):
-    """Return a task result for {host: registers}. It fails on critical problems and, if `strict`, on warnings."""
+    """Return the task result of the final health check: failed on critical problems or, if `strict`, on warnings.
+
+    `hosts` is {host: its registered results}.
+    """
     verified = _collect_verified_problems(hosts)
     failures = [with_context(scope, text) for scope, texts in verified.items() for text in texts if is_critical(text)]
     failures += _find_sentinel_only_failures(hosts)
@@ -69,7 +72,10 @@ def compute_verdict(hosts, strict):
 
 
 def _find_sentinel_only_failures(hosts):
-    """Return a lost quorum if the run has no Redis instance, from which redis_health could have checked it."""
+    """Return the errors about a lost Sentinel quorum, if the run includes no Redis instance.
+
+    Otherwise redis_health checks the quorum from an instance.
+    """
     if any(
         "instance" in (each.get(name) or {}) for each in hosts.values() for name in ("__redis_observed", "__observed")
     ):
@@ -79,7 +85,10 @@ def _find_sentinel_only_failures(hosts):
 
 
 def _collect_verified_problems(hosts):
-    """Return {scope: problems}. The best view of each deployment counts, because one host may be partitioned."""
+    """Return the problems that the final health checks found, as {deployment or cluster: messages}.
+
+    The result with the fewest problems counts for each deployment, because one host may be partitioned.
+    """
     results = [
         result for registers in hosts.values() for name in VERIFIED if "scope" in (result := registers.get(name) or {})
     ]
@@ -101,7 +110,7 @@ def _has_postponed_restart(hosts):
 
 
 def _collect_reports(hosts):
-    """Yield (scope, message) for the latest report of each host."""
+    """Yield (affected host or deployment, message) for each health problem in the hosts' latest results."""
     for host, registers in hosts.items():
         instance = _find_latest_health(registers, INSTANCE) or {"deployment": [], "instance": []}
         deployment = registers.get("redis_deployment")

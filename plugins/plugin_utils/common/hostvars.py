@@ -28,14 +28,14 @@ OPT_INS = ("cistern_firewall", "cistern_monitoring")
 SHARED_VARIABLES = (*OPT_INS, "cistern_confirm", "cistern_groups", "cistern_ignore_variables")
 
 
-def _trust(value):
+def _trust_templates(value):
     if isinstance(value, list):
-        return [_trust(item) for item in value]
+        return [_trust_templates(item) for item in value]
     return ansible_compat.trust_as_template(value) if isinstance(value, str) and "{{" in value else value
 
 
 # Loaded on import: Ansible imports action plugins once, before it forks a worker per task and host.
-DEFAULTS = {name: _trust(value) for name, value in role_files.load_all_defaults().items()}
+DEFAULTS = {name: _trust_templates(value) for name, value in role_files.load_all_defaults().items()}
 
 
 def resolve(templar, task_vars, role=""):
@@ -47,14 +47,19 @@ def resolve(templar, task_vars, role=""):
 
 
 def _find_calling_role(task_vars):
-    """Return the role that includes the firewall. Its hosts need rules even if they are in no inventory group."""
+    """Return the name of the collection's role that includes the firewall role, or None.
+
+    That role's hosts need firewall rules even if they are in no inventory group.
+    """
     paths = [task_vars.get("role_path"), *task_vars.get("ansible_parent_role_paths", [])]
     ours = [path.name for path in map(Path, filter(None, paths)) if path.resolve().parent == role_files.ROLES]
     return next((name for name in ours if name in ROLE_GROUPS), None)
 
 
 class Inventory(Mapping):
-    """{host: HostVariables}, like `hostvars` but with play variables, role variables and the roles' defaults.
+    """The variables of all hosts, like `hostvars`, but including play variables, role variables and role defaults.
+
+    Maps each host name to its HostVariables.
 
     `source` is an ansible_compat.TaskVariableSource. For a host that the play does not target, inventory variables
     take precedence over those of the play.
@@ -88,7 +93,9 @@ class Inventory(Mapping):
 
     @functools.cached_property
     def groups(self):
-        """{key of cistern_groups: hosts}, for every key, and "all". "monitoring" is empty without cistern_monitoring.
+        """The hosts of each group that the collection uses, after applying the group names in cistern_groups.
+
+        The keys are all keys of cistern_groups, and "all". "monitoring" is empty without cistern_monitoring.
 
         Raises:
             AnsibleError: cistern_groups has an unknown key or names a group that does not exist.
@@ -113,7 +120,7 @@ class Inventory(Mapping):
 
     @functools.cached_property
     def servers(self):
-        """The hosts that have ports to protect and to monitor, as dictionary keys."""
+        """The Redis, Sentinel, Citus and monitoring hosts, as dictionary keys."""
         keys = ("redis", "redis_sentinel", "citus", "monitoring")
         return dict.fromkeys(name for key in keys for name in self.groups[key])
 
@@ -122,12 +129,14 @@ class Inventory(Mapping):
         return self.source.get_registers(name).get(register) or {}
 
     def machine(self, name):
-        """Return (address, SSH port), which is equal for the inventory hosts of one machine."""
+        """Return (address, SSH port), which identifies the machine that an inventory host is on."""
         address, port = self[name].get("ansible_host", name), self[name].get("ansible_port", 22)
         return (str(normalize_ip(address) or normalize_host_name(address)), int(port) if str(port).isdigit() else port)
 
     def read(self, name, role, prefixes, layers):
-        """Return {values, origins, broken} for validation: the variables with these prefixes that the operator set.
+        """Read a host's operator-defined variables that start with `prefixes`, for validation.
+
+        Return {values, origins, broken}.
 
         `origins` is {variable: "file:line"}, and {(layer, key): "file:line"} for the settings in `layers`. `broken` is
         {variable: error} for values that cannot be evaluated, that YAML has misread, or that have the wrong type.
@@ -229,15 +238,16 @@ class HostVariables(Mapping):
         return len({**DEFAULTS, **self._raw})
 
     def select_defined(self, prefixes):
-        """Return {variable: unevaluated value} for the variables with these prefixes that are not role defaults."""
+        """Return {variable: unevaluated value} for variables that start with `prefixes`, excluding role defaults."""
         return {
             variable: raw
             for variable, raw in self._raw.items()
-            if variable.startswith(prefixes) and (not _is_default(variable, raw) or variable in self._of_inventory)
+            if variable.startswith(prefixes)
+            and (not _is_default(variable, raw) or variable in self._inventory_variables)
         }
 
     def needs_facts(self):
-        """Whether a variable of the roles cannot be evaluated because it refers to a fact."""
+        """Whether evaluating one of the host's role variables requires Ansible facts that have not been gathered."""
         for variable in DEFAULTS.keys() & self._raw.keys():
             try:
                 self[variable]
@@ -247,7 +257,7 @@ class HostVariables(Mapping):
         return False
 
     def get_opt_in(self, variable):
-        """Return True or False, or None if the variable is not set to a boolean."""
+        """Return an opt-in variable such as cistern_firewall as a boolean, or None if it is unset or not a boolean."""
         try:
             return boolean(self.get(variable))
         except TypeError:
@@ -262,17 +272,20 @@ class HostVariables(Mapping):
         return None if isinstance(ignored, list) and variable in ignored else problem
 
     @functools.cached_property
-    def _of_inventory(self):
+    def _inventory_variables(self):
         return self.inventory.source.get_inventory_variables(self.name)
 
     @functools.cached_property
     def evaluate(self):
-        """A function that evaluates a value from select_defined(), or a part of one."""
+        """A function that evaluates the Jinja templates in a raw value, using this host's variables."""
         return self.inventory.source.create_evaluator({**DEFAULTS, **self._raw})
 
 
 def _is_default(variable, raw):
-    """Compare types too: 0 equals false, but is not a valid boolean."""
+    """Whether a variable's raw value equals the role default.
+
+    Types are compared too: 0 equals false, but is not a valid boolean.
+    """
     default = DEFAULTS.get(variable)
     return variable in DEFAULTS and raw == default and isinstance(raw, bool) == isinstance(default, bool)
 

@@ -12,7 +12,9 @@ POLL_SECONDS = 3
 
 
 def list_lock_candidates(members, product, targets):
-    """Return [{name, host}] for the deployments that `targets` names, directly or by one of their hosts.
+    """Return the hosts that can store the lock of each targeted deployment, as [{name, host}] in locking order.
+
+    `targets` names deployments, directly or by one of their hosts.
 
     `members` is {deployment: {instances, sentinels}}; only instances store leases. All runs use the same order, so
     one of two simultaneous runs always wins.
@@ -26,7 +28,7 @@ def list_lock_candidates(members, product, targets):
 
 
 def identify_run(pid, playbook):
-    """Return the holder record of the ansible-playbook process `pid`."""
+    """Return the record that identifies the ansible-playbook process `pid` as a lock holder."""
     process = {"namespace": _pid_namespace(), "pid": pid, "started": _start_time(pid)}
     try:
         user = getpass.getuser()
@@ -47,12 +49,14 @@ def describe(holder):
 
 
 def is_running(holder):
-    """Whether a holder on this controller is still running."""
+    """Whether the ansible-playbook process of a lock holder on this controller is still running."""
     return _start_time(holder["pid"]) == holder["started"]
 
 
 def contend(request, holder, on_wait):
-    """Return the result of the last `request(replace)`. Its "lease" belongs to `holder` or to an active run.
+    """Try to acquire a deployment lock, taking it over if the run that holds it has ended.
+
+    Return the result of the last `request(replace)`. Its "lease" belongs to `holder` or to an active run.
 
     A lease from another controller is polled until it is renewed, released or expires, after `on_wait(lease)`.
     The result has "overlapped", the other holder, if that run was active, even if it has finished since: the state
@@ -89,7 +93,7 @@ def _pid_namespace():
 
 
 def _start_time(pid):
-    """Return a value that distinguishes processes with the same PID ('' without /proc), or None after exit."""
+    """Return a process's start time, to detect PID reuse: '' without /proc, or None if the process has exited."""
     try:
         if not os.path.exists("/proc/self/stat"):
             os.kill(pid, 0)

@@ -14,7 +14,7 @@ def normalize_path(path, real=()):
 
 
 def is_within(path, directory):
-    """Whether a path is a directory or is inside it. Both must be results of normalize_path()."""
+    """Whether `path` equals `directory` or is inside it. Both must be results of normalize_path()."""
     return f"{path}/".startswith(f"{directory}/")
 
 

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 
 
 class PollingAction(ReportingAction):
-    """An action that repeats the module of the same name until its result has no `moving`."""
+    """An action that reruns the module of the same name until the module's background work has finished."""
 
     def execute(self, args, task_vars):
         return self.poll_until_done(args, task_vars)

@@ -9,7 +9,9 @@ OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}
 
 
 def render_files(action, task_vars, files, role=None):
-    """Return the files (see model.base.managed_file) with `content` instead of `template`, `vars` and `source`.
+    """Render the templates of file specifications on the controller, and return the specifications with `content`.
+
+    See model.base.managed_file(). `content` replaces `template`, `vars` and `source`.
 
     `template` is relative to the templates/ of `role`, or else of the task's role, and may include files from there
     or from the collection's templates/. `vars` are additional variables for it. `source` is a file on the controller.
@@ -18,7 +20,7 @@ def render_files(action, task_vars, files, role=None):
     templars: dict = {}
 
     def render(path, own):
-        source = _find(action, "templates", path, role)
+        source = _find_role_file(action, "templates", path, role)
         directory = source.removesuffix(path)
         if directory not in templars:  # a new environment has to look up every filter again
             templars[directory] = action._templar.copy_with_new_env(searchpath=[directory, str(SHARED)])
@@ -34,12 +36,12 @@ def render_files(action, task_vars, files, role=None):
         elif template:
             file["content"] = render(template, own)
         elif source:
-            file["content"] = action._loader.get_text_file_contents(_find(action, "files", source, role))
+            file["content"] = action._loader.get_text_file_contents(_find_role_file(action, "files", source, role))
         if file.pop("secret", False) and "content" in file:
             file["secret_content"] = file.pop("content")
     return results
 
 
-def _find(action, kind, path, role):
+def _find_role_file(action, kind, path, role):
     own = ROLES / role / kind / path if role else None
     return str(own) if own and own.is_file() else action._find_needle(kind, path)

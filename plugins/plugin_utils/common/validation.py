@@ -36,7 +36,10 @@ def to_integer(value, default):
 
 
 def validate_variables(host, options, home):
-    """Yield an error for each variable that is misspelled, missing or of the wrong type. `home` is where to set it."""
+    """Yield an error for each variable that is misspelled, missing or of the wrong type.
+
+    `home` is the inventory location to suggest for a missing variable.
+    """
     for name, error in host.broken.items():
         yield with_context(format_label(host, name), error)
     for name in host.values:
@@ -80,7 +83,10 @@ def _is_secret(name):
 
 
 def _has_published_password(name, value):
-    """Whether a value contains an example password, except where that is needed to migrate away from it."""
+    """Whether a value contains a password from the collection's examples.
+
+    Former passwords and restore sources are exempt, because they are needed to migrate away from such a password.
+    """
     if str(name).endswith(("former_password", "_restore_backup")):
         return False
     if isinstance(value, dict):

@@ -91,7 +91,10 @@ def describe_unknown(name, known):
 
 
 def _is_typo(name, known):
-    """Allow one edit, or two in long words. Shared words do not count: redis_sentinel_host is not ..._port."""
+    """Whether `name` is probably a misspelling of the variable name `known`.
+
+    Allow one edit, or two in long words. Shared words do not count: redis_sentinel_host is not ..._port.
+    """
     if abs(len(name) - len(known)) > 2:
         return False
     differing = "_".join(word for word in known.split("_") if word not in name.split("_"))

@@ -33,7 +33,10 @@ CHECKS = (
 
 
 def collect_findings(want, evidence):
-    """Return the findings, sorted by severity and then by host. See context.py for `want` and `evidence`."""
+    """Run all diagnostic checks and return their findings, sorted by severity and then by host.
+
+    See context.py for `want` and `evidence`.
+    """
     case, order = Diagnosis(want, evidence), list(evidence)
     redundant = replication.find_redundant_hosts(case)
     findings = [

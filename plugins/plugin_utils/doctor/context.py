@@ -21,7 +21,10 @@ SEVERITIES = ("critical", "warning", "note")
 
 
 class Finding(typing.NamedTuple):
-    """`evidence` is {label: a string or a list of lines}. `fix` is a shell command line that can be pasted."""
+    """One problem that the doctor found on a host, with supporting details and a suggested fix.
+
+    `evidence` is {label: a string or a list of lines}. `fix` is a shell command line that can be pasted.
+    """
 
     id: str
     severity: str
@@ -34,7 +37,10 @@ class Finding(typing.NamedTuple):
 
 @functools.cache
 def load_catalogue():
-    """Return {id: {severity, part, means}}. `warning_on_replica` marks findings that are only warnings on a replica."""
+    """Return the definitions of all finding types from findings.yml, as {id: {severity, part, means}}.
+
+    `warning_on_replica` marks findings that are only warnings on a replica.
+    """
     return role_files.load(DATA)["__doctor_findings"]
 
 
@@ -76,13 +82,13 @@ class Diagnosis:
         return self.evidence.get(host, {}).get(part)
 
     def is_responding(self, host, part):
-        """Whether a server responded to the probe on its own host. None if the host is outside the play."""
+        """Whether a Redis or Sentinel server responded to a local probe. None if the server was not probed."""
         if not self.is_inspected(host, part):
             return None
         return bool((self.get_observed(host, part) or {}).get("answers"))
 
     def is_inspected(self, host, part):
-        """Whether the doctor tried to query a server. It does not outside --limit, or without redis-py."""
+        """Whether the doctor tried to query a server. False for hosts excluded by --limit or without redis-py."""
         return host in self.evidence and part not in self.evidence[host].get("needs_redis_py", [])
 
     def format_playbook(self, name, *more, limit=""):
@@ -91,7 +97,10 @@ class Diagnosis:
         return " ".join(["ansible-playbook", self.want["inventory"], f"playbooks/{name}.yml", *more, *limit_args])
 
     def format_converge(self, host, *more, part="redis"):
-        """Return the command that converges a host with its peers. The data-safety guard must see all of them."""
+        """Return the ansible-playbook command that reprovisions a host and the other members of its deployment.
+
+        The data-safety checks must see all members.
+        """
         if part == "citus":
             return self.format_playbook("citus", *more)
         hosts = [host]

@@ -14,7 +14,10 @@ SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
 
 
 def build_probe_options(variables, topology):
-    """Return the arguments of doctor_probe for a HostVariables. `topology` is {deployments, sentinels, cluster}."""
+    """Return the arguments of the doctor_probe module: the services expected on a host, and how to reach them.
+
+    `variables` is a HostVariables, and `topology` is {deployments, sentinels, cluster}.
+    """
     host, groups, parts, directories = variables.name, variables["groups"], {}, []
     if host in groups["redis"]:
         parts["redis"] = describe_redis(variables, _uses_tls(host, "nodes", topology))
@@ -80,7 +83,10 @@ def list_connect_addresses(bind):
 
 
 def describe_application(host, inventory, topology):
-    """Return {path, values, secrets} for a host's .env file. If its variables are invalid, only the path is set."""
+    """Return the expected path and contents of a host's .env file, as {path, values, secrets}.
+
+    If the host's variables are invalid, only the path is set.
+    """
     try:
         file = app_env.build_env_file(host, inventory, topology["deployments"], {}, topology["cluster"])
         values = {name: env.format_value(value) for name, value in file["values"].items()}
@@ -96,7 +102,7 @@ def describe_application(host, inventory, topology):
 
 
 def describe_citus(variables):
-    """Return the `citus` option of doctor_probe."""
+    """Return the unit, paths and addresses of a Citus node, as the `citus` option of the doctor_probe module."""
     version, cluster = variables["postgresql_version"], variables["citus_cluster"]
     return {
         "unit": f"postgresql@{version}-{cluster}.service",

@@ -17,7 +17,7 @@ class Host(typing.NamedTuple):
 
 
 def check(hosts, options, thresholds):
-    """Return the errors of all hosts, without duplicates."""
+    """Validate the doctor_* variables of all hosts, and return the errors without duplicates."""
     errors = [text for host in hosts for text in _validate_host(host, options, thresholds)]
     return list(dict.fromkeys(errors))
 

@@ -15,7 +15,7 @@ EVERYWHERE = {"all": ("0.0.0.0/0", "::/0")}
 
 
 class Host(typing.NamedTuple):
-    """One inventory host.
+    """One inventory host's addresses, listening ports, allowed clients and firewall variables.
 
     `addresses` are its addresses in the inventory. `ports` is [{variable, port, spare}]; a `spare` port may be unused
     now, such as the TLS port before TLS is enabled. `callers` is {port variable: names of the hosts that may connect},
@@ -55,7 +55,7 @@ def group_by_machine(hosts):
 
 
 def check(hosts, options):
-    """Return the errors of all hosts, without duplicates."""
+    """Validate the firewall variables of all hosts, and return the errors without duplicates."""
     machines = group_by_machine(hosts)
     found = [text for host in hosts for text in variables.validate_variables(host, options, home="group_vars/all")]
     found += [text for host in hosts for text in _find_invalid_networks(host, options)]
@@ -97,7 +97,10 @@ def _find_invalid_networks(host, options):
 
 
 def _find_alias_conflicts(machines):
-    """Yield an error for each machine with two ansible_host values. Only one host's rules would apply to it."""
+    """Yield an error for each machine that appears under two different ansible_host values.
+
+    Only one host's rules would apply to such a machine.
+    """
     seen: dict = {}
     for (_name, ssh_port), hosts in machines.items():
         # Machines behind one address differ in their SSH ports.
@@ -111,7 +114,9 @@ def _find_alias_conflicts(machines):
 
 
 def build_port_rules(hosts, options, play_hosts):
-    """Return {host: {is_owner, protected_ports}}. The owner applies the rules for its machine.
+    """Return the firewall rules of each host's machine: the protected ports and their allowed networks.
+
+    The result is {host: {is_owner, protected_ports}}. The owner applies the rules for its machine.
 
     `protected_ports` lists the machine's protected ports as {port, what, networks}. `what` is a description, and
     `networks` is {nftables address family: [allowed network]}.
@@ -141,7 +146,7 @@ def build_port_rules(hosts, options, play_hosts):
 
 
 def _list_protected_ports(host):
-    """Return the protected ports of a host."""
+    """Return the host's ports that the firewall restricts, or [] if cistern_firewall is not enabled for the host."""
     return host.ports if host.is_enabled else []
 
 

@@ -7,13 +7,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.host import names as 
 
 
 def collect_observations(claims, hostvars, register, part=None):
-    """Return {host: observed resources} for the hosts in `claims` that responded."""
+    """Return {host: observed state of its required ports, directories and units} for the hosts that responded."""
     found = {host: get_facts(hostvars, host, register, part).get("host") for host in claims}
     return {host: resources for host, resources in found.items() if resources}
 
 
 def get_facts(hostvars, host, register, part=None):
-    """Return the facts in a host's register, or in one part of it. Return {} if there are none."""
+    """Return the facts in a host's registered result, or in the result's key `part`. Return {} if there are none."""
     result = hostvars.get_result(host, register)
     return ((result if part is None else result.get(part)) or {}).get("facts") or {}
 

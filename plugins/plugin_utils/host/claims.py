@@ -41,7 +41,10 @@ def is_host_name(address):
 
 
 def build_redis_claims(instances, sentinel_hosts, deployments, options):
-    """Return {host: claims} for instances and Sentinels. A host of redis_sentinel may have only a Sentinel."""
+    """Return {host: required ports, directories, units and addresses} for the Redis instances and Sentinels.
+
+    A host of redis_sentinel may have only a Sentinel.
+    """
     hosts = {each.name: each for each in [*sentinel_hosts, *instances]}
     sentinels = {each["host"] for deployment in deployments.values() for each in deployment["sentinels"]}
     managed_units: dict = {}
@@ -171,7 +174,7 @@ def _list_bind_names(claims):
 
 
 def build_citus_claims(nodes, options):
-    """Return {host: claims} for the Citus nodes that are not absent."""
+    """Return {host: required ports, directories, units and addresses} for the Citus nodes that are not absent."""
     present = [node for node in nodes if node.get("citus_node_state", options) != "absent"]
     names = sorted({node.address() for node in present if is_host_name(node.address())})
     found = {}
@@ -231,7 +234,7 @@ EXPORTERS_PASSWORD = {
 
 
 def build_monitoring_claims(hosts, options):
-    """Return {host: claims} for the monitoring services on each host's machine."""
+    """Return {host: required ports, units and addresses} for the monitoring services on each host's machine."""
     return {
         host.name: _build_machine_claims(host, [each for each in hosts if each.machine == host.machine], options)
         for host in hosts

@@ -1,4 +1,4 @@
-"""Check that all machines of a deployment resolve its host names consistently, to addresses that are listened on.
+"""Check that all machines of a deployment resolve each server's host name to an address that it listens on.
 
 A target is a server that is addressed by a host name. It has these keys:
 * name, host, machine: the DNS name, the inventory host, and its machine
@@ -22,7 +22,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.names import TIM
 
 
 def find_resolution_problems(targets, observed):
-    """Return [(is_error, message, hosts)], without duplicate messages."""
+    """Check how the servers' host names resolve, and return [(is_error, message, hosts)] without duplicates."""
     found: dict = {}
     for target in targets:
         answers = _collect_answers(target, observed)
@@ -38,7 +38,7 @@ def find_resolution_problems(targets, observed):
 
 
 def _collect_answers(target, observed):
-    """Return {host: resolver answer} for the target's name, with one host per machine."""
+    """Return {host: DNS lookup result} for a server's host name, with one host per machine."""
     found, seen = {}, set()
     # Prefer the target's own host for its machine.
     for host in sorted(observed, key=lambda host: host != target["host"]):
@@ -71,7 +71,10 @@ def _find_unresolved(target, answers):
 
 
 def _find_loopback_answers(target, answers, observed):
-    """Yield a problem for each machine that resolves the name to a loopback address, as Debian does for its own."""
+    """Yield a problem for each machine that resolves a server's host name to a loopback address.
+
+    Debian does so for the machine's own name.
+    """
     for host, answer in answers.items():
         local = [address for address in answer["addresses"] if is_loopback(address)]
         if not local:
@@ -96,7 +99,10 @@ def _find_loopback_answers(target, answers, observed):
 
 
 def _suggest_address(target, answers, observed=None):
-    """Return the address to suggest: a listen address, else a resolved address, else one of the machine."""
+    """Return an IP address to suggest instead of a server's host name.
+
+    Prefer a listen address, then a resolved address, then any address of the machine.
+    """
     others = [address for answer in answers.values() for address in answer["addresses"]]
     own = (observed or {}).get(target["host"], {}).get("own", [])
     for address in [*target["bind"], *others, *own]:
@@ -106,7 +112,7 @@ def _suggest_address(target, answers, observed=None):
 
 
 def _find_inconsistent_answers(target, answers, observed):
-    """Yield a problem if machines resolve the name differently.
+    """Yield a problem if machines resolve a server's host name to different addresses.
 
     This is a warning, because NAT may require it. It is an error if the address belongs to another machine.
     """
@@ -153,7 +159,7 @@ def _map_address_owners(observed):
 
 
 def _find_unbound_addresses(target, answers, observed):
-    """Yield a problem if the name resolves to an address that the server does not listen on."""
+    """Yield a problem if a server's host name resolves to an address that the server does not listen on."""
     here = observed.get(target["host"])
     if not here:
         return
@@ -197,7 +203,7 @@ def _is_listening_on(target, address, observed):
 
 
 def list_redis_targets(instances, sentinel_hosts, deployments, is_name, label_of):
-    """Return a target for each instance and Sentinel of `deployments` whose address is a host name."""
+    """Return the name, host and listen addresses of each instance and Sentinel that is addressed by a host name."""
     hosts = {each.name: each for each in [*sentinel_hosts, *instances]}
     found = []
     for deployment in deployments.values():

@@ -1,4 +1,4 @@
-"""Refuse to treat an installed firewall or installed exporters as unwanted because a variable is missing."""
+"""Detect an installed firewall or exporters whose opt-in variable is unset, so that they are not removed silently."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import facts
 
@@ -7,7 +7,10 @@ FEATURES = {"cistern_firewall": facts.FIREWALL, "cistern_monitoring": facts.EXPO
 
 
 def find_programs(inventory, host, registers):
-    """Return facts.programs from the first of a host's registers that contains it, or None."""
+    """Return the paths of the collection's services found on a host (facts.programs), or None if unknown.
+
+    Uses the first of the host's `registers` that contains them.
+    """
     for register in registers:
         result = inventory.get_result(host, register)
         found = result.get("facts") or (result.get("node") or {}).get("facts") or {}
@@ -17,7 +20,7 @@ def find_programs(inventory, host, registers):
 
 
 def find_refusals(inventory, hosts, registers):
-    """Return an error for each feature that is installed on one of `hosts` while its variable is not set."""
+    """Return an error if `hosts` have the firewall or the exporters installed, but the opt-in variable is unset."""
     programs = {host: find_programs(inventory, host, registers) or [] for host in hosts}
     firewall, exporters = (
         [host for host in hosts if path in programs[host] and inventory[host].get_opt_in(variable) is None]

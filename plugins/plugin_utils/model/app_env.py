@@ -20,11 +20,11 @@ class Client(Model):
     """A host that uses the Redis deployments and the Citus cluster of the inventory without managing them."""
 
     def describe_services(self):
-        """Return {redis, citus}: whether the inventory has hosts of each."""
+        """Return {redis: bool, citus: bool}: whether the inventory has Redis hosts and Citus hosts."""
         return {service: bool(self.groups[service]) for service in ("redis", "citus")}
 
     def get_check(self, service, register):
-        """Return the result of a service's check, or {} if the inventory has no hosts of the service."""
+        """Return the registered result of a service's validation task, or {} if the service has no hosts."""
         return self.require_result(register) if self.groups[service] else {}
 
     @property
@@ -37,11 +37,11 @@ class Client(Model):
 
 
 class Application(Client):
-    """The .env file, and the files that it refers to."""
+    """The desired state of an application's .env file, and of the certificates and cache policy that it refers to."""
 
     @functools.cached_property
-    def _sources(self):
-        """The arguments of env_file.build_env_file() and env_file.find_errors() after the host."""
+    def _env_file_args(self):
+        """The arguments that env_file.build_env_file() and env_file.find_errors() have in common."""
         cluster = self.cluster
         if cluster:
             # Password rotation alternates between two roles. If the server is down, keep the role of the current file.
@@ -55,7 +55,7 @@ class Application(Client):
 
     @functools.cached_property
     def env(self):
-        return env_file.build_env_file(self.host, *self._sources)
+        return env_file.build_env_file(self.host, *self._env_file_args)
 
     @property
     def coordinator(self):
@@ -73,10 +73,10 @@ class Application(Client):
         return read_authority(self.inventory[self.tls_deployment["nodes"][0]["host"]], "redis")
 
     def find_errors(self):
-        """Return the errors of all application hosts."""
+        """Validate the .env variables of all application hosts, and return the errors."""
         if not any(self.describe_services().values()):
             return ["[APP_NO_DATA_SERVICES] The inventory has no Redis or Citus hosts for the .env file to refer to"]
-        return env_file.find_errors(self.groups["app"], *self._sources)
+        return env_file.find_errors(self.groups["app"], *self._env_file_args)
 
     def find_missing_authorities(self):
         """Return the paths of the CA certificates that the application needs and the controller lacks."""
@@ -85,7 +85,7 @@ class Application(Client):
         return [f"{ca['dir']}/ca.crt" for ca in authorities if not read_signing_ca(ca["dir"], ca["certificate"])]
 
     def describe_files(self):
-        """Return the files for managed_files. The first is the .env file."""
+        """Return the file specifications of the .env file (first), the CA certificates and the cache policy."""
         env = self.env
         describe = functools.partial(managed_file, owner=env["owner"], group=env["group"])
         text = {"notes": env["notes"], "lines": dotenv.format_lines(env["values"])}
@@ -102,7 +102,10 @@ class Application(Client):
         return files
 
     def describe_certificate(self):
-        """Return {server, authority, issuer, rotate} for the client certificate, or {} if Redis requires none."""
+        """Return the options for issuing the application's Redis client certificate, or {} if Redis requires none.
+
+        The result is {server, authority, issuer, rotate}.
+        """
         values = self.env["values"]
         if "REDIS_TLS_KEY" not in values:
             return {}

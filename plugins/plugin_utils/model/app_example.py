@@ -22,7 +22,10 @@ PYTHON_CHECK = (
 
 
 class Example(Application):
-    """Each release has its own directory, so the running one is untouched until the next one is complete."""
+    """The desired state of the example application on one host.
+
+    Each release has its own directory, so the running one is untouched until the next one is complete.
+    """
 
     @functools.cached_property
     def release(self):
@@ -40,7 +43,7 @@ class Example(Application):
         return validation.find_errors(self.list_enabled_hosts() or self.groups["app"], self.inventory)
 
     def describe_installation(self):
-        """Return the arguments of systemd_units that check the host and install the release."""
+        """Return the systemd_units arguments that check the host for conflicts and install the example's code."""
         units = {"chat.service": "uvicorn", "chat.socket": "systemd"}
         port = {"label": "app_example_port", "variable": "app_example_port", "port": self.port}
         claims = {
@@ -67,13 +70,16 @@ class Example(Application):
         }
 
     def build_migration_command(self):
-        """Return the command that creates the tables, as the application's user in the directory of its .env file."""
+        """Return the command that creates the example's tables, as the application's user in the .env directory."""
         prefix = ["env", "--chdir", os.path.dirname(self["app_env_path"]), "runuser", "--user", self["app_env_owner"]]
         names = ("venv/bin/python", "migrate.py", "chat.sql")
         return [*prefix, "--", *(f"{self.release['path']}/{name}" for name in names)]
 
     def describe_units(self):
-        """Return the arguments of systemd_units. systemd holds the socket, so clients wait during a restart."""
+        """Return the systemd_units arguments for the example's service and socket.
+
+        systemd holds the socket, so clients wait during a restart.
+        """
         release = self.release["path"]
         socket, service = "/etc/systemd/system/chat.socket", "/etc/systemd/system/chat.service"
         inputs = [service, f"{release}/venv/pyvenv.cfg", *(file["path"] for file in self.describe_files())]

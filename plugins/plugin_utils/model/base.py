@@ -37,7 +37,10 @@ PROGRAM_IMPORTS = {
 
 
 class Model:
-    """Subclasses derive values as properties. `model["redis_port"]` reads a variable of the host."""
+    """The base class that derives a role's desired state for one host from the host's variables.
+
+    Subclasses derive values as properties. `model["redis_port"]` reads a variable of the host.
+    """
 
     def __init__(self, variables):
         self.variables, self.host = variables, variables["inventory_hostname"]
@@ -52,7 +55,7 @@ class Model:
 
     @property
     def confirmations(self):
-        """The targets for which the operator accepts a risk of data loss."""
+        """The targets in cistern_confirm, for which the operator accepts a risk of data loss."""
         return check_type_list(self.variables.get("cistern_confirm") or [])
 
     def is_enabled(self, name):
@@ -64,7 +67,7 @@ class Model:
         return self.inventory.get_result(host or self.host, register)
 
     def collect_results(self, register):
-        """Return {host: result} for the hosts of the play that have registered it."""
+        """Return {host: result} of one registered variable, for the hosts of the play that have registered it."""
         results = {host: self.get_result(register, host) for host in self["ansible_play_hosts_all"]}
         return {host: result for host, result in results.items() if result}
 
@@ -81,7 +84,9 @@ class Model:
 
 
 def managed_file(path, mode="0644", owner="root", group=None, **options):
-    """Return a file for rendering.render_files(). The group defaults to the owner.
+    """Return the specification of a file to manage on a host: path, ownership, mode and content source.
+
+    rendering.render_files() takes these specifications. The group defaults to the owner.
 
     `options` are `template` and `vars`, `source` or `content`, and those of the modules, such as `absent`.
     Without `template`, `source` and `content`, the entry describes a directory.
@@ -91,7 +96,7 @@ def managed_file(path, mode="0644", owner="root", group=None, **options):
 
 @functools.cache
 def program_files(directory, package):
-    """Return the files that install a package of module_utils, with its imports, in a directory of the host.
+    """Return the file specifications that copy a module_utils package and its imports to a directory on the host.
 
     Do not put that directory on sys.path: its `redis` package would hide redis-py.
     """
@@ -100,7 +105,10 @@ def program_files(directory, package):
 
 
 def program_release(directory, sources):
-    """Return {path, files} that install controller files and directories in a subdirectory named by their hash."""
+    """Return the file specifications that install `sources` in a release directory named after their content hash.
+
+    The result is {path: the release directory, files}. `sources` are files and directories on the controller.
+    """
     files = {}
     for source in map(Path, sources):
         below = sorted(path for path in source.rglob("*") if path.is_file() and path.parent.name != "__pycache__")

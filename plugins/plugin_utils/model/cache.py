@@ -27,7 +27,7 @@ PEM_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFIC
 
 
 class Cache(Model):
-    """One instance, as cache_check found it."""
+    """The cache configuration of one Redis instance, from the result of the cache_check action."""
 
     @functools.cached_property
     def check(self):
@@ -35,7 +35,7 @@ class Cache(Model):
 
     @functools.cached_property
     def instance(self):
-        """{deployment, name, addresses, port, at}, or {} on a host without a Redis instance."""
+        """This host's Redis instance as {deployment, name, addresses, port, at}, or {} if the host has none."""
         return self.check["instances"].get(self.host, {})
 
     @property
@@ -64,11 +64,11 @@ class Cache(Model):
 
     @property
     def ca_path(self):
-        """The database's CA certificate on the controller, or ""."""
+        """The controller path of the CA certificate of the cache warming database, or "" if there is none."""
         return self.check["databases"][self.host]["sslrootcert"] if self.database else ""
 
     def read_ca(self, may_be_missing=False):
-        """Return the database's CA certificate, followed by those that are trusted during a CA rotation."""
+        """Return the PEM CA certificate of the cache warming database, and those trusted during a CA rotation."""
         if not self.ca_path:
             return ""
         try:
@@ -80,7 +80,7 @@ class Cache(Model):
         return f"{certificate}\n{read_trusted_cas(os.path.dirname(self.ca_path))}"
 
     def _read_citus_certificate(self):
-        """Return citus_ca_certificate if it replaces the file `ca_path`, or ""."""
+        """Return the PEM in citus_ca_certificate if that variable replaces the CA file at `ca_path`, otherwise ""."""
         for name in self.groups["citus_coordinator"][:1]:
             node = self.inventory[name]
             if node["citus_ca_certificate"] and self.ca_path == f"{node['citus_ca_dir']}/ca.crt":
@@ -89,23 +89,23 @@ class Cache(Model):
         return ""
 
     def is_needed(self):
-        """Whether the host has key families, or may still have the services of removed ones."""
+        """Whether the cache role must run: the host has cache key families, or may have services left to remove."""
         observed = self.get_result("__redis_observed") or self.get_result("__observed")
         programs = observed.get("facts", {}).get("programs", ["unknown"])
         return bool(self.instance and (self.families or any("redis-backup" not in path for path in programs)))
 
     def describe_data_files(self):
-        """Return the arguments of cache_warm_files."""
+        """Return the cache_warm_files arguments: the warming data files to upload and their directory on the host."""
         files = [{"family": name, "file": path} for name, path in find_data_files(self.families).items()]
         return {"directory": self.data_directory, "files": files}
 
 
 class Services(Cache):
-    """The services that warm the cache and export its metrics. Those that are not wanted are described as absent."""
+    """The systemd services that warm the cache and export its metrics. Unwanted services are marked absent."""
 
     @functools.cached_property
     def automatic_families(self):
-        """The families that a timer, a restart or a failover warms, with the paths of their data on the host."""
+        """The cache key families warmed by a timer or after a restart or failover, with their data file paths."""
         return {
             name: {**family, "warm": {**family["warm"], "path": f"{self.data_directory}/{name}.jsonl"}}
             for name, family in select_warmed(self.families).items()
@@ -117,7 +117,7 @@ class Services(Cache):
         return bool(self.families and self.groups["monitoring"])
 
     def describe_units(self, ca_may_be_missing=False):
-        """Return the arguments of systemd_units."""
+        """Return the systemd_units arguments that install or remove the cache warming and metrics services."""
         warm_files, warm_units = self._describe_warming(ca_may_be_missing)
         metrics_files, metrics_units = self._describe_metrics()
         files = [*warm_files, *metrics_files]
@@ -142,14 +142,14 @@ class Services(Cache):
         return {"files": files, "users": users, "units": units, "sweep": sweep, "packages": packages}
 
     def _describe_warming(self, ca_may_be_missing):
-        """Return (files, units)."""
+        """Return (file specifications, systemd units) for the cache warming services."""
         families, conf = self.automatic_families, f"/etc/cistern/cache-warm-{self.name}"
         service, watcher = f"cistern-cache-warm-{self.name}@", f"cistern-cache-watch-{self.name}.service"
         is_watched = any(family["warm"].get("after") for family in families.values())
         options = {"conf": conf, "has_database": bool(self.database), "has_ca": bool(self.ca_path)}
         options["timeout"] = self["cache_warm_timeout"]
         credentials = [
-            self._describe_job(
+            self._describe_job_config_file(
                 f"{conf}.json", "cache-warm.json", "0600", self._build_warming_job() if families else None
             ),
             managed_file(
@@ -202,11 +202,13 @@ class Services(Cache):
         }
 
     def _describe_metrics(self):
-        """Return (files, units)."""
+        """Return (file specifications, systemd units) for the service that exports cache metrics."""
         unit, conf = f"cistern-cache-metrics-{self.name}", f"/etc/cistern/cache-metrics-{self.name}.json"
         wanted, every = self.is_monitored, self["cache_metrics_interval"]
         files = [
-            self._describe_job(conf, "cache-metrics.json", "0644", self._build_metrics_job() if wanted else None),
+            self._describe_job_config_file(
+                conf, "cache-metrics.json", "0644", self._build_metrics_job() if wanted else None
+            ),
             self._describe_unit(
                 f"{unit}.service", "cistern-cache-metrics.service", wanted, conf=conf, directory=METRICS_DIRECTORY
             ),
@@ -231,7 +233,7 @@ class Services(Cache):
     def _metrics_path(self):
         return f"{METRICS_DIRECTORY}/cistern-cache-{self.name}.prom"
 
-    def _describe_job(self, path, template, mode, job):
+    def _describe_job_config_file(self, path, template, mode, job):
         return managed_file(path, mode, template=f"etc/cistern/{template}.j2", vars={"job": job}, absent=not job)
 
     def _describe_unit(self, name, template, is_wanted, **own):
@@ -245,7 +247,7 @@ class Services(Cache):
         return managed_file(f"{UNIT_DIRECTORY}/{name}", template=template, vars=own, absent=not is_wanted)
 
     def describe_observation(self):
-        """Return the options of cistern.core.observe, or {} on a host without a Redis instance."""
+        """Return the observe module's options for inspecting the cache services, or {} without a Redis instance."""
         if self.host not in self.get_result("__cache_check").get("instances", {}):
             return {}
         # The Citus role may create the CA later in the same run, so a missing CA is only a difference here.
@@ -254,7 +256,7 @@ class Services(Cache):
 
 
 class Operations(Cache):
-    """What the operator requests from cache_warm.yml and cache_invalidate.yml, and the outcome."""
+    """The requests and results of the cache_warm.yml and cache_invalidate.yml playbooks."""
 
     @functools.cached_property
     def _request(self):
@@ -262,7 +264,11 @@ class Operations(Cache):
         return deployments.resolve_warm_request(self.check["policies"], deployment, names)
 
     def describe_warm_request(self):
-        """Return {errors, deployment, families, files, locks, applies}. `applies` is true in that deployment."""
+        """Return the validated cache warming request: the deployment, key families, data files and locks.
+
+        The result is {errors, deployment, families, files, locks, applies}. `applies` is true on that deployment's
+        hosts.
+        """
         deployment = self._request["deployment"]
         return {
             **self._request,
@@ -272,7 +278,7 @@ class Operations(Cache):
         }
 
     def describe_warm_connection(self):
-        """Return the arguments of cache_warm that depend on the host."""
+        """Return the Redis and database connection arguments of the cache_warm module for this host."""
         secrets = {"password": self["cache_warm_password"], "ca": self.read_ca()}
         return {
             "name": self.name,
@@ -285,14 +291,14 @@ class Operations(Cache):
         return list_lock_candidates(self.check["members"], "redis", [target])
 
     def find_warming_problem(self):
-        """Return an error message if some slots had no primary, or ""."""
+        """Return an error message if keys were not warmed because no primary responded for their slots, or ""."""
         results = [result for result in self.collect_results("__cache_warmed").values() if "skipped" not in result]
         # A failed result has no slots, and its own error has been reported.
         slots = [result.get("slots", [f"0-{redis_slots.COUNT - 1}"]) for result in results]
         return _describe_missing_primary(slots, "warmed")
 
     def find_invalidation_problem(self):
-        """Return an error message if stale keys may remain, or ""."""
+        """Return an error message if stale keys may remain after a cache invalidation, or ""."""
         results = self.collect_results("__cache_invalidated").values()
         primaries = [result for result in results if result.get("role") == "primary"]
         problem = _describe_missing_primary([result["slots"] for result in primaries], "deleted")
@@ -302,12 +308,15 @@ class Operations(Cache):
 
 
 def find_data_files(families):
-    """Return {family: path on the controller} for the families that are warmed from a file."""
+    """Return {name: data file path on the controller} for the cache key families that are warmed from a file."""
     return {name: each["warm"]["file"] for name, each in select_warmed(families).items() if "file" in each["warm"]}
 
 
 def _describe_missing_primary(slots, action):
-    """`slots` contains a list of slot ranges for each instance that responded."""
+    """Return an error message if no primary responded for some slots, or "".
+
+    `slots` contains a list of slot ranges for each instance that responded.
+    """
     missing = shards.format_uncovered_slots(slots)
     if not missing:
         return ""

@@ -32,12 +32,15 @@ METRICS_DIR = "/var/lib/prometheus/node-exporter"
 
 
 def format_stanza(host):
-    """Return a node's name in the repository: its inventory name, in the characters that pgBackRest accepts."""
+    """Return a node's pgBackRest stanza name: its inventory name, with unsupported characters replaced."""
     return re.sub(r"[^A-Za-z0-9._-]", "-", host)
 
 
 class BackupModel(ClusterModel):
-    """Without citus_backup, and on a node that is leaving, the files and units are marked absent."""
+    """The desired state of a Citus node's pgBackRest configuration, backup services and timers.
+
+    Without citus_backup, and on a node that is leaving, the files and units are marked absent.
+    """
 
     @cached_property
     def settings(self):
@@ -45,7 +48,10 @@ class BackupModel(ClusterModel):
 
     @property
     def stanzas(self):
-        """[{host, address, port, stanza}] for the present nodes, with the coordinator first."""
+        """The endpoint and pgBackRest stanza of each present node, with the coordinator first.
+
+        Each entry is {host, address, port, stanza}.
+        """
         return [{**select_endpoint(node), "stanza": format_stanza(node["host"])} for node in self.present_nodes]
 
     @property
@@ -54,7 +60,7 @@ class BackupModel(ClusterModel):
 
     @property
     def paths(self):
-        """The `node` argument of backup.render_config()."""
+        """This node's stanza, port and paths for the pgBackRest configuration; see backup.render_config()."""
         return {
             "stanza": format_stanza(self.host),
             "data_dir": self["citus_data_dir"],
@@ -71,7 +77,7 @@ class BackupModel(ClusterModel):
         return command if self.is_backed_up else ""
 
     def list_archive_files(self):
-        """Return the files that must exist before the server archives WAL."""
+        """Return the file specifications that WAL archiving needs: pgBackRest configuration and SSH files."""
         config = key = known_hosts = ""
         if self.is_backed_up:
             config = HEADER + backup.render_config(self.settings, self.paths)
@@ -85,7 +91,7 @@ class BackupModel(ClusterModel):
         ]
 
     def build_units(self):
-        """Return the arguments of systemd_units."""
+        """Return the systemd_units arguments that install or remove the backup services and timers."""
         is_absent, files, checks = not self.is_backed_up, self._list_service_files(), []
         # This unit comes first, so that no timer starts if the stanza cannot be created.
         units = [{"name": f"{self.backup_unit}-stanza.service", "files": [self.config_path], "absent": is_absent}]
@@ -125,7 +131,10 @@ class BackupModel(ClusterModel):
         return f"{METRICS_DIR}/{self.backup_unit}.prom"
 
     def _list_timers(self):
-        """Return (operation, description, calendar). The calendar is empty if this node does not run the operation."""
+        """Return (operation, description, OnCalendar schedule) for each backup timer.
+
+        The schedule is empty if this node does not run the operation.
+        """
         return [
             ("full", "Take a full backup", self.settings["full"]),
             ("differential", "Take a differential backup", self.settings["differential"]),
@@ -167,7 +176,7 @@ class BackupModel(ClusterModel):
         ]
 
     def _build_job(self):
-        """Return the configuration of the backup programs. It is world-readable."""
+        """Return the settings that the backup services read from a world-readable JSON file."""
         return {
             "host": self.host,
             "deployment": self["citus_database"],

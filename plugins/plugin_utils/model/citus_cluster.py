@@ -24,7 +24,10 @@ def find_failed_hosts(hosts, variables):
 
 
 class ClusterModel(Model):
-    """A node is {host, address, port, state, coordinates}. The play may also contain hosts that are not nodes."""
+    """The validated Citus cluster, and the current host's role in it.
+
+    A node is {host, address, port, state, coordinates}. The play may also contain hosts that are not nodes.
+    """
 
     @cached_property
     def check(self):
@@ -45,7 +48,7 @@ class ClusterModel(Model):
 
     @property
     def play_hosts(self):
-        """The nodes that --limit includes, in the order for rolling changes: workers first, the coordinator last."""
+        """The node host names within --limit, in the order for rolling changes: workers first, the coordinator last."""
         coordinator, *workers = (node["host"] for node in self.nodes)
         return [host for host in (*workers, coordinator) if host in self["ansible_play_hosts_all"]]
 
@@ -80,7 +83,7 @@ class ClusterModel(Model):
 
     @property
     def backup_unit(self):
-        """The prefix of the backup services and timers."""
+        """The name prefix of the backup systemd services and timers."""
         return f"cistern-citus-backup-{self['citus_cluster']}"
 
     @property
@@ -89,7 +92,7 @@ class ClusterModel(Model):
 
     @property
     def common_names(self):
-        """The common names that identify a node to its peers."""
+        """The certificate common names that identify a node to the other nodes."""
         return [COMMON_NAME, *self.check["names"]]
 
     @property
@@ -102,7 +105,9 @@ class ClusterModel(Model):
         return self.get_result(OBSERVED, host).get("node") or {}
 
     def list_application_roles(self):
-        """Return each node's {name, next, whole} for the application's database role, with the coordinator's first.
+        """Return the state of the application's database role on each node, with the coordinator's first.
+
+        Each state is {name, next, whole}.
 
         The application has two roles and alternates between them at each password rotation. New nodes are omitted.
         """
@@ -110,7 +115,7 @@ class ClusterModel(Model):
         return [role for role in roles if role]
 
     def needs_run(self):
-        """Whether this host continues after the observation. All nodes continue if one of them needs changes."""
+        """Whether the role must continue on this host after inspection. True on all nodes if any node needs changes."""
         hosts = self.play_hosts
         if self.host not in hosts or find_failed_hosts(hosts, self.variables):
             return False
@@ -118,7 +123,7 @@ class ClusterModel(Model):
         return is_due or bool(self.require_result("__citus_validated")["lost"])
 
     def describe_node(self):
-        """Return the values for task arguments and conditions that need no observation."""
+        """Return this node's inventory-derived values for tasks: role in the cluster, unit names and endpoints."""
         return {
             "is_present": self.is_present,
             "is_coordinator": self.is_coordinator,
@@ -133,7 +138,10 @@ class ClusterModel(Model):
         }
 
     def list_locks(self):
-        """Return [{name, host}] for deployment_lock. The result is the same on every host of the play."""
+        """Return the hosts that can store the cluster's lock, as [{name, host}] for deployment_lock.
+
+        The result is the same on every host of the play.
+        """
         return list_lock_candidates(
             {"cluster": {"instances": [node["host"] for node in self.nodes]}}, "citus", ["cluster"]
         )
@@ -149,7 +157,10 @@ class ClusterModel(Model):
         }
 
     def build_topology_args(self):
-        """Return the arguments of citus_node. It tests the connections between nodes if a node was reconfigured."""
+        """Return the citus_node module arguments that add and remove workers to match the inventory.
+
+        The module also tests the connections between nodes if a node was reconfigured.
+        """
         reports = {format_endpoint(node): self.get_report(node["host"]) for node in self.nodes}
         return {
             **self.build_cluster_args(),

@@ -33,17 +33,20 @@ class RestoreModel(ClusterModel):
 
     @cached_property
     def observations(self):
-        """{host: result of the observe phase}. Every node is queried, because a repository may be local to each."""
+        """Each node's result of the restore's observe phase, as {host: result}.
+
+        Every node is queried, because a repository may be local to each.
+        """
         return {host: self.get_result(RESTORE_OBSERVED, host) for host in self.present_hosts}
 
     @property
     def journals(self):
-        """{host: progress of a restore that has begun}."""
+        """Each node's recorded progress of a restore that has begun, as {host: journal}."""
         return {host: result["journal"] for host, result in self.observations.items()}
 
     @property
     def repository(self):
-        """The `found` argument of restore.plan()."""
+        """The restore points, backups and disk space that the nodes reported, as `found` for restore.plan()."""
         results = self.observations.values()
         return {
             "points": self.observations[self.coordinator["host"]]["points"],
@@ -88,7 +91,9 @@ class RestoreModel(ClusterModel):
         }
 
     def describe_status(self):
-        """Return {points} without citus_restore_to, and otherwise {errors, has_previous_data, problems}.
+        """Return the restore's errors and progress, or the available restore points if citus_restore_to is unset.
+
+        The result is {errors, has_previous_data, problems} or {points}.
 
         `errors` prevent the restore. `problems` occurred in its phases, on any node, and cause a rollback.
         """
@@ -114,12 +119,18 @@ class RestoreModel(ClusterModel):
         return restore.plan(target, self.repository, nodes, self.journals, source, database, self.confirmations)
 
     def _find_application_role(self):
-        """Return the role in use before the restore, from the servers or from the journal of an interrupted run."""
+        """Return the database role that the application used before the restore.
+
+        It comes from the servers, or from the journal of an interrupted run.
+        """
         results = [self.get_result("__citus_role_before", host) for host in self.present_hosts]
         return next((result["role"] for result in (*results, *self.journals.values()) if result.get("role")), "")
 
     def _render_source(self, paths):
-        """An unset file stays empty: the module censors these values, and would censor every newline of its result."""
+        """Return the pgBackRest configuration, SSH key and known hosts for restoring from another environment.
+
+        An unset file stays empty: the module censors these values, and would censor every newline of its result.
+        """
         key, known_hosts = self.source.get("ssh_key"), self.source.get("known_hosts")
         return {
             "conf": backup.render_config({**self.source, "keep": {}}, {**paths, **SOURCE_PATHS}),
@@ -157,7 +168,7 @@ class RotationModel(ClusterModel):
         return ""
 
     def plan(self):
-        """Return the role that receives the new password, and the conditions for revoking the old one.
+        """Return the database role that receives the new password, and the conditions for revoking the old password.
 
         With `ends_early`, the grace period ends once no client uses the old password. That requires that every
         application was restarted and that the operator did not set citus_rotate_grace_seconds.

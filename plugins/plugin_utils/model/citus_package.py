@@ -12,14 +12,17 @@ CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"
 
 
 def attach_key(source):
-    """Return a repository with `key_url`, or with `key_content` if its key is a file on the controller."""
+    """Return an APT repository with its signing key added: `key_url`, or `key_content` for a controller file."""
     if re.match("https?://", source["key"]):
         return {**source, "key_url": source["key"]}
     return {**source, "key_content": certificates.read_text_file(source["key"])}
 
 
 def find_upgrades(offered, installed):
-    """Return {package: {has, gets}} for the packages whose version changes. `offered` contains "name=version"."""
+    """Return the packages whose version would change, as {package: {has: installed, gets: candidate version}}.
+
+    `offered` contains "name=version" strings.
+    """
     upgrades = {}
     for candidate in offered:
         name, _sign, version = candidate.partition("=")
@@ -61,7 +64,7 @@ class PackageModel(ClusterModel):
 
     @property
     def apt(self):
-        """{packages, held, hold} for pending_changes.has_package_drift()."""
+        """The packages to install and to hold, as {packages, held, hold} for pending_changes.has_package_drift()."""
         packages = [*self.server_packages, "python3-psycopg2", "python3-cryptography"]
         if self.is_backed_up:
             packages += ["pgbackrest", "acl", "python3-prometheus-client"] if self.is_monitored else ["pgbackrest"]
@@ -94,7 +97,7 @@ class PackageModel(ClusterModel):
         ]
 
     def build_query(self):
-        """Return the arguments of apt_candidates."""
+        """Return the apt_candidates module arguments that look up the available PostgreSQL and Citus versions."""
         postgresql, citus = self.server_packages
         return {
             "sources": [attach_key(source) for source in self.list_sources()],
@@ -105,7 +108,10 @@ class PackageModel(ClusterModel):
         }
 
     def plan(self):
-        """Return the package changes. `files`, `install` and `upgrades` are complete once apt_candidates has run."""
+        """Return the packages to install, upgrade and hold, and the APT files to write.
+
+        `files`, `install` and `upgrades` are complete once apt_candidates has run.
+        """
         installed, offered, apt = self.report["facts"]["packages"], self.get_result("__citus_offered"), self.apt
         missing = [name for name in apt["packages"] if name not in installed]
         candidates = offered.get("install", [])

@@ -35,7 +35,7 @@ def format_hba_rule(rule, roles):
 
 
 def _deduplicate(names):
-    """Return the first spelling of each name, ignoring case."""
+    """Return the names without case-insensitive duplicates, keeping the first of each."""
     spellings: dict = {}
     for name in names:
         spellings.setdefault(str(name).lower(), name)
@@ -54,18 +54,21 @@ class ServerModel(ClusterModel):
 
     @property
     def mapped_roles(self):
-        """The database roles that a node may use on its peers."""
+        """The database roles that a node may log in as on other nodes with its certificate (pg_ident.conf)."""
         rules = sorted(self["citus_hba"] or [], key=lambda rule: "method" in rule)
         users = [rule["user"] for rule in rules if rule.get("method") != "reject"]
         return _deduplicate(name for name in ("postgres", *self.check["roles"], *users) if name != "all")
 
     @property
     def start_file(self):
-        """start.conf, which exists wherever the database cluster does."""
+        """The file specification of Debian's start.conf, which exists wherever the database cluster does."""
         return self._describe_config_file("start.conf", "0644", is_present=self.is_present)
 
     def describe_hba_file(self, is_restoring=False):
-        """Return pg_hba.conf. A node that is leaving keeps its access until it is removed from the inventory."""
+        """Return the file specification of pg_hba.conf.
+
+        A node that is being removed keeps its access until it is deleted from the inventory.
+        """
         return self._describe_config_file(
             "pg_hba.conf",
             "0640",
@@ -105,7 +108,7 @@ class ServerModel(ClusterModel):
 
     @cached_property
     def tls(self):
-        """The `tls` option of citus_server."""
+        """The node's certificate paths, names and trusted CAs, as the `tls` option of the citus_server module."""
         directory = self["citus_ca_dir"]
         authority = certificates.read_signing_ca(directory, self["citus_ca_certificate"])
         external = external_certificates.read_certificate(directory, self.host)
@@ -148,7 +151,10 @@ class ServerModel(ClusterModel):
         }
 
     def build_observation(self):
-        """Return a request for the observe action, or {} if the host is not a node or citus_check did not run."""
+        """Return the observe action's options for inspecting this node.
+
+        Return {} if the host is not a node or citus_check did not run.
+        """
         if all(node["host"] != self.host for node in self.get_result(CHECK).get("nodes", [])):
             return {}
         start_file = self.start_file["path"]
@@ -183,7 +189,10 @@ class ServerModel(ClusterModel):
         return request
 
     def plan_changes(self):
-        """Return which steps this node needs, and their arguments. `restarts` lists hosts and is equal on all nodes."""
+        """Return which provisioning steps this node needs, and their arguments.
+
+        `restarts` lists hosts and is equal on all nodes.
+        """
         report, is_present, roles = self.report, self.is_present, self.list_application_roles()
         pending = [host for host in self.play_hosts if self.get_result("__citus_configured", host).get("pending")]
         return {
@@ -201,7 +210,7 @@ class ServerModel(ClusterModel):
         }
 
     def plan_certificates(self):
-        """Return the conditions of certificates.yml and the variables of the certificates role."""
+        """Return which certificate steps this node needs, and the variables for the certificates role."""
         tls, applies = self.tls, not self["ansible_check_mode"]
         any_needs = applies and any(map(self._needs_certificate, self.play_hosts))
         needs = applies and self.is_present and self._needs_certificate(self.host)

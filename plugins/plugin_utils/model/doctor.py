@@ -1,4 +1,4 @@
-"""What the doctor expects on each host of the play."""
+"""The expected state of each host of the play, for the doctor's diagnostic checks."""
 
 import functools
 
@@ -11,12 +11,12 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.app_env import 
 class Doctor(Client):
     @functools.cached_property
     def topology(self):
-        """{deployments, sentinels, cluster}, from redis_check and citus_check."""
+        """The Redis deployments, the Sentinels and the Citus cluster, from redis_check and citus_check."""
         sentinels = self.get_check("redis", "__redis_check").get("sentinels", {})
         return {"deployments": self.deployments, "sentinels": sentinels, "cluster": self.cluster}
 
     def describe_host(self, host):
-        """Return the expected state of any host, for the findings. It contains no passwords."""
+        """Return a host's expected services and their settings, without passwords, for the diagnostic checks."""
         machine = {"machine": " ".join(map(str, self.inventory.machine(host)))}
         try:
             parts = expected.build_probe_options(self.inventory[host], self.topology)

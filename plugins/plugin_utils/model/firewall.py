@@ -22,7 +22,7 @@ class Firewall(Model):
         self.ports = self.machines.get(self.host, {}).get("protected_ports", [])
 
     def state(self):
-        """Return the values for the conditions of tasks. Reads no variables of other hosts."""
+        """Return the flags that decide which firewall tasks run on this host. Reads no variables of other hosts."""
         programs = opt_in.find_programs(self.inventory, self.host, OBSERVATIONS)
         is_undecided = any(self.variables.get_opt_in(name) is None for name in opt_in.FEATURES)
         has_work = bool(self.ports) or programs is None or UNIT_FILE in programs
@@ -34,11 +34,11 @@ class Firewall(Model):
         }
 
     def refusal(self):
-        """Return the error message for installed features whose opt-in variable is not set, or ""."""
+        """Return an error message if the firewall or the exporters are installed but their opt-in is unset, or ""."""
         return "\n".join(opt_in.find_refusals(self.inventory, [self.host], OBSERVATIONS))
 
     def election(self):
-        """Return {ticket, is_winner}, to select one host per machine among the hosts that run the role.
+        """Elect one inventory host per machine to apply the firewall rules, and return {ticket, is_winner}.
 
         Each such host stores its ticket in the fact __firewall_ticket. The check's `is_owner` cannot decide this,
         because that host may be in the play without including the role.
@@ -48,7 +48,10 @@ class Firewall(Model):
         return {"ticket": ticket, "is_winner": next(holders, None) == self.host}
 
     def units(self):
-        """Return the options of systemd_units. It changes nothing while nftables is missing (`waits`)."""
+        """Return the systemd_units options that install or remove the firewall service and its rules.
+
+        The module changes nothing while nftables is missing (`waits`).
+        """
         unit = {
             "name": "cistern-firewall.service",
             # Never restart the unit: all ports would be open between its stop and its start.
@@ -72,7 +75,7 @@ class Firewall(Model):
 
 
 def _build_observation(variables):
-    """Return a request for cistern.core.observe. It is empty if the firewall was not validated."""
+    """Return the observe action's options for inspecting the firewall, or {} if the firewall was not validated."""
     machine = Model(variables).get_result("__firewall_check").get("machines", {}).get(variables.name)
     if machine and not machine["protected_ports"]:
         return {"due": {"firewall_left": {}}}
@@ -82,7 +85,10 @@ def _build_observation(variables):
 
 
 def _is_enabled(variables):
-    """Whether any server sets cistern_firewall, to true or false. This may resolve all of them, so use run_once."""
+    """Whether any server sets cistern_firewall, to true or false.
+
+    This may evaluate the variables of all servers, so use run_once.
+    """
     inventory = variables.inventory
     return any(inventory[name].get_opt_in("cistern_firewall") is not None for name in inventory.servers)
 

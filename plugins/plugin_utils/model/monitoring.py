@@ -43,7 +43,7 @@ def _format_drop_in_path(unit):
 
 
 def _describe_template(path, values=None, **options):
-    """The role's templates/ and files/ mirror the host's file system."""
+    """Return the specification of a file rendered from the role's template at the same path under templates/."""
     return managed_file(path, template=f"{path[1:]}.j2", vars=values or {}, **options)
 
 
@@ -51,7 +51,7 @@ def _describe_static_file(path, mode="0644"):
     return managed_file(path, mode, source=path[1:])
 
 
-def _describe_copies(sources, directory):
+def _describe_copied_files(sources, directory):
     return [managed_file(f"{directory}/{Path(path).name}", source=path) for path in sorted(map(str, sources))]
 
 
@@ -60,7 +60,10 @@ def _bracket_ipv6(address):
 
 
 def _describe_removal(units, *paths):
-    """Remove `paths` in order. The last one marks the units as installed by the role, even after an interruption."""
+    """Return the systemd_units options that remove these units, and then `paths` in order.
+
+    The last path marks the units as installed by the role, even after an interruption.
+    """
     return {"units": [{"name": name, "absent": True} for name in units], "sweep": list(paths), "where": paths[-1]}
 
 
@@ -87,7 +90,10 @@ REMOVALS = [
 
 
 class Monitoring(Model):
-    """One inventory host, the owner, acts for its machine. Each component method returns (files, units)."""
+    """The desired state of the exporters, Prometheus and Alertmanager on one machine.
+
+    One inventory host, the owner, acts for its machine. Each component method returns (files, units).
+    """
 
     def __init__(self, variables):
         super().__init__(variables)
@@ -97,11 +103,14 @@ class Monitoring(Model):
         self.has_redis, self.has_postgresql = bool(self.machine.get("redis")), bool(self.machine.get("postgresql"))
 
     def state(self):
-        """Return the values for the conditions of tasks."""
+        """Return {is_owner}: whether this inventory host configures monitoring for its machine."""
         return {"is_owner": self.machine.get("is_owner", False)}
 
     def prerequisites(self):
-        """Return the options that make systemd_units wait for missing packages and refuse conflicts."""
+        """Return the systemd_units options that list the required packages, and the ports and units that must be free.
+
+        With them, the module waits for missing packages and refuses conflicts.
+        """
         packages = {
             "prometheus-node-exporter": True,
             "python3-prometheus-client": self.has_redis or self.has_postgresql,
@@ -116,7 +125,7 @@ class Monitoring(Model):
         return {"packages": [name for name, wanted in packages.items() if wanted], "waits": True, "claims": claims}
 
     def units(self):
-        """Return the options of systemd_units."""
+        """Return the systemd_units options that install this machine's exporters, Prometheus and Alertmanager."""
         has_server, has_prometheus = self.has_redis or self.has_postgresql, self.machine["watches"]
         components = (
             (self._node_exporter, True),
@@ -136,7 +145,7 @@ class Monitoring(Model):
         }
 
     def conflicts(self):
-        """Return one error message for the conflicts on all machines of the play, or ""."""
+        """Return one error message that lists the resource conflicts on all machines of the play, or ""."""
         results = self.collect_results("__monitoring_configured").values()
         errors = [text for result in results for text in result.get("refused", [])]
         summary = (
@@ -146,12 +155,12 @@ class Monitoring(Model):
         return "\n".join([summary, *(f"- {text}" for text in errors)]) if errors else ""
 
     def removals(self):
-        """Return options of systemd_units for each component that monitoring_remove removes through this host."""
+        """Return the systemd_units options that uninstall each component, if monitoring_remove selects this host."""
         target = self["monitoring_remove"]
         return REMOVALS if target == self.host or (target == "all" and self.machine.get("is_owner")) else []
 
-    def _exporter(self, unit, kind, other_files=(), other_addresses=()):
-        """Return an exporter's drop-in and unit. Changes to the drop-in and to `other_files` restart it."""
+    def _describe_exporter(self, unit, kind, other_files=(), other_addresses=()):
+        """Return an exporter's systemd drop-in and unit. Changes to the drop-in or `other_files` cause a restart."""
         allowed = ["localhost", self.machine["address"], *self.check["prometheus_addresses"], *other_addresses]
         drop_in = _describe_template(
             _format_drop_in_path(unit), {"machine": self.machine, "allowed": " ".join(dict.fromkeys(allowed))}
@@ -160,7 +169,7 @@ class Monitoring(Model):
         return drop_in, {"name": unit, "files": [*other_files, drop_in["path"]], "ready": ready}
 
     def _node_exporter(self):
-        drop_in, unit = self._exporter(NODE_EXPORTER, "node")
+        drop_in, unit = self._describe_exporter(NODE_EXPORTER, "node")
         return [drop_in], [unit]
 
     def _certificate_metrics(self):
@@ -179,7 +188,7 @@ class Monitoring(Model):
         return files, [{"name": "cistern-certificates.timer", "files": [f"{CERTIFICATES}.timer", ADVISORIES]}]
 
     def _redis_exporter(self):
-        drop_in, unit = self._exporter(REDIS_EXPORTER, "redis", [REDIS_WRAPPER], self.machine["redis_hosts"])
+        drop_in, unit = self._describe_exporter(REDIS_EXPORTER, "redis", [REDIS_WRAPPER], self.machine["redis_hosts"])
         # The exporter reads its credentials only at startup.
         unit["files"] += [REDIS_PASSWORD, "/etc/ssl/cistern-redis/*/ca.crt", "/etc/ssl/cistern-redis/*/client.crt"]
         known, is_bus_open = self.check["advisories"], self.host in self.check["open_buses"]
@@ -188,7 +197,7 @@ class Monitoring(Model):
         return [_describe_static_file(REDIS_WRAPPER, "0755"), drop_in, advisories], [unit]
 
     def _postgres_exporter(self):
-        drop_in, unit = self._exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])
+        drop_in, unit = self._describe_exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])
         return [managed_file("/etc/cistern", "0755"), _describe_static_file(CITUS_QUERIES), drop_in], [unit]
 
     def _prometheus(self):
@@ -212,9 +221,9 @@ class Monitoring(Model):
                 managed_file(f"{TARGETS}/{job}.json", content=json.dumps(targets[job], indent=2) + "\n")
                 for job in sorted(targets)
             ),
-            *_describe_copies(shipped.glob("rules/*.yml"), RULES),
-            *_describe_copies(self["monitoring_rules"], f"{RULES}/own"),
-            *_describe_copies(shipped.glob("dashboards/*.json"), DASHBOARDS),
+            *_describe_copied_files(shipped.glob("rules/*.yml"), RULES),
+            *_describe_copied_files(self["monitoring_rules"], f"{RULES}/own"),
+            *_describe_copied_files(shipped.glob("dashboards/*.json"), DASHBOARDS),
         ]
         # Prometheus rereads target files without a reload.
         rules = [file["path"] for file in files if file["path"].startswith(f"{RULES}/")]
@@ -234,7 +243,7 @@ class Monitoring(Model):
 
 
 def _build_observation(variables):
-    """Return a request for cistern.core.observe. It is empty if monitoring was not validated."""
+    """Return the observe action's options for inspecting the exporters, or {} if monitoring was not validated."""
     if not Model(variables).get_result("__monitoring_check").get("machines"):
         return {}
     model = Monitoring(variables)

@@ -1,4 +1,7 @@
-"""The parts that playbooks read before validation. Do not import other models: each worker would compile them."""
+"""Inventory checks that playbooks run before validation.
+
+Do not import other models here: each worker would compile them.
+"""
 
 from ansible.errors import AnsibleError
 
@@ -6,7 +9,7 @@ GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "app", "monitoring")
 
 
 def run_preflight(variables):
-    """Return the hosts whose variables use facts that have not been gathered.
+    """Check that the playbook's groups have hosts, and return the hosts whose variables need facts to be gathered.
 
     Raises:
         AnsibleError: The groups in __cistern_groups are all empty, or cistern_groups hides hosts from the playbook.

@@ -14,7 +14,7 @@ DEFAULT_GRACE_SECONDS = 300
 
 
 def describe_observation(variables):
-    """Return the options of cistern.core.observe for the instance, its backups and the Sentinel of a host."""
+    """Return the observe action's options for inspecting a host's Redis instance, backup jobs and Sentinel."""
     instance, sentinel = Backup(variables), Sentinel(variables)
     if instance.host not in instance.groups["redis"] and instance.host not in instance.groups["redis_sentinel"]:
         raise AnsibleError(
@@ -39,7 +39,7 @@ def describe_observation(variables):
 
 
 def describe_firewall_observation(variables):
-    """Return the firewall's options of cistern.core.observe, unless site.yml has already applied its rules."""
+    """Return the observe action's options for inspecting the firewall, or {} if site.yml has applied the rules."""
     is_validated = "machines" in RedisHost(variables).get_result("__firewall_check")
     return firewall.SPECS["observation"](variables) if is_validated and "__cistern_in_site" not in variables else {}
 
@@ -51,14 +51,20 @@ def describe_sentinel_observation(variables):
 
 
 def list_locks(variables):
-    """Return [{name, host}] for __redis_lock_targets (deployments or hosts), or else for the hosts with changes."""
+    """Return the deployment locks that this run must take, as [{name, host}].
+
+    They cover __redis_lock_targets (deployments or hosts), or else the hosts with changes.
+    """
     host = RedisHost(variables)
     targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.due["active"]
     return list_lock_candidates(host.check["members"], "redis", targets)
 
 
 def describe_switchover(variables):
-    """Return the host that runs redis_failover, and its passwords. The action rejects an invalid request."""
+    """Return the host on which to run the redis_failover module, and the Redis and Sentinel passwords.
+
+    The action rejects an invalid request.
+    """
     host = RedisHost(variables)
     deployment = host.deployments.get(variables.get("redis_failover", ""), {})
     members, candidate = [node["host"] for node in deployment.get("nodes", [])], variables.get("redis_failover_to")
@@ -68,7 +74,10 @@ def describe_switchover(variables):
 
 
 def describe_removal(variables):
-    """Return the conditions and module options of tasks/remove.yml. `deployments` lacks the members that leave."""
+    """Return the task conditions and module options for removing this host's instance, backup jobs and Sentinel.
+
+    tasks/remove.yml reads them. `deployments` lacks the members that are being removed.
+    """
     instance, sentinel = Backup(variables), Sentinel(variables)
     leaving, deployment = instance.check["leaving"], instance.deployments.get(instance.deployment_name)
     affected = {node["deployment"] for node in leaving["instances"].values()}

@@ -40,7 +40,7 @@ class Backup(RedisInstance):
 
     @property
     def job_unit(self):
-        """The prefix of the names of the units."""
+        """The name prefix of this instance's backup systemd units."""
         return f"cistern-redis-backup-{self.name}"
 
     @property
@@ -53,7 +53,7 @@ class Backup(RedisInstance):
 
     @property
     def nodes(self):
-        """The instances that share one series of backups."""
+        """The instances that share a backup history with this one: the whole deployment, unless it is standalone."""
         return self.deployment["nodes"] if self.mode.linked else [self.node]
 
     @property
@@ -64,7 +64,7 @@ class Backup(RedisInstance):
 
     @property
     def job(self):
-        """The configuration of the jobs, without secrets."""
+        """The configuration of this instance's backup jobs, without secrets."""
         is_one_series = self.mode.linked or len(self.deployment["nodes"]) == 1
         aof = {
             "folder": f"{self['redis_data_dir']}/{self.settings.get('appenddirname') or 'appendonlydir'}",
@@ -100,7 +100,7 @@ class Backup(RedisInstance):
         }
 
     def describe_units(self, is_removed=False):
-        """Return the options of systemd_units. They remove the jobs of an instance that has no backups."""
+        """Return the systemd_units options that install the backup jobs, or remove them if backups are disabled."""
         options, absent = self.options, is_removed or not self.is_backed_up
         conf, units = f"/etc/cistern/redis-backup-{self.name}", f"/etc/systemd/system/{self.job_unit}"
         values = {} if absent else self.template_vars
@@ -172,7 +172,7 @@ class Backup(RedisInstance):
         }
 
     def describe_backup(self):
-        """Return the conditions of tasks/backup.yml and the options of redis_backup."""
+        """Return whether the backup tasks must run, and the unit name and state directory for redis_backup."""
         # Without an observation, the module has to look for jobs of a previous configuration.
         programs = self.observed.get("facts", {}).get("programs", [f"{self.job_unit}@"])
         has_jobs = self.is_backed_up or any(f"{self.job_unit}@" in path for path in programs)
@@ -245,14 +245,14 @@ class Backup(RedisInstance):
 
     @property
     def restore_source(self):
-        """The repository of another deployment, or None for this deployment's own."""
+        """The repository settings for restoring another deployment's backup, or None to use the usual repository."""
         options, name = self.variables.get("redis_restore_backup"), self.variables.get("redis_restore_source")
         if not options and name and name != self.deployment_name:
             options = self.inventory[self.check["members"][name]["instances"][0]]["redis_backup"]
         return describe_source(options) if options else None
 
     def describe_restore(self):
-        """Return the options of redis_restore and the conditions of tasks/restore.yml."""
+        """Return the redis_restore module's options for this host, and the conditions of the restore tasks."""
         if self.mode.linked:
             deployment = {**self.deployment, "me": self.node["endpoint"]}
         else:
@@ -303,7 +303,9 @@ class Backup(RedisInstance):
 
 
 def select_families(names, declared):
-    """Return {only, without, errors} for a comma-separated list of key families, in which "-name" excludes one.
+    """Convert a comma-separated list of cache key families to key filters for a partial restore.
+
+    Return {only, without, errors}. In the list, "-name" excludes a family.
 
     `only` and `without` are regular expressions that match keys. `declared` is cache_families.
     """
@@ -322,7 +324,7 @@ def select_families(names, declared):
 
 
 def describe_source(options):
-    """Return the `source` option of redis_restore for the redis_backup of another deployment."""
+    """Convert another deployment's redis_backup settings to the `source` option of the redis_restore module."""
     key = options.get("ssh_key", "").strip()
     return {
         "repository": options["repository"],

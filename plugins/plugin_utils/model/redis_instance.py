@@ -41,7 +41,7 @@ def sha256(text):
 
 
 class RedisHost(Model):
-    """What the instance and the Sentinel of a host have in common."""
+    """The state that a host's Redis instance and Sentinel share: validation results, packages and certificates."""
 
     @functools.cached_property
     def check(self):
@@ -50,7 +50,10 @@ class RedisHost(Model):
 
     @functools.cached_property
     def plan(self):
-        """The result of redis_check after the hosts were observed, or {}. An earlier play's result does not count."""
+        """The result of the second redis_check, which runs after the hosts are inspected, or {} if it has not run.
+
+        An earlier play's result does not count.
+        """
         result = self.get_result("__redis_plan")
         return result if result.get("id") == self.check.get("id") else {}
 
@@ -60,7 +63,10 @@ class RedisHost(Model):
 
     @property
     def deployments(self):
-        """{name: deployment}. A TLS transition advances by one level, which depends on the observed state."""
+        """All Redis deployments by name, with the TLS level that this run applies.
+
+        A TLS transition advances by one level, which depends on the observed state.
+        """
         return self.plan.get("deployments", self.check["deployments"])
 
     @property
@@ -77,7 +83,10 @@ class RedisHost(Model):
 
     @property
     def machine(self):
-        """{is_owner, is_first, unnamed, tcp_backlog}; see inventory.describe_machines()."""
+        """The settings that this host shares with the other hosts of its machine; see inventory.describe_machines().
+
+        The keys are is_owner, is_first, unnamed and tcp_backlog.
+        """
         return self.check["machines"][self.host]
 
     @property
@@ -100,7 +109,7 @@ class RedisHost(Model):
         return self.inventory[sentinels[0]["host"] if sentinels else self.host]["redis_sentinel_password"]
 
     def list_pending(self, register):
-        """Return the hosts whose result of this name has changes that require a restart."""
+        """Return the hosts that need a restart according to their registered result `register`."""
         return [host for host, result in self.collect_results(register).items() if result.get("pending")]
 
     @property
@@ -132,13 +141,19 @@ class RedisHost(Model):
         }
 
     def describe_certificate(self, authority, deployment, server, bind, reason, clients, rotate):
-        """Return the `certificate` option of the modules. `reason` is why the run issues a new one, or ""."""
+        """Return a server's certificate paths, names and CAs, as the `certificate` option of the modules.
+
+        `reason` is why the run issues a new certificate, or "".
+        """
         signed = self.get_result("__certificates_signed").get("certificate", "") if reason else ""
         names = self.list_certificate_names(bind)
         return certificates.describe_server_certificate(authority, deployment, server, names, rotate, signed, clients)
 
     def describe_issuing(self, report, deployments, authority, server, issues_client=True):
-        """Return the input of tasks/certificates.yml. `report` is the observation of the instance or the Sentinel."""
+        """Return which certificates must be issued, and the options for issuing them in tasks/certificates.yml.
+
+        `report` is the observed state of the instance or the Sentinel.
+        """
         reason, client_reason = report.get("certificate", ""), report.get("client_certificate", "")
         client_reason = client_reason if issues_client else ""
         days = self["redis_certificate_days"]
@@ -158,7 +173,7 @@ class RedisHost(Model):
 
     @property
     def repository(self):
-        """{uri, suite, components, key}, or {} for the distribution's packages."""
+        """The APT repository for Redis as {uri, suite, components, key}, or {} for the distribution's packages."""
         sources = {"redis.io": VENDOR_REPOSITORY, "repository": self["redis_apt_repository"]}
         return sources.get(self["redis_package_source"], {})
 
@@ -169,7 +184,7 @@ class RedisHost(Model):
 
     @property
     def apt_files(self):
-        """The version pin, the source and a local signing key."""
+        """The file specifications of the APT version pin, the APT source, and a locally stored signing key."""
         source = {**self.repository, "key_path": APT_KEY}
         files = [
             managed_file(
@@ -193,7 +208,7 @@ class RedisHost(Model):
 
     @property
     def upgrade_files(self):
-        """The files that prevent unattended upgrades and restarts."""
+        """The file specifications that exclude Redis from unattended upgrades and from restarts by needrestart."""
         absent = self.is_enabled("redis_unattended_upgrades")
         return [
             managed_file(f"/{path}", template=f"{path}.j2", absent=absent)
@@ -201,14 +216,14 @@ class RedisHost(Model):
         ]
 
     def describe_requirements(self, names):
-        """Return the second argument of packages.needs_package_changes()."""
+        """Return the required packages, version and hold state, for packages.needs_package_changes()."""
         return {
             "packages": names,
             "apt": {"version": self["redis_version"], "hold": self.is_enabled("redis_package_hold")},
         }
 
     def describe_installation(self, names, facts):
-        """Return the input of tasks/packages*.yml for these packages, given the machine's facts."""
+        """Return the packages to install or hold and the APT files to write, for tasks/packages*.yml."""
         installed, hold = facts["packages"], self.is_enabled("redis_package_hold")
         missing = packages.list_packages_to_install(names, installed, self["redis_version"])
         wrongly_held = packages.find_hold_mismatches(installed, hold)
@@ -293,7 +308,7 @@ class RedisInstance(RedisHost):
 
     @functools.cached_property
     def validated(self):
-        """This host as redis_check has validated it."""
+        """This host's Redis variables as an Instance, the form in which redis_check validates them."""
         return instance.read(self.inventory, self.host)
 
     @functools.cached_property
@@ -303,7 +318,7 @@ class RedisInstance(RedisHost):
 
     @property
     def baseline(self):
-        """The settings that an included file or a custom template may override: those that no variable sets."""
+        """The default directives that no variable sets, which an included file or a custom template may override."""
         configured = {name for layer in self.validated.layers().values() for name in layer}
         return {name: value for name, value in self.validated.directives().items() if name not in configured}
 
@@ -353,7 +368,7 @@ class RedisInstance(RedisHost):
 
     @property
     def restart_seconds(self):
-        """How long systemd waits after a crash: twice the failure detection time, so that a failover completes."""
+        """The systemd restart delay after a crash: twice the failure detection time, so that a failover completes."""
         if self.mode.has_sentinels:
             milliseconds = schema.merge_monitor_settings(self["redis_sentinel_config"])["down-after-milliseconds"]
         else:
@@ -368,7 +383,7 @@ class RedisInstance(RedisHost):
 
     @functools.cached_property
     def certificate(self):
-        """The `certificate` option of the modules, or {} without TLS."""
+        """This instance's certificate paths, names and CAs (the modules' `certificate` option), or {} without TLS."""
         if not self.has_tls:
             return {}
         return self.describe_certificate(
@@ -405,7 +420,7 @@ class RedisInstance(RedisHost):
 
     @property
     def backup_cluster_password(self):
-        """The password with which a backup queries the other nodes of a cluster. It does not follow redis_password."""
+        """The password that backup jobs use on the other cluster nodes. It is independent of redis_password."""
         return sha256(f"cistern-backup {self.deployment_name} {(self['redis_backup'] or {}).get('password', '')}")
 
     @property
@@ -414,7 +429,7 @@ class RedisInstance(RedisHost):
 
     @property
     def users(self):
-        """The ACL users of local services, those in redis_users, and those that replace `default`."""
+        """All ACL users of this instance: local service users, redis_users, and internal users if `default` is off."""
         is_cluster, families = self.mode.has_slots, self["cache_families"]
         rules = {}
         if self.is_monitored:
@@ -462,7 +477,7 @@ class RedisInstance(RedisHost):
         path = self["redis_log_file"]
         return path != "" and not re.match(r"/var/log/redis/redis-server[^/]*\.log$", path)
 
-    def _drop_in(self, name, **options):
+    def _describe_drop_in(self, name, **options):
         path = f"/etc/systemd/system/{self.unit}.d/{name}"
         return managed_file(path, template=f"{DROP_IN_TEMPLATES}/{name}.j2", **options)
 
@@ -476,18 +491,20 @@ class RedisInstance(RedisHost):
         )
 
     def list_service_files(self, max_clients=None, restart_seconds=None):
-        """Return the files that belong to this instance alone. Removal needs only their paths.
+        """Return the file specifications of this instance's systemd drop-ins, pre-start data check and log rotation.
+
+        No other instance shares these files. Removal needs only their paths.
 
         A change to a `unit` file requires a restart. A `manager` file takes effect at the next start or failure.
         """
         return [
-            self._drop_in("cistern.conf", unit=True, vars={"max_clients": max_clients}),
-            self._drop_in("cistern-restart.conf", manager=True, vars={"seconds": restart_seconds}),
-            self._drop_in("cistern-sandbox.conf", manager=True),
+            self._describe_drop_in("cistern.conf", unit=True, vars={"max_clients": max_clients}),
+            self._describe_drop_in("cistern-restart.conf", manager=True, vars={"seconds": restart_seconds}),
+            self._describe_drop_in("cistern-sandbox.conf", manager=True),
             # In a container, systemd may be unable to lower the score, and the unit would not start.
-            self._drop_in("cistern-oom.conf", unit=True, unless_container=True),
+            self._describe_drop_in("cistern-oom.conf", unit=True, unless_container=True),
             self.start_guard_file,
-            self._drop_in("cistern-start-guard.conf", manager=True, absent=not self.mode.linked),
+            self._describe_drop_in("cistern-start-guard.conf", manager=True, absent=not self.mode.linked),
             managed_file(
                 f"/etc/logrotate.d/{self.name}-cistern",
                 template="etc/logrotate.d/redis.j2",
@@ -529,7 +546,10 @@ class RedisInstance(RedisHost):
         return {**self.describe_installation(self.package_names, self.observed["facts"]), "is_needed": is_needed}
 
     def describe_instance(self):
-        """Return the `instance` option of redis_config and observe, with unrendered files."""
+        """Return this instance's desired state, as the `instance` option of the redis_config and observe actions.
+
+        Its files are not rendered yet.
+        """
         conf = {"template": "etc/redis/redis.conf.j2", "vars": {"settings": self.settings}}
         return {
             "host": self.host,
@@ -553,7 +573,7 @@ class RedisInstance(RedisHost):
         }
 
     def describe_server(self):
-        """Return what a module needs to connect to this instance and to its deployment."""
+        """Return the port, passwords and topology that modules need to connect to this instance and its deployment."""
         return {
             "conf": self.conf_path,
             "port": self.port,
@@ -569,7 +589,7 @@ class RedisInstance(RedisHost):
 
     @property
     def is_leader(self):
-        """Whether this host runs the tasks that one member runs for the whole deployment."""
+        """Whether this is the deployment's first active host, which runs the once-per-deployment tasks."""
         hosts = [node["host"] for node in self.deployment["nodes"] if node["host"] in self["ansible_play_hosts"]]
         return hosts[:1] == [self.host]
 
@@ -579,7 +599,10 @@ class RedisInstance(RedisHost):
         return self.deployment_name in self.select_deployments(self.failed_hosts)
 
     def describe_rollout(self):
-        """Return the conditions of tasks/converge.yml and tasks/settle.yml."""
+        """Return the flags that decide whether this run reconfigures, restarts and verifies this instance.
+
+        tasks/converge.yml and tasks/settle.yml read them.
+        """
         is_active, moved = not self.is_halted, self.due["moved_primaries"]
         # Another instance on the machine may have changed the packages since this one was observed.
         missing = packages.list_packages_to_install(
@@ -603,7 +626,10 @@ class RedisInstance(RedisHost):
         }
 
     def describe_restart(self):
-        """Return {batches, batch, balances_cluster}. `batch` is this host's position in the rolling restart, or -1."""
+        """Return the batches of the rolling restart (replicas first), and this host's batch number.
+
+        The result is {batches, batch, balances_cluster}. `batch` is -1 if this host does not restart.
+        """
         if self.variables.get("__redis_forces_restart"):
             nodes = self.deployments[self["redis_restart"]]["nodes"]
             hosts = [node["host"] for node in nodes if node["host"] in self["ansible_play_hosts_all"]]
@@ -621,7 +647,7 @@ class RedisInstance(RedisHost):
         }
 
     def _is_primary(self, host):
-        """A host whose role is unknown counts as a primary, so it restarts last."""
+        """Whether a host's instance is a primary. An unknown role counts as primary, so that the host restarts last."""
         results = (
             self.get_result("__redis_configured", host),
             self.get_result("__redis_observed", host).get("instance"),

@@ -37,7 +37,10 @@ class Sentinel(RedisHost):
 
     @property
     def report(self):
-        """The latest observation of this host. The role observes a Sentinel again after its instances have changed."""
+        """The latest result of the observe module for this host.
+
+        The role inspects a Sentinel again after the monitored instances have changed.
+        """
         result = self.get_result("__redis_sentinel_observed")
         return result if "sentinel" in result else self.observed
 
@@ -49,12 +52,15 @@ class Sentinel(RedisHost):
 
     @property
     def tls_deployments(self):
-        """A Sentinel receives its certificate one step of the transition before it uses TLS."""
+        """The monitored deployments that have TLS enabled at any level.
+
+        A Sentinel receives its certificate one step of the transition before it uses TLS.
+        """
         return [deployment for deployment in self.monitored if deployment["tls"] != tls.OFF]
 
     @property
     def client_authentication(self):
-        """The value of tls-auth-clients: that of the deployments if they agree."""
+        """The Sentinel's tls-auth-clients: the value that all monitored TLS deployments share, or else "optional"."""
         values = {deployment["clients"] for deployment in self.tls_deployments}
         return values.pop() if len(values) == 1 else "optional"
 
@@ -110,7 +116,7 @@ class Sentinel(RedisHost):
 
     @property
     def global_options(self):
-        """The `sentinel` directives that do not belong to a monitor."""
+        """The global `sentinel` directives of sentinel.conf, such as announce-ip and resolve-hostnames."""
         announced = next(each for each in self.monitored[0]["sentinels"] if each["host"] == self.host)
         peers = [each["address"] for one in self.monitored for each in [*one["nodes"], *one["sentinels"]]]
         uses_names = "no" if all(map(is_ip_address, [self["redis_address"], *peers])) else "yes"
@@ -123,7 +129,10 @@ class Sentinel(RedisHost):
         }
 
     def _describe_monitor(self, deployment):
-        """A Sentinel-only host lacks the variables of the deployment, so they come from its first instance."""
+        """Return the Sentinel monitor configuration for one deployment: name, quorum, members, passwords and settings.
+
+        A Sentinel-only host lacks the variables of the deployment, so they come from its first instance.
+        """
         variables = self.inventory[deployment["nodes"][0]["host"]]
         settings = schema.merge_monitor_settings(variables["redis_sentinel_config"])
         password, has_default_user = variables["redis_password"], boolean(variables["redis_default_user"], strict=False)
@@ -139,7 +148,7 @@ class Sentinel(RedisHost):
         }
 
     def _list_retired_monitors(self):
-        """Return {name, endpoint} for each endpoint of the inventory that this Sentinel must not monitor."""
+        """Return {name: monitor name, endpoint} for each instance whose deployment this Sentinel must not monitor."""
         nodes = [{**node, "monitor": each["monitor"]} for each in self.deployments.values() for node in each["nodes"]]
         wanted = {deployment["monitor"] for deployment in self.monitored}
         return [
@@ -159,7 +168,7 @@ class Sentinel(RedisHost):
 
     @property
     def service_files(self):
-        """The files that are removed with the Sentinel."""
+        """The file specifications of the Sentinel's systemd drop-ins and other files that are removed with it."""
         drop_ins = f"etc/systemd/system/{SENTINEL_UNIT}.d"
         sandbox = f"{DROP_IN_TEMPLATES}/cistern-sandbox.conf.j2"
         logrotate = {"template": "etc/logrotate.d/redis-sentinel.j2", "absent": not self.has_custom_log}
@@ -193,7 +202,10 @@ class Sentinel(RedisHost):
         return self.describe_installation(self.package_names, self.report["facts"])
 
     def describe_sentinel(self):
-        """Return the `sentinel` option of redis_sentinel and observe, with unrendered files."""
+        """Return this Sentinel's desired state, as the `sentinel` option of the redis_sentinel and observe actions.
+
+        Its files are not rendered yet.
+        """
         values = {"settings": self.settings, "options": self.global_options}
         has_exporter = self.is_monitored and self.is_enabled("monitoring_scrape_sentinels")
         return {
@@ -210,7 +222,10 @@ class Sentinel(RedisHost):
         }
 
     def describe_rollout(self):
-        """Return the conditions of tasks/sentinel*.yml."""
+        """Return the flags and host order for reconfiguring, restarting and verifying the Sentinels.
+
+        tasks/sentinel*.yml read them.
+        """
         missing = packages.list_packages_to_install(
             self.package_names, self.report["facts"]["packages"], self["redis_version"]
         )

@@ -1,4 +1,4 @@
-"""The parts that site.yml reads."""
+"""The values that site.yml reads: what to inspect on each host, and which hosts each role must change."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.affected_hosts import select_affected_hosts
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache, citus, firewall, monitoring, redis
@@ -21,7 +21,7 @@ def list_hosts(groups):
 
 
 def list_observations(variables):
-    """Return the `requests` option of cistern.core.observe."""
+    """Return each role's options for inspecting this host, as the `requests` option of the observe action."""
     hosts = list_hosts(variables["groups"])
     return [
         model.SPECS["observation"](variables)

@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import certific
 
 
 def describe(inventory, problems):
-    """Return the lines for the deployments that this run has inspected. `problems` are the health messages."""
+    """Return the end-of-run summary lines for each inspected deployment. `problems` are the health messages."""
     current = inventory.source.current
     check = current.get("__redis_check", {})
     plan = current.get("__redis_plan", {})

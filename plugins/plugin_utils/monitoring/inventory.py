@@ -22,7 +22,10 @@ EXPORTERS = ("node", "redis", "postgresql")
 
 
 def check(hosts, options, thresholds):
-    """Return the errors, each with the affected hosts. `thresholds` contains the default thresholds."""
+    """Validate the monitoring variables, and return the errors, each with the affected hosts.
+
+    `thresholds` contains the default thresholds.
+    """
     found: dict = {}
     for host in hosts:
         for text in (
@@ -124,7 +127,10 @@ def _is_address(text):
 
 
 def _validate_receivers(host, options):
-    """Yield the errors in the receivers and route. Only names are shown, because receivers can contain secrets."""
+    """Yield the errors in the Alertmanager receivers and route.
+
+    Only names are shown, because receivers can contain secrets.
+    """
     receivers = host.get("monitoring_receivers", options)
     if not isinstance(receivers, list):
         return

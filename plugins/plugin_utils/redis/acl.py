@@ -107,7 +107,7 @@ def validate_renames(lines: list[list[str]], series: Series) -> str | None:
 
 
 def validate_user_lines(lines: list[list[str]], series: Series, channels: bool, modules: bool) -> str | None:
-    """Return the first error in the user lines, or None.
+    """Return the first error in the `user` (ACL) lines of redis.conf, or None.
 
     `channels` is true if new users may access all channels. `modules` is true if modules may be loaded.
     """
@@ -126,7 +126,7 @@ def validate_user_lines(lines: list[list[str]], series: Series, channels: bool, 
 
 
 class _RuleValidator:
-    """The state that the server keeps while it reads the rules of one user or of one selector."""
+    """Validates the ACL rules of one user or selector in order, tracking the same state as the server's parser."""
 
     def __init__(self, series: Series, channels: bool, modules: bool):
         self.series, self.modules, self.open_channels = series, modules, channels
@@ -138,7 +138,7 @@ class _RuleValidator:
         self.passwords.clear()
 
     def find_error(self, rules: list[str]) -> str | None:
-        """Return the error for the first rule that the server would reject, or None. It contains no password."""
+        """Return the error for the first ACL rule that the server would reject, or None. Errors omit passwords."""
         merged: list[str] = []
         for rule in rules:
             if self.series >= (7, 0) and merged and merged[-1].startswith("(") and not merged[-1].endswith(")"):

@@ -21,7 +21,7 @@ PEER = "peer"
 
 @functools.cache
 def load():
-    """Return {date, advisories} from data/advisories.yml."""
+    """Return the list of known Redis vulnerabilities and its date, as {date, advisories}."""
     return role_files.load(DATA)
 
 
@@ -42,7 +42,9 @@ def list_exposed_bus_hosts(deployments):
 
 
 def find_vulnerabilities(host, buses=()):
-    """Yield (is_error, message, hosts): an error if enabling TLS exposes a vulnerability, or else a warning.
+    """Yield (is_error, message, hosts) if a host's Redis package has known vulnerabilities.
+
+    It is an error if enabling TLS would expose a vulnerability, and otherwise a warning.
 
     If Redis is not installed, the TLS check uses the apt candidate. `host` is an Instance, possibly with only a
     Sentinel. `buses` is the result of list_exposed_bus_hosts().
@@ -69,7 +71,7 @@ def find_vulnerabilities(host, buses=()):
 
 
 def needs_post_install_check(host):
-    """Whether a server will start with TLS, and its package cannot be checked until it is installed."""
+    """Whether the TLS vulnerability check must wait until the Redis package is installed."""
     facts = host.facts
     if facts is None or host.tls() == "off" or get_installed_package(facts)[1]:
         return False
@@ -91,7 +93,7 @@ def get_installed_package(facts):
 
 
 def _select_package(facts):
-    """Return (installed version or else apt candidate, format string that describes it)."""
+    """Return the installed Redis version, or else the APT candidate's, and a format string for use in messages."""
     name, version = get_installed_package(facts)
     if version:
         return version, f"the installed {name} {{}}"

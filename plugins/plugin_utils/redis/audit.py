@@ -16,7 +16,9 @@ CHANNEL_COMMANDS = {"publish", "spublish", "subscribe", "ssubscribe", "psubscrib
 
 
 def combine_audits(deployments, audited):
-    """Return {deployment: {instances, silent, users, differ, refused, calls, loses, shared, latency, proposed}}.
+    """Merge the ACL audits of each deployment's instances: users, denied requests, commands and suggested rules.
+
+    Return {deployment: {instances, silent, users, differ, refused, calls, loses, shared, latency, proposed}}.
 
     `audited` is {host: result of redis_audit}. `silent` lists the hosts without a result, and `differ` the users that
     differ between instances. `shared` is {command: sender} for the commands in `calls` and `loses` that clients other
@@ -57,7 +59,10 @@ def combine_audits(deployments, audited):
 
 
 def _is_expected_certificate_failure(refusal, servers):
-    """Whether this is a failed certificate login by a server or local service, which then sends a password."""
+    """Whether an ACL LOG entry is a harmless failed certificate login by a server or a local service.
+
+    These clients then send a password.
+    """
     user = refusal["user"]
     return refusal["reason"] == "tls-cert" and (user in servers or user.startswith("programs of "))
 
@@ -78,7 +83,7 @@ def _merge_denials(results):
 
 
 def _find_shared_commands(calls, mode):
-    """Return {command: sender} for the commands that clients other than applications also send."""
+    """Return {command: sender} for the commands in `calls` that Redis, Sentinel or Cistern also send."""
     others = {**redis_commands.list_required(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
     # The only SCRIPT subcommand that Sentinel sends is KILL.
     parents = {name: name if name in ("script|load", "script|exists") else name.partition("|")[0] for name in calls}
@@ -94,7 +99,9 @@ def _sum_counts(parts):
 
 
 def update_last_seen(found, before, today):
-    """Add `seen`, {user: date last seen connected}, and `since`, the date of the first audit, to each deployment.
+    """Record in each deployment's audit the date on which each ACL user was last seen connected.
+
+    Adds `seen`, {user: date}, and `since`, the date of the first audit.
 
     Redis keeps no login history, so the dates carry over from `before`, the previous audit's document.
     """
@@ -113,7 +120,8 @@ def format_report(found):
         text += [f"{name} ({format_count(each['instances'], 'instance')}{silent})", "", *_format_users(each)]
         text += _format_section("Denied requests", [_format_denial(one) for one in each["refused"]])
         text += _format_section(
-            "Commands in use that the cache permissions (cache: true) would deny", [*_format_lost_commands(each)]
+            "Commands in use that the cache permissions (cache: true) would deny",
+            [*_format_commands_to_be_denied(each)],
         )
         text += _format_section(
             "Latency spikes",
@@ -149,8 +157,11 @@ def _format_denial(one):
     return f"{one['count']} x {one['what']} by {one['user']} from {one['from'] or 'localhost'} ({one['reason']})"
 
 
-def _format_lost_commands(each):
-    """Yield the commands that would be denied, starting with those that only applications send."""
+def _format_commands_to_be_denied(each):
+    """Yield a line for each command in use that the cache ACL rules (`cache: true`) would deny.
+
+    Commands that only applications send come first.
+    """
     for name, count in sorted(each["loses"].items(), key=lambda loss: loss[0] in each["shared"]):
         also = f"; also sent by {each['shared'][name]}" if name in each["shared"] else ""
         yield f"{name.upper()}: {format_count(count, 'call')}{also}"
@@ -162,7 +173,10 @@ def _format_section(title, entries):
 
 
 def _suggest_default_replacement(each, mode):
-    """Return {"default": rules for the commands in use} if clients connect as default. Keys are placeholders."""
+    """Suggest ACL rules for a new user to replace `default`, covering the commands in use.
+
+    Return {"default": rules} with placeholders for the keys, or {} if no client connects as default.
+    """
     user = next((user for user in each["users"] if user["name"] == redis_users.DEFAULT and user["connected"]), None)
     if not user or not each["calls"]:
         return {}
@@ -185,7 +199,10 @@ def _suggest_rules_for_denials(each):
 
 
 def _generalize_name(name):
-    """Return a glob pattern with "*" for the numbered parts of a name and "?" for characters invalid in a rule."""
+    """Convert a key or channel name to an ACL glob pattern, such as user:* for user:42.
+
+    Characters that are invalid in a rule become "?".
+    """
     safe = re.sub(r"[\s*?\[\]\\\"']", "?", name)
     found = re.sub(r"(?<=:)[^:]*\d[^:]*|\d+", "*", safe)
     # A purely numeric name would become a pattern that matches everything.
@@ -193,7 +210,10 @@ def _generalize_name(name):
 
 
 def _format_suggestions(each):
-    """Return the suggested rules in inventory syntax. The operator decides whether a denial was intended."""
+    """Return the report lines that suggest ACL rules, in inventory syntax.
+
+    The operator decides whether a denial was intended.
+    """
     rules, text = dict(each["proposed"]), []
     by_default = rules.pop(redis_users.DEFAULT, "")
     if rules:

@@ -128,7 +128,10 @@ def _validate_retention(declared):
 
 
 def check_repositories(instances):
-    """Yield (is_error, message, hosts) about repositories that are inconsistent, shared or local."""
+    """Yield (is_error, message, hosts) for backup repositories that are misconfigured or risky.
+
+    These differ between a deployment's hosts, are shared between deployments, or are local directories.
+    """
     declared: dict = {}
     spread_clusters = set()
     for name, members in group_by_deployment(instances).items():

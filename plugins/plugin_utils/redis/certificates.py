@@ -13,7 +13,7 @@ HEADER = "# Written by Cistern (redis_tls, redis_tls_port): the TLS endpoints of
 
 
 def describe_server_certificate(authority, deployment, server, names, rotate=False, signed="", clients="no"):
-    """Return a server's certificate options for module_utils/host/certificate.py.
+    """Return a server's certificate paths, names and trusted CAs, as options for module_utils/host/certificate.py.
 
     `authority` is a result of read_authority(), plus the `host` whose certificate may be in issued/. `signed` is a
     newly signed PEM certificate. `clients` is the value of tls-auth-clients.
@@ -116,7 +116,7 @@ def find_client_certificate(host, declared):
 
 
 def list_trust_files(deployment, authority, at_start=False):
-    """Return the world-readable files on each machine of a deployment: its trusted CAs and its TLS endpoints.
+    """Return the file specifications of a deployment's CA bundle and TLS endpoint list, both world-readable.
 
     `at_start` is true if the service reads the CAs only at startup, so that a change requires a restart.
     """
@@ -130,7 +130,9 @@ def list_trust_files(deployment, authority, at_start=False):
 
 
 def check_presence(declared, authorities, observed):
-    """Return (errors, warnings) about CAs that are lost, or that the run would create.
+    """Check that the controller has each TLS deployment's CA, and return (errors, warnings).
+
+    A lost CA is an error. A CA that the run would create is a warning.
 
     `authorities` is {instance: Instance.locate_authority()}. `observed` is {host: its report}, for reachable hosts.
     """

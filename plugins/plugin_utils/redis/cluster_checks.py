@@ -21,7 +21,10 @@ MIN_FAILURE_TIMEOUT_MS = 1000
 
 
 def validate_cluster(deployment, members, options):
-    """Yield (is_error, message) about a cluster. `members` are its Instances."""
+    """Validate a Redis Cluster's size, placement and settings, and yield (is_error, message).
+
+    `members` are the cluster's Instances.
+    """
     nodes, replicas = deployment["nodes"], deployment["replicas"]
     where = format_label(members[0], "redis_cluster_replicas")
     if replicas < 0:
@@ -82,7 +85,7 @@ def _format_replica_count(count):
 
 
 def _validate_instances(deployment, members, options):
-    """Yield (is_error, message) about individual instances."""
+    """Yield (is_error, message) for each node whose address, bus port or settings are invalid in a cluster."""
     for each, node in zip(members, deployment["nodes"]):
         settings, replaced = each.directives(), each.values.get("redis_cluster_replaces")
         if normalize_host_name(node["address"]) != "localhost" and normalize_ip(node["address"]) is None:
@@ -161,7 +164,7 @@ def _validate_placement(nodes, wanted, replicas):
 
 
 def find_misplaced_variables(instances):
-    """Yield (is_error, message, hosts) for redis_cluster_replaces outside a cluster."""
+    """Yield (is_error, message, hosts) for each host that sets redis_cluster_replaces but is not in a cluster."""
     for each in instances:
         if each.values.get("redis_cluster_replaces") and not modes.get_mode(each.mode()).has_slots:
             yield (

@@ -16,7 +16,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 
 
 def describe_cluster(members, nodes, options):
-    """Return a cluster's additional deployment keys, {nodes, replicas, rebalance, leaving, gone}, or else {}."""
+    """Return the Redis Cluster fields of a deployment's description, or {} if the deployment is not a cluster.
+
+    The fields are nodes, replicas, rebalance, leaving and gone.
+    """
     first = members[0]
     if not modes.get_mode(first.get("redis_mode", options)).has_slots:
         return {}
@@ -109,7 +112,7 @@ def compare_clusters(deployments, observed):
 
 
 def check_partial_removal(deployments, playing):
-    """Return an error for each cluster that loses nodes while none of its remaining nodes is in the run."""
+    """Return an error for each cluster from which nodes are removed while --limit excludes all remaining nodes."""
     return [
         f"[CLUSTER_REMOVAL_PARTIAL] deployment {name}: none of its remaining hosts is in this run, "
         "but they must forget the removed nodes. Run without --limit"

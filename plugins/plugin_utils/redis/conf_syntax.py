@@ -61,7 +61,7 @@ def format_scalar(value: object) -> str:
 
 
 def _parse_arguments(item: object) -> list[str]:
-    """Return one line's arguments. A string is split as the server does, and a list is used unchanged."""
+    """Return the arguments of one redis.conf line. A string is split as Redis would split it; a list is not split."""
     if isinstance(item, (list, tuple)):
         return [format_scalar(part) for part in item]
     text = format_scalar(item)
@@ -69,7 +69,10 @@ def _parse_arguments(item: object) -> list[str]:
 
 
 def split_into_lines(value: object, spec: dict) -> list[list[str]]:
-    """Return the arguments of each line that a value produces. Raises ValueError if its structure is invalid."""
+    """Convert a directive's inventory value to redis.conf lines, each a list of arguments.
+
+    Raises ValueError if the structure of the value is invalid.
+    """
     kind, many, listed = spec["type"], spec.get("many"), isinstance(value, (list, tuple))
     items: list = list(value) if isinstance(value, (list, tuple)) else [value]
     if kind not in MULTI_ARGUMENT_TYPES:

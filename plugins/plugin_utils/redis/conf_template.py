@@ -25,7 +25,7 @@ RESERVED = {
 
 
 def build(action, name: str, template_vars: dict, baseline) -> tuple[str, list[str]]:
-    """Return the text of redis.conf from a custom template, and coded messages if it must not be used."""
+    """Render and validate a custom redis.conf template, and return (text, error messages)."""
     try:
         text = render(action, name, template_vars)
     except AnsibleError as error:
@@ -35,7 +35,7 @@ def build(action, name: str, template_vars: dict, baseline) -> tuple[str, list[s
 
 
 def render(action, name: str, template_vars: dict) -> str:
-    """Return the text of a template, which is found as by the template module. Raises AnsibleError.
+    """Render a custom template, located as Ansible's template module would locate it. Raises AnsibleError.
 
     The role's own templates come last, so that a copy of the default template may keep its name.
     """
@@ -49,7 +49,7 @@ def render(action, name: str, template_vars: dict) -> str:
 
 
 def find_errors(text: str, settings: dict, baseline) -> list[str]:
-    """Return a coded message for each directive that a rendered template does not write as `settings` specifies.
+    """Return an error for each directive in a rendered redis.conf that is missing or conflicts with `settings`.
 
     The template may change or omit the directives named in `baseline`, and add any that are not RESERVED.
     """

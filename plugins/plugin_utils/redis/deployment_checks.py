@@ -28,7 +28,7 @@ SENTINEL_SETTINGS = ("down-after-milliseconds", "failover-timeout", "parallel-sy
 
 
 def validate_deployments(instances, sentinel_hosts, deployments, options):
-    """Yield (is_error, message, hosts) for all deployments."""
+    """Validate each deployment as a whole, and yield (is_error, message, hosts) for each problem."""
     by_name = {each.name: each for each in [*instances, *sentinel_hosts]}
     for name, members in group_by_deployment(instances).items():
         deployment, hosts = deployments[name], [each.name for each in members]
@@ -142,7 +142,7 @@ def _find_risks(deployment, members):
 
 
 def _validate_sentinels(deployment, members, by_name):
-    """Yield (is_error, message) about the Sentinels of a deployment."""
+    """Yield (is_error, message) for problems with a deployment's Sentinels: quorum, placement, passwords, settings."""
     hosts = [by_name[each["host"]] for each in deployment["sentinels"]]
     count, quorum = len(hosts), deployment["quorum"]
     where = format_label(members[0], "redis_sentinel_quorum")

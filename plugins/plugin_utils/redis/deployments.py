@@ -14,7 +14,9 @@ LOOPBACK = ("127.0.0.1", "::1")
 
 
 def build_deployments(instances, sentinel_hosts, options):
-    """Return {name: {name, monitor, mode, tls, clients, quorum, initial, initial_primary, nodes, sentinels}}.
+    """Group the instances and Sentinels into deployments, and return each deployment's topology by name.
+
+    A topology is {name, monitor, mode, tls, clients, quorum, initial, initial_primary, nodes, sentinels}.
 
     `tls` is the level (see redis/tls.py) that this run applies, and `clients` is the value of tls-auth-clients.
     `initial` is the endpoint of the host `initial_primary`. redis/clusters.py adds keys for a cluster.
@@ -113,7 +115,10 @@ def _assign_sentinels(instances, sentinel_hosts, members_of, options):
 
 
 def list_members(instances, declared):
-    """Return {deployment: {instances, sentinels}} with host names, including the instances that are being removed."""
+    """Return the host names of each deployment's instances and Sentinels, including instances being removed.
+
+    The result is {deployment: {instances, sentinels}}.
+    """
     return {
         name: {
             "instances": [each.name for each in members],
@@ -139,7 +144,7 @@ def list_sentinels(declared):
 
 
 def split_removed(instances, sentinel_hosts, names, options):
-    """Return (remaining, leaving) after the removal of `names`, which are inventory hosts or deployments.
+    """Split the inventory into (remaining, leaving) servers for the removal of the hosts or deployments in `names`.
 
     `remaining` is {instances, sentinel_hosts, deployments}, and `leaving` is {instances, sentinels}. A replaced host
     (redis_cluster_replaces) is in neither, because it is not stopped. A Sentinel leaves if its machine no longer needs
@@ -179,7 +184,10 @@ def split_removed(instances, sentinel_hosts, names, options):
 
 
 def validate_target(variable, value, declared, hosts=False, modes=None):
-    """Yield an error unless `value` names a deployment in one of `modes` or, with `hosts`, one of its hosts."""
+    """Yield an error unless an operation's target, `value`, names a known deployment.
+
+    `modes` restricts the deployment's mode. With `hosts`, one of the deployment's hosts is also a valid target.
+    """
     known = [name for name, deployment in declared.items() if modes is None or deployment["mode"] in modes]
     known += [node["host"] for name in known for node in declared[name]["nodes"]] if hosts else []
     if value not in known:
@@ -214,7 +222,7 @@ def check_partial_rotation(value, declared, applications, playing):
 
 
 def find_split_by_serial(declared, batch, playing):
-    """Yield an error for each deployment whose members depend on each other and are in different batches of a play."""
+    """Yield an error for each non-standalone deployment whose members `serial` splits into different batches."""
     batch, playing = set(batch), set(playing)
     for name, deployment in select_linked(declared).items():
         members = {each["host"] for each in [*deployment["nodes"], *deployment["sentinels"]]} & playing
@@ -226,7 +234,7 @@ def find_split_by_serial(declared, batch, playing):
 
 
 def group_by_deployment(instances):
-    """Return {name: its instances, in the order of the inventory}."""
+    """Return {deployment name: its instances, in the order of the inventory}."""
     found: dict = {}
     for each in instances:
         if isinstance(each.values.get("redis_deployment"), str):

@@ -104,7 +104,7 @@ def get_entry(name: str, schema: dict, version: str | None) -> dict:
 
 
 def _get_live_flag(line: dict) -> object:
-    """Return the entry's `live` value: a boolean, or {series: boolean} if it depends on the version."""
+    """Return whether CONFIG SET can change a directive: a boolean, or {series: boolean} if it varies by version."""
     live = line["live"]
     return {"6.0": False, live: True} if isinstance(live, str) else live
 
@@ -178,7 +178,7 @@ def _validate_directive(name: str, value: object, spec: dict) -> str | None:
 
 
 def _find_version_problems(config: dict, schema: dict, text: str, vendor: bool, together: bool) -> list[Problem]:
-    """Return all problems for the version string `text`."""
+    """Return the invalid settings in `config` for one server version, `text`."""
     version = Version.of(text)
     found: list[tuple[str, str]] = []
     valid: dict[str, list[list[str]]] = {}
@@ -243,7 +243,7 @@ def find_problems(
 
 
 def to_lines(config: dict, schema: dict) -> list[str]:
-    """Return the lines of redis.conf: includes first, so that the other settings override them, then sorted by name.
+    """Format settings as redis.conf lines, sorted by name after the includes, so that they override included files.
 
     Only save points precede the includes. After an include, Redis 7.0 keeps only the last save line:
     setConfigSaveOption in config.c checks whether a file is being read, and the end of the included file clears that

@@ -12,7 +12,9 @@ SECONDS_AFTER_CHANGE, SECONDS_UNCHANGED = 30, 10
 
 
 def select_hosts_to_change(instances, deployments, observed, clusters=()):
-    """Return {instances, sentinels, reached, clusters}.
+    """Select the instance and Sentinel hosts that need changes, including the hosts related to them.
+
+    Return {instances, sentinels, reached, clusters}.
 
     `instances` and `sentinels` list the hosts that need changes, and `reached` those that responded. `observed` is
     {host: result of the observe module} for this run. `deployments` is as redis_check returns it. `clusters` names the

@@ -56,7 +56,9 @@ def read(inventory, name, facts=None, observed=None):
 
 
 class Instance(typing.NamedTuple):
-    """One inventory host. `values`, `origins` and `broken` are as in hostvars.Inventory.read().
+    """The Redis variables and the observed state of one inventory host.
+
+    `values`, `origins` and `broken` are as in hostvars.Inventory.read().
 
     From the inventory:
     * cached: whether cache key families are enabled
@@ -137,7 +139,7 @@ class Instance(typing.NamedTuple):
         return str(self.values.get("redis_tls") or "off")
 
     def locate_authority(self):
-        """Return (CA directory, redis_ca_certificate or "")."""
+        """Return where this instance's CA is defined, as (CA directory, redis_ca_certificate or "")."""
         return self.authority, self.values.get("redis_ca_certificate") or ""
 
     def get_client_authentication(self):
@@ -184,11 +186,11 @@ class Instance(typing.NamedTuple):
         return self.values.get("redis_sentinel_password", self.values.get("redis_password"))
 
     def layers(self):
-        """Return {variable: settings} for each variable in LAYERS that is set."""
+        """Return {variable: directives} for redis_config, redis_group_config and redis_host_config, if set."""
         return {name: self.values[name] for name in LAYERS if isinstance(self.values.get(name), dict)}
 
     def where(self, name):
-        """Return (label with file and line, whether it is set) for a variable or a directive."""
+        """Return where a variable or directive is defined, as (label with file and line, whether it is set)."""
         if name in self.values:
             return format_label(self, name), True
         for layer in reversed(LAYERS):
@@ -197,7 +199,7 @@ class Instance(typing.NamedTuple):
         return name, False
 
     def directives(self):
-        """Return the effective settings, without the computed ones."""
+        """Return the default directives merged with the inventory's, excluding those that the role computes."""
         merged = {**self.baseline, **self.mode_baseline.get(self.mode(), {}), **self.baseline_overrides}
         for values in self.layers().values():
             merged.update(values)

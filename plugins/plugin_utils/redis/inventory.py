@@ -24,7 +24,9 @@ __all__ = ["Instance", "validate_inventory", "describe_machines"]
 
 
 def validate_inventory(instances, options, schema, sentinel_hosts=(), deployments=None):
-    """Return (errors, warnings). A message that applies to several hosts appears once, and lists them.
+    """Validate the Redis inventory and return (errors, warnings).
+
+    A message that applies to several hosts appears once, and lists them.
 
     `sentinel_hosts` are the hosts of the group redis_sentinel. `deployments` defaults to those that the instances and
     Sentinels form.
@@ -98,7 +100,9 @@ def list_sentinel_only_hosts(instances, sentinel_hosts, declared):
 
 
 def describe_machines(instances, playing):
-    """Return {host: {is_owner, is_first, unnamed, tcp_backlog}}. `playing` contains the hosts of this run.
+    """Return each host's machine-wide settings, and whether that host applies them for its machine.
+
+    The result is {host: {is_owner, is_first, unnamed, tcp_backlog}}. `playing` contains the hosts of this run.
 
     One host of the run acts for its machine (`is_owner`), and one for its deployment on that machine (`is_first`).
     `unnamed` is true if an instance uses the package's default unit, and `tcp_backlog` is the machine's highest. These

@@ -1,11 +1,11 @@
-"""Complete the module options from the model with rendered files and the schema of directives."""
+"""Add rendered files and directive metadata to the arguments of the redis_config and redis_sentinel modules."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
 
 
 def build_instance_args(action, task_vars, args):
-    """Return the options of an instance; its files have `template`.
+    """Render an instance's redis.conf and other templates, and return the complete module arguments.
 
     `conf` has the default template and `vars: {settings}`. `conf_template` is the operator's template, or "".
     `baseline` contains the baseline settings whose directives the inventory does not set.
@@ -29,6 +29,6 @@ def build_instance_args(action, task_vars, args):
 
 
 def build_sentinel_args(action, task_vars, args):
-    """Return the options of a Sentinel."""
+    """Render a Sentinel's sentinel.conf and other templates, and return the complete module arguments."""
     [conf] = render_files(action, task_vars, [{**args["conf"], "secret": True}], "redis")
     return {**args, "conf": conf, "files": render_files(action, task_vars, args["files"], "redis")}

@@ -28,7 +28,10 @@ class ResourceUse(typing.NamedTuple):
 
 
 def find_conflicts(members, sentinels, options):
-    """Yield (error, hosts) for each conflict on one machine. `sentinels` contains the hosts that run a Sentinel."""
+    """Yield (error, hosts) for each path or port that two servers on one machine would both use.
+
+    `sentinels` contains the hosts that run a Sentinel.
+    """
     names = {each.name: each.get("redis_instance", options) for each in members}
     instances = [each for each in members if "redis_deployment" in each.values]
     claims = [claim for each in instances for claim in [*_list_paths(each), *_list_ports(each, options)]]

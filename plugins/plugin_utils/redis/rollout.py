@@ -12,7 +12,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages
 
 
 def find_obstacles(instances, deployments, observed, left_out=()) -> list[str]:
-    """Return the errors that must stop the run. `left_out` contains the hosts that --limit excludes."""
+    """Return an error for each address change or primary restart that this run could start but not finish.
+
+    `left_out` contains the hosts that --limit excludes.
+    """
     errors = [
         with_context(host, text)
         for host, result in observed.items()
@@ -28,7 +31,10 @@ def find_obstacles(instances, deployments, observed, left_out=()) -> list[str]:
 
 
 def find_moved_primaries(deployments, observed) -> dict[str, str]:
-    """Return {deployment: host} of the primaries that must move to a new endpoint before their replicas change."""
+    """Return {deployment: host} for the primaries whose address or port changes in this run.
+
+    These must be reconfigured before their replicas.
+    """
     rollouts = {name: _Rollout(deployment, observed) for name, deployment in deployments.items()}
     return {name: each.primary for name, each in rollouts.items() if each.primary in each.moved}
 
@@ -43,7 +49,7 @@ def _has_moved(member, state) -> bool:
 
 
 class _Rollout:
-    """One deployment, with the states of the instances and Sentinels that could be observed, by host."""
+    """Checks one deployment's pending changes against the observed state of its instances and Sentinels."""
 
     def __init__(self, deployment, observed):
         self.deployment, self.name = deployment, deployment["name"]
@@ -65,7 +71,7 @@ class _Rollout:
         self.primary = max(primaries, key=lambda host: primaries[host], default="")
 
     def check_sentinels(self):
-        """Yield the endpoint changes that running Sentinels cannot follow."""
+        """Yield an error if the Sentinels' primary is not in the inventory, or a running Sentinel changes TLS port."""
         monitoring = [state for state in self.sentinels.values() if self.name in state["monitors"]]
         elected = {state["monitors"][self.name]["primary"] for state in monitoring if state["running"]}
         elected |= {endpoint for state in self.instances.values() for endpoint in state["elected"]}
@@ -90,7 +96,7 @@ class _Rollout:
                 )
 
     def check_moves(self, left_out):
-        """Yield the address changes that would leave other members with the previous address."""
+        """Yield an error for each instance whose address or port change cannot reach all members in this run."""
         for host in self.moved:
             affected = {*self.peers, *(self.nodes if host == self.primary else ())}
             if missing := sorted(affected.intersection(left_out)):
@@ -122,7 +128,7 @@ class _Rollout:
         is_rolling = own.get("redis_restart_policy", "rolling") == "rolling" and "redis_restart" not in own
         if is_forced or (is_pending and is_rolling):
             remedy = "" if is_forced else " To apply the other changes first, run with -e redis_restart_policy=report."
-            for reason in [*self._check_replicas(state, is_forced), *self._check_coordinators()]:
+            for reason in [*self._check_replicas(state, is_forced), *self._check_switchover_sentinels()]:
                 yield with_context(f"restarting the primary {self.primary} requires a switchover", reason + remedy)
 
     def _check_replicas(self, primary, is_forced):
@@ -140,7 +146,7 @@ class _Rollout:
         if all(priority == 0 for priority in priorities):
             yield "[SWITCHOVER_NO_CANDIDATE] every replica has replica-priority 0. Raise it on at least one replica."
 
-    def _check_coordinators(self):
+    def _check_switchover_sentinels(self):
         reasons = {host: self._explain_unusable(host) for host in self.peers}
         if all(reasons.values()):
             details = "; ".join(f"the Sentinel on {host} {reason}" for host, reason in reasons.items())

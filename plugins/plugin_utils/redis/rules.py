@@ -5,7 +5,10 @@ Rows = dict[str, list[list[str]]]
 
 
 def find_conflicts(config: Rows, series: Series) -> list[tuple[str, str]]:
-    """Return (directive, error) for each violated rule. `config` contains only individually valid directives."""
+    """Return (directive, error) for each combination of directives that the server would reject.
+
+    `config` contains only individually valid directives.
+    """
     return [
         *_check_user_sources(config),
         *_check_cluster(config, series),
@@ -82,7 +85,7 @@ def _check_listeners(config: Rows) -> list[tuple[str, str]]:
 
 
 def _check_tls_files(config: Rows) -> list[tuple[str, str]]:
-    """Return an error for each certificate directive that a TLS server needs in order to start."""
+    """Return an error for each certificate, key or CA directive that is missing although TLS is enabled."""
     own = _is_enabled(config, "tls-cluster") or _is_enabled(config, "tls-replication")
     reason = next(
         (name for name in ("tls-cluster", "tls-replication") if _is_enabled(config, name)),
@@ -102,7 +105,10 @@ def _check_tls_files(config: Rows) -> list[tuple[str, str]]:
 
 
 def _check_io_threads(config: Rows, series: Series) -> list[tuple[str, str]]:
-    """Since Redis 8.0, each I/O thread uses three file descriptors, and the server reserves maxclients + 128."""
+    """Return an error if maxclients is too low for the number of io-threads.
+
+    Since Redis 8.0, each I/O thread uses three file descriptors, and the server reserves maxclients + 128.
+    """
     threads, clients = _get_integer(config, "io-threads", 1), _get_integer(config, "maxclients", 10000)
     if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:
         return []

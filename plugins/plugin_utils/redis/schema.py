@@ -12,29 +12,29 @@ DATA = pathlib.Path(__file__).parent / "data/directives.yml"
 
 @functools.cache
 def load():
-    """Return {directive: {type, default, live, since, until, ...}}."""
+    """Return the schema of all redis.conf directives, as {directive: {type, default, live, since, until, ...}}."""
     return role_files.load(DATA)["__redis_directives"]
 
 
 def load_options():
-    """Return the role's variables."""
+    """Return the argument specification of the redis role, {variable: option}."""
     return role_files.load_options("redis")
 
 
 def load_baselines():
-    """Return {baseline, mode_baseline} for Instance: the common settings, and {mode: overrides}."""
+    """Return the role's default redis.conf settings: {baseline: common settings, mode_baseline: {mode: overrides}}."""
     derived = role_files.load_vars("redis")
     return {"baseline": derived["__redis_baseline"], "mode_baseline": derived["__redis_mode_baseline"]}
 
 
 def merge_monitor_settings(settings):
-    """Return the settings of a Sentinel monitor, given redis_sentinel_config."""
+    """Return the default Sentinel monitor settings, overridden by `settings` (redis_sentinel_config)."""
     return {**role_files.load_vars("redis")["__redis_monitor_baseline"], **settings}
 
 
 @functools.cache
 def list_immutable_directives():
-    """Return {series: directives that require a restart in this series}."""
+    """Return {Redis release series: the directives that CONFIG SET cannot change in that series}."""
     schema = load()
     return {
         series: [name for name in schema if not redis_directives.is_live(name, schema, series)] for series in SERIES
@@ -43,7 +43,10 @@ def list_immutable_directives():
 
 @functools.cache
 def get_baseline_min_versions():
-    """Return {directive: first series that supports it} for the baselines. Older servers omit these directives."""
+    """Return {directive: first Redis release series that supports it} for the role's default settings.
+
+    Older servers omit these directives.
+    """
     found = load_baselines()
     names = {*found["baseline"], *(name for each in found["mode_baseline"].values() for name in each)}
     return {name: load()[name]["since"] for name in sorted(names) if "since" in load()[name]}

@@ -1,4 +1,7 @@
-"""Compare the data of stopped members. They cannot be queried over the network, so only the controller sees them."""
+"""Compare the data files of a deployment's stopped instances, to detect data loss before they are started.
+
+Stopped instances cannot be queried over the network, so only the controller sees all of them.
+"""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets
@@ -6,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets impor
 
 
 def find_refusals(deployments, observed) -> list[str]:
-    """Return the reasons not to start the stopped members of replication and Sentinel deployments.
+    """Return an error for each case in which starting a replicated deployment's stopped members could lose data.
 
     `observed` is {host: result of the observe module}; see describe_stopped() in instance/replication_risks.py.
     """

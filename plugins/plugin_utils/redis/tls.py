@@ -39,7 +39,7 @@ CERTIFICATE_LOGIN_MIN_VERSION = (8, 6)
 
 
 def plan_levels(members_of, sentinel_hosts):
-    """Return {deployment: TLS level that this run applies}.
+    """Return {deployment: TLS level to apply in this run}; the levels are off, both, linked and required.
 
     `members_of` is {deployment: instances}, and `sentinel_hosts` is {deployment: hosts whose Sentinels monitor it}. A
     Sentinel uses TLS for all of its deployments or for none, so deployments that share one move together whenever one
@@ -56,7 +56,10 @@ def plan_levels(members_of, sentinel_hosts):
 
 
 def _plan_group_level(names, members_of, sentinel_hosts):
-    """Return the level for deployments that move together. They advance only once the previous step is complete."""
+    """Return this run's TLS level for deployments that must change level together because they share a Sentinel.
+
+    They advance only once the previous step is complete.
+    """
     members = [each for name in names for each in members_of[name]]
     target = max((each.tls() for each in members), key=_get_level_index)
     # A standalone server has no peers, so it skips the level "linked".
@@ -65,15 +68,15 @@ def _plan_group_level(names, members_of, sentinel_hosts):
         for each in members
     ]
     present = {*filter(None, found)}
-    if len(present) == 1 and not _is_step_complete(names, members, sentinel_hosts, has_tls_links(*present)):
+    if len(present) == 1 and not _is_level_change_complete(names, members, sentinel_hosts, has_tls_links(*present)):
         return present.pop()
     reached = get_next_level(target, found)
     # Keep the plain port open while clients are connected to it.
     return LINKED if reached == REQUIRED and any(each.plain for each in members) else reached
 
 
-def _is_step_complete(names, members, sentinel_hosts, by_tls):
-    """Whether all observed replicas are connected, and all observed Sentinels monitor with the expected transport."""
+def _is_level_change_complete(names, members, sentinel_hosts, by_tls):
+    """Whether the last TLS level change is complete: replicas are connected and Sentinels use the right transport."""
     known = [(name, each.sentinel) for name in names for each in sentinel_hosts.get(name, ()) if each.sentinel]
     is_monitored = all(sentinel["tls"] == by_tls and name in sentinel["watches"] for name, sentinel in known)
     return is_monitored and all(each.follows for each in members)
@@ -84,7 +87,7 @@ def _get_level_index(level):
 
 
 def get_next_level(target, found):
-    """Return the next level on the way to `target`.
+    """Return the next TLS level on the way to the level `target`.
 
     `found` has the current level of each server: "" if it does not run yet, and None if it was not observed.
     """
@@ -160,7 +163,7 @@ def plan_client_authentication(members):
 
 
 def has_tls_links(level):
-    """Whether replication, Sentinels and the cluster bus use TLS at a level."""
+    """Whether replication, Sentinels and the cluster bus use TLS at this TLS level (linked or required)."""
     return level in (LINKED, REQUIRED)
 
 
@@ -216,7 +219,7 @@ def _check_default_ports(instance, options):
 
 
 def validate_across_deployments(members_of, deployments):
-    """Yield (is_error, message, hosts) about TLS settings across deployments.
+    """Yield (is_error, message, hosts) for TLS settings that conflict between deployments.
 
     Deployments that share a Sentinel must agree on TLS and on the CA, and redis_rotate_certificates must name a
     deployment with TLS.

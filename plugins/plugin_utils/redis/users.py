@@ -39,7 +39,7 @@ def derive_link_password(password, user):
 
 
 def build_internal_users(password, mode):
-    """Return the users that replace `default` in this mode, in the format of the modules."""
+    """Return the admin, replication and Sentinel ACL users that this mode needs when `default` is disabled."""
     kind = modes.get_mode(mode)
     needed = [*([REPLICA] if kind.linked else []), *([SENTINEL] if kind.has_sentinels else [])]
     found = [(redis_users.ADMIN, "~* &* +@all", password)]
@@ -67,7 +67,7 @@ def list_users_to_remove(declared, policy):
 
 
 def build_user_args(declared, of_cache=""):
-    """Return [{name, rules, digests}] for the modules. Passwords appear only as SHA-256 hashes.
+    """Convert redis_users to the modules' [{name, rules, digests}]. Passwords appear only as SHA-256 hashes.
 
     `of_cache` contains the rules for users with `cache: true`. They precede the user's own rules.
     """

@@ -68,7 +68,7 @@ def _check_enum(text: str, spec: dict) -> str | None:
     )
 
 
-def _check_words(text: str, spec: dict) -> str | None:
+def _check_word_list(text: str, spec: dict) -> str | None:
     known = [word.lower() for word in spec["values"]]
     fits = not text or all(word in known for word in text.lower().split(" "))
     return (
@@ -202,7 +202,7 @@ ARGUMENT_CHECKS: dict[str, Check] = {
     "memory": _check_size,
     "memory_or_percent": _check_size_or_percent,
     "enum": _check_enum,
-    "words": _check_words,
+    "words": _check_word_list,
     "events": _check_event_flags,
     "template": _check_title_template,
     "ipv4": _make_address_check(4),

@@ -89,7 +89,7 @@ def _validate_formats(instance, options):
 
 
 def validate_settings(instance, schema):
-    """Yield the errors in an instance's directives: first in each layer, then in the merged settings."""
+    """Yield the errors in an instance's directives: first in each redis_*config variable, then in the merged result."""
     version = get_version(instance)
     # Builds from packages.redis.io support more features than those of the distributions.
     vendor = instance.values.get("redis_package_source", "distribution") != "distribution"

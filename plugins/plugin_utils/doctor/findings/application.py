@@ -51,7 +51,10 @@ def _select_differing_values(state):
 
 
 def _check_sentinels(case, host, state):
-    """A Sentinel that is down is reported for its own host instead."""
+    """Report Sentinels in the .env file that are unreachable, reject the password, or report no common primary.
+
+    A Sentinel that is down is reported for its own host instead.
+    """
     sentinels, fix = state["sentinels"], case.format_playbook("app_env", limit=host)
     if state.get("kind") != "sentinel":
         return
@@ -86,7 +89,7 @@ def _check_sentinels(case, host, state):
 
 
 def _is_responding_locally(case, address, part="sentinel"):
-    """Whether the server at an endpoint responds on its own host. None if unknown."""
+    """Whether the server at an endpoint responded to a probe from the server's own host. None if unknown."""
     endpoint = endpoint_key(*split_endpoint(address))
     kind = "sentinels" if part == "sentinel" else "nodes"
     for deployment in case.want["deployments"].values():

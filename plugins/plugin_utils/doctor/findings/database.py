@@ -30,7 +30,10 @@ def check(case):
 
 
 def _check_data(case):
-    """Yield findings for lost data. No remedy confirms a loss or starts a restore, because both need a decision."""
+    """Yield findings for Citus nodes that have lost data or whose metadata does not match the cluster.
+
+    No suggested fix confirms a loss or starts a restore, because both need the operator's decision.
+    """
     nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
     states = {node["host"]: case.get_observed(node["host"], "citus") or {} for node in nodes}
     members = [
@@ -56,7 +59,10 @@ def _check_data(case):
 
 
 def _check_nodes(case):
-    """Yield findings for the coordinator's view of each node, in the order of citus/health.py."""
+    """Yield findings for Citus nodes that are unreachable, inactive, read-only or have outdated metadata.
+
+    Uses the coordinator's view of each node, and checks in the order of citus/health.py.
+    """
     coordinator = (case.want["cluster"].get("coordinator") or {}).get("host")
     view = (case.get_observed(coordinator, "citus") or {}).get("nodes", {})
     nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
@@ -137,7 +143,7 @@ def _check_connection(case, host, database):
 
 
 def _is_coordinator_down(case):
-    """Whether the coordinator is known to be down. That has its own finding."""
+    """Whether the Citus coordinator's service is known to be down, which a separate finding reports."""
     coordinator = (case.want["cluster"].get("coordinator") or {}).get("host")
     return (case.get_observed(coordinator, "citus") or {"unit": {"active": "active"}})["unit"]["active"] != "active"
 

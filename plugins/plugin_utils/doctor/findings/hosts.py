@@ -48,7 +48,10 @@ def _check_redis_py(case):
 
 
 def _check_kernel(case, host, machine):
-    """A container cannot change its host's kernel settings, so there these findings are only notes."""
+    """Report kernel settings that harm Redis: memory overcommit, transparent huge pages and somaxconn.
+
+    A container cannot change its host's kernel settings, so there these findings are only notes.
+    """
     kernel, redis = machine["kernel"], case.want["hosts"][host].get("redis")
     severity = "note" if machine["container"] else ""
     evidence = {"run the fix on": "the container's host"} if machine["container"] else {}
@@ -108,7 +111,7 @@ def _check_memory(case, host, machine):
 
 
 def _check_disks(case):
-    """Check each directory once per machine, because inventory hosts can share a machine."""
+    """Report full or read-only file systems, once per directory and machine."""
     checked = set()
     for host, state in case.evidence.items():
         machine = case.want["hosts"][host]["machine"]
@@ -154,7 +157,7 @@ def _check_synchronization(case, host, machine):
 
 
 def _check_clock_skew(case):
-    """Compare the hosts' clocks. Each offset from the controller is known only within the bounds {least, most}."""
+    """Report clock skew between hosts. Each offset from the controller is known only within bounds, {least, most}."""
     bounds = {
         host: case.evidence[host]["clock"] for host, _machine in case.iter_machines() if "clock" in case.evidence[host]
     }

@@ -42,7 +42,7 @@ class Cluster(typing.NamedTuple):
         return self.hosts.get(endpoint, endpoint)
 
     def find_uncovered_slots(self):
-        """Return the uncovered slots as {ID of the owner that is down, or None if unassigned: slots}."""
+        """Return the slots that no running node serves, as {ID of the failed owner, or None if unassigned: slots}."""
         slots_by_owner = collections.defaultdict(list)
         for slot, owner in enumerate(self.now.owner):
             if owner is None or owner in self.lost:
@@ -112,11 +112,11 @@ def check(case):
 
 
 def _check_unknown_nodes(case, cluster):
-    """Report members that are not in the inventory, whether they are running or only still listed."""
+    """Report cluster nodes that are not in the inventory, including failed nodes that the cluster still lists."""
     first, *_others = cluster.views
     nodes = " ".join(str(Endpoint(*endpoint.rsplit(" ", 1))) for endpoint in cluster.views)
     for each in cluster_state.find_unknown_nodes(cluster.want, {"nodes": cluster.views}):
-        if each.id in cluster.now.endpoints or _may_be_declared(cluster, each):
+        if each.id in cluster.now.endpoints or _may_be_inventory_node(cluster, each):
             continue
         follows = cluster.now.of.get(each.id)
         evidence = {
@@ -143,8 +143,11 @@ def _check_unknown_nodes(case, cluster):
             yield case.make_finding("cluster-unknown-node", cluster.hosts[first], message, evidence, fix)
 
 
-def _may_be_declared(cluster, unknown):
-    """Whether an unknown node may be an unresponsive inventory node with a DNS name, which peers list by IP address."""
+def _may_be_inventory_node(cluster, unknown):
+    """Whether an unrecognized cluster node could be an inventory node that did not respond.
+
+    Peers list a node by IP address, even if the inventory uses a DNS name.
+    """
     return any(
         endpoint not in cluster.now.ids and not normalize_ip(address) and unknown.endpoint.endswith(f" {port}")
         for endpoint in cluster.hosts
@@ -199,7 +202,7 @@ def _is_link_down(view, name, known):
 
 
 def _check_cluster_state(case, cluster):
-    """Report nodes in the state CLUSTERDOWN, unless uncovered slots explain it. Those have their own finding."""
+    """Report nodes in the state CLUSTERDOWN, unless the cause is uncovered slots, which are reported separately."""
     down = [
         cluster.hosts[endpoint]
         for endpoint, view in cluster.views.items()
@@ -230,7 +233,7 @@ def _check_addresses(case, cluster):
 
 
 def _find_wrong_address(cluster, endpoint):
-    """Return the endpoint that most peers list for a node if it differs from the inventory, otherwise "".
+    """Return the endpoint under which most peers list a node, or "" if that endpoint matches the inventory.
 
     DNS names are not compared, because each client resolves them itself.
     """
@@ -242,7 +245,7 @@ def _find_wrong_address(cluster, endpoint):
 
 
 def _check_bus_protection(case, cluster):
-    """The cluster bus has no password, so only a firewall or TLS certificates can restrict it to the nodes."""
+    """Report a cluster bus that neither a firewall nor TLS protects. The bus has no password authentication."""
     is_open = {node["host"]: has_open_bus(case, node) for node in cluster.want["nodes"]}
     exposed = [host for host in (cluster.hosts[endpoint] for endpoint in cluster.views) if is_open[host]]
     if exposed:

@@ -29,14 +29,14 @@ def count_keys(info):
 
 
 def suggest_limit(case, host, may_lower=False):
-    """Return (evidence, command) for a maxmemory that is above the memory in use and fits the machine.
+    """Suggest a maxmemory above the memory in use that fits the machine, as (finding details, fix command).
 
     If there is no such value, the command only lists the largest keys.
     """
     want, memory = case.want["hosts"][host], case.get_observed(host, "machine")["memory"]
     info = case.get_observed(host, "redis").get("info", {})
     used, limit = info.get("used_memory", 0), 0 if may_lower else info.get("maxmemory", 0)
-    others = [each for other, each in _get_limits(case, host).items() if other != host]
+    others = [each for other, each in _get_maxmemory_by_host(case, host).items() if other != host]
     budget = MACHINE_RATIO * memory["total"]
     # If the other instances are oversized too, the next runs of the doctor report them.
     ceiling = min(max(budget - sum(others), budget / (len(others) + 1) if may_lower else 0), used + memory["available"])
@@ -48,7 +48,7 @@ def suggest_limit(case, host, may_lower=False):
     return {"recovery": advice}, format_redis_cli(want["redis"], f"config set maxmemory {megabytes}mb")
 
 
-def _get_limits(case, host):
+def _get_maxmemory_by_host(case, host):
     """Return {host: maxmemory} for the instances on a host's machine."""
     hosts = case.want["hosts"]
     return {
@@ -129,9 +129,9 @@ def _check_fragmentation_and_swap(case, host, want, state):
 
 
 def _check_machine_totals(case):
-    """Compare the sum of the limits on each machine with its memory."""
+    """Report machines on which the instances' total maxmemory exceeds the physical memory."""
     for host, machine in case.iter_machines("redis"):
-        limits = _get_limits(case, host)
+        limits = _get_maxmemory_by_host(case, host)
         if sum(limits.values()) > machine["memory"]["total"]:
             largest = max(limits, key=limits.__getitem__)
             advice, fix = suggest_limit(case, largest, may_lower=True)

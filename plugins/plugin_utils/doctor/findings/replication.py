@@ -27,7 +27,10 @@ def check(case):
 
 
 def find_redundant_hosts(case):
-    """Return the hosts whose instance is not needed for writes. An instance with an unknown role counts as needed."""
+    """Return the hosts whose instance is a replica, and so is not needed for writes.
+
+    An instance with an unknown role counts as needed.
+    """
     redundant = set()
     for deployment in case.want["deployments"].values():
         mode = modes.get_deployment_mode(deployment)

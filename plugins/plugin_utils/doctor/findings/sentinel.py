@@ -117,7 +117,7 @@ def _get_sentinel(case, host):
 
 
 def _check_members(case, host, state, deployment, hosts):
-    """Check a Sentinel's view of the replicas and of the other Sentinels."""
+    """Report replicas and peers that a Sentinel lists wrongly, has not discovered, or cannot reach."""
     server = _get_sentinel(case, host)
     sentinels = {each["endpoint"]: each["host"] for each in deployment["sentinels"]}
     stale = [f"replica {endpoint}" for endpoint in state["replicas"] if endpoint not in hosts]
@@ -147,7 +147,7 @@ def _check_members(case, host, state, deployment, hosts):
         down = [
             each
             for each in down
-            if case.is_responding(each, part) is not False and not _has_own_finding(case, each, part)
+            if case.is_responding(each, part) is not False and not _has_login_or_listen_problem(case, each, part)
         ]
         if down:
             fix = format_redis_cli(server, f"sentinel {kind}s {quote_word(name)}")
@@ -156,8 +156,8 @@ def _check_members(case, host, state, deployment, hosts):
             yield case.make_finding(f"sentinel-{kind}-down", host, text, {"flags": "s_down"}, fix)
 
 
-def _has_own_finding(case, host, part):
-    """Whether a server has a login or listening problem that explains why others cannot reach it."""
+def _has_login_or_listen_problem(case, host, part):
+    """Whether a server has a login or listening problem, which explains why Sentinels cannot reach it."""
     state = case.get_observed(host, part) or {}
     connections = state.get("endpoints", {}).values()
     return state.get("login") not in ("accepted", "") or not all(each["connects"] for each in connections)

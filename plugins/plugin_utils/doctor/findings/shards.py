@@ -75,7 +75,10 @@ def _check_migrations(case, cluster):
 
 
 def _check_stray_keys(case, cluster):
-    """The command marks the slots as importing. The playbook then moves the keys to the slots' owner."""
+    """Report nodes that store keys in slots that they do not own.
+
+    The suggested command marks the slots as importing. The playbook then moves the keys to the slots' owner.
+    """
     for endpoint, view in cluster.views.items():
         slots = redis_slots.expand_ranges(view.get("stray", []))
         if slots:
@@ -99,7 +102,10 @@ def _check_stray_keys(case, cluster):
 
 
 def _check_epochs(case, cluster):
-    """The higher configuration epoch wins a slot conflict, so nodes with equal epochs may never agree."""
+    """Report primaries that have the same configuration epoch.
+
+    The higher configuration epoch wins a slot conflict, so nodes with equal epochs may never agree.
+    """
     serving = set(cluster.now.primaries())
     epochs = collections.defaultdict(list)
     for endpoint, view in cluster.views.items():
@@ -141,7 +147,10 @@ def _check_replica_placement(case, cluster):
 
 
 def _check_primary_placement(case, cluster):
-    """A failover needs a majority of the primaries. Earlier failovers may have moved them to one machine."""
+    """Report a machine that hosts at least half of the cluster's primaries.
+
+    A failover needs a majority of the primaries. Earlier failovers may have moved them to one machine.
+    """
     primaries = cluster.now.primaries()
     machines = {cluster.now.ids.get(node["endpoint"]): node["machine"] for node in cluster.want["nodes"]}
     count = collections.Counter(machines[name] for name in primaries if name in machines)

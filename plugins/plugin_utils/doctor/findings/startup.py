@@ -6,7 +6,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings impor
 
 
 def describe_block(case, host, blocked):
-    """No command overrides the guard, because that can overwrite the newest copy of the data."""
+    """Return the finding for a server that the pre-start data check (start guard) prevents from starting.
+
+    No suggested command overrides the check, because that can overwrite the newest copy of the data.
+    """
     fix = case.format_converge(host, "--check")
     recovery = "The command shows which data is at risk, and how to keep it or confirm its loss."
     if peers := [peer for peer in blocked["waits_for"] if "redis" in case.want["hosts"].get(peer, {})]:
@@ -20,7 +23,10 @@ def describe_block(case, host, blocked):
 
 
 def describe_corruption(case, host, want, corruption):
-    """Each command that changes the files first keeps the originals."""
+    """Return the finding for a corrupt RDB or AOF file, with a recovery command.
+
+    Each command that changes the files first keeps the originals.
+    """
     unit, entries = quote_word(want["unit"]), " ".join(map(quote_word, corruption["entries"]))
     template = quote_word(f"{want['directory']}/{data_files.COPY_PREFIX}corrupt-XXXXXX")
     prepare, start = f"systemctl stop {unit} && kept=$(mktemp -d {template})", f"systemctl start {unit}"
