@@ -12,7 +12,7 @@ import access_checks
 import pytest
 from cryptography import x509
 
-WRONG_HOST_NAME = "somebody-else.example.org"
+WRONG_HOST_NAME = "other.example.org"
 
 
 @pytest.fixture

@@ -138,6 +138,7 @@ def select_resp2(redis):
 def _define_connection_classes(redis):
     """Define and return two subclasses of redis.Connection: one for connection pools, one for an existing socket."""
 
+    # mypy cannot resolve base classes from a module that is passed as an argument.
     class PooledConnection(redis.Connection):  # type: ignore[name-defined]
         def __init__(self, **kwargs):
             super().__init__(**kwargs)

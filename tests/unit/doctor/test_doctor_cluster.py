@@ -86,7 +86,7 @@ def test_unresponsive_node_with_dns_name_is_not_reported_as_unknown(address, kno
 
 
 def test_slots_taken_by_unknown_node_cause_no_replica_finding():
-    taken = {"id-stranger": {**UNKNOWN_NODE, "slots": ["0-5460"]}}
+    taken = {"id-unknown": {**UNKNOWN_NODE, "slots": ["0-5460"]}}
     assert set(diagnose(node("feed1", knows=taken))) == {"feed1 cluster-unknown-node"}
 
 

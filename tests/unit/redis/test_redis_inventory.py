@@ -125,14 +125,14 @@ def test_secrets_of_finds_every_backup_secret():
     [
         ("rest:https://cistern:geheim@vault/cache/", "rest:https://vault/cache/"),
         ("rest:https://cistern:ge@heim@vault:8000/cache", "rest:https://vault:8000/cache"),
-        ("rest:http://vault/of@somebody", "rest:http://vault/of@somebody"),
-        ("sftp:backup@vault:/srv/of@somebody", "sftp:backup@vault:/srv/of@somebody"),
+        ("rest:http://vault/of@alice", "rest:http://vault/of@alice"),
+        ("sftp:backup@vault:/srv/of@alice", "sftp:backup@vault:/srv/of@alice"),
         ("sftp://backup@vault:2222//srv/cache", "sftp://vault:2222//srv/cache"),
         ("sftp:backup:geheim@vault:/srv", "sftp:vault:/srv"),
         ("cistern:geheim@vault/cache", "vault/cache"),
         ("s3:https://s3.example.net/cistern", "s3:https://s3.example.net/cistern"),
-        ("/srv/of@somebody", "/srv/of@somebody"),
-        ("/of@somebody", "/of@somebody"),
+        ("/srv/of@alice", "/srv/of@alice"),
+        ("/of@alice", "/of@alice"),
         ("", ""),
     ],
 )

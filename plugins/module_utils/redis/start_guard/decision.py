@@ -160,7 +160,7 @@ def _wait_for_replicas(situation: Situation, followers) -> typing.Optional[Decis
 
 
 def _is_replica_newer(situation: Situation, replica: DataSet) -> bool:
-    """Whether a replica's data is newer than the local files, judged by key count and offset if the order is unclear.
+    """Whether a replica's data is newer than the local files, by key count and offset if the order is unclear.
 
     The operator is not consulted, because the losing side keeps a copy of its files.
     """

@@ -4,7 +4,7 @@ fires:
       redis:
         node:
           knows:
-            id-stranger:
+            id-unknown:
               endpoint: 192.0.2.99 6379
               flags:
                 - master
@@ -17,7 +17,7 @@ fires:
     - feed1 cluster-unknown-node
   finding:
     message: [feed, 192.0.2.99 6379]
-    evidence: [[id-stranger, 192.0.2.99 6379], [1, 12000]]
+    evidence: [[id-unknown, 192.0.2.99 6379], [1, 12000]]
     fix: redis-cli cluster nodes
 quiet:
   # The node is still in the handshake and is not a member.
@@ -26,7 +26,7 @@ quiet:
       redis:
         node:
           knows:
-            id-stranger:
+            id-unknown:
               endpoint: 192.0.2.99 6379
               flags:
                 - handshake
