@@ -7,10 +7,7 @@ import base64
 import functools
 import json
 import re
-import shlex
 import socket
-import subprocess
-import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -429,31 +426,8 @@ class Tunnel:
         with socket.socket() as listener:
             listener.bind(("127.0.0.1", 0))
             self.port = listener.getsockname()[1]
-        host_vars = machine.vars
         target = f"[{address}]" if ":" in address else address
-        command = ["ssh", "-N", "-o", "ControlPath=none", "-o", "ExitOnForwardFailure=yes"]
-        command += [
-            *shlex.split(host_vars.get("ansible_ssh_common_args", "")),
-            "-p",
-            str(host_vars.get("ansible_port", 22)),
-        ]
-        command += ["-L", f"127.0.0.1:{self.port}:{target}:{port}"]
-        if "ansible_ssh_private_key_file" in host_vars:
-            command += ["-i", host_vars["ansible_ssh_private_key_file"]]
-        self.process = subprocess.Popen(
-            [*command, f"{host_vars.get('ansible_user', 'root')}@{machine.address}"],
-            stdin=subprocess.DEVNULL,
-            stderr=subprocess.PIPE,
-        )
-        deadline = time.monotonic() + 20
-        while not self._opens():
-            if self.process.poll() is not None or time.monotonic() > deadline:
-                raise RuntimeError(f"no tunnel through {machine}: {self.process.stderr.read().decode()}")
-            time.sleep(0.02)
-
-    def _opens(self):
-        with socket.socket() as connection:
-            return connection.connect_ex(("127.0.0.1", self.port)) == 0
+        self.process = instances.start_forwarding(machine, [f"127.0.0.1:{self.port}:{target}:{port}"])
 
     def close(self):
         self.process.terminate()

@@ -9,7 +9,6 @@ import shlex
 import socket
 import subprocess
 import tempfile
-import time
 
 import certificates
 import redis
@@ -177,6 +176,30 @@ class Instance:
         return int(self.run(f"systemctl show --property MainPID --value {self.unit}"))
 
 
+def start_forwarding(machine, forwards):
+    """Start `ssh -L` with each forward, and return the process once all local ends accept connections.
+
+    Raises RuntimeError with ssh's error output if it exits first.
+    """
+    host_vars = machine.vars
+    # ssh runs LocalCommand after it has opened every local listener (ssh_session2 in OpenSSH's ssh.c).
+    options = ["ControlPath=none", "ExitOnForwardFailure=yes", "PermitLocalCommand=yes", "LocalCommand=echo ready"]
+    command = ["ssh", "-N", *(f"-o{option}" for option in options), *(f"-L{forward}" for forward in forwards)]
+    command += [*shlex.split(host_vars.get("ansible_ssh_common_args", "")), "-oConnectTimeout=20"]
+    command += ["-p", str(host_vars.get("ansible_port", 22))]
+    if "ansible_ssh_private_key_file" in host_vars:
+        command += ["-i", host_vars["ansible_ssh_private_key_file"]]
+    process = subprocess.Popen(
+        [*command, f"{host_vars.get('ansible_user', 'root')}@{machine.address}"],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+    )
+    if not process.stdout.readline():
+        raise RuntimeError(f"no tunnel through {machine}: {process.communicate()[1].decode()}")
+    return process
+
+
 class Tunnel:
     """An SSH tunnel to the instance's first bind address. It uses a Unix socket, or a TCP port for TLS."""
 
@@ -201,35 +224,11 @@ class Tunnel:
         path = f"{self.directory.name}/redis"
         if self.process and self.process.poll() is None:
             return path
-        host_vars, target = self.instance.vars, f"{self.instance.vars['redis_bind'][0]}:{self.instance.port}"
+        target = f"{self.instance.vars['redis_bind'][0]}:{self.instance.port}"
         if os.path.exists(path):
             os.unlink(path)
-        command = [
-            "ssh",
-            "-N",
-            "-o",
-            "ControlPath=none",
-            "-o",
-            "ExitOnForwardFailure=yes",
-            *shlex.split(host_vars.get("ansible_ssh_common_args", "")),
-            "-L",
-            f"{path}:{target}",
-            *(["-L", f"127.0.0.1:{self._port}:{target}"] if self._port else []),
-            "-p",
-            str(host_vars.get("ansible_port", 22)),
-        ]
-        if "ansible_ssh_private_key_file" in host_vars:
-            command += ["-i", host_vars["ansible_ssh_private_key_file"]]
-        self.process = subprocess.Popen(
-            [*command, f"{host_vars.get('ansible_user', 'root')}@{self.instance.address}"],
-            stdin=subprocess.DEVNULL,
-            stderr=subprocess.PIPE,
-        )
-        deadline = time.monotonic() + 20
-        while not os.path.exists(path):
-            if self.process.poll() is not None or time.monotonic() > deadline:
-                raise RuntimeError(f"no tunnel to {self.instance}: {self.process.stderr.read().decode()}")
-            time.sleep(0.02)
+        local_ends = [path, f"127.0.0.1:{self._port}"] if self._port else [path]
+        self.process = start_forwarding(self.instance, [f"{end}:{target}" for end in local_ends])
         return path
 
     def close(self):
