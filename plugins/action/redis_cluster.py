@@ -9,6 +9,7 @@ class ActionModule(PollingAction):
     Takes the module's options; `cluster` is a deployment as redis_check returns it.
     """
 
+    DEFAULT_TIMEOUT_SECONDS = 86400
     KEYS = ("name", "nodes", "replicas", "rebalance", "leaving")
 
     def execute(self, args, task_vars):

@@ -13,13 +13,15 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 class PollingAction(ReportingAction):
     """An action that reruns the module of the same name until the module's background work has finished."""
 
+    DEFAULT_TIMEOUT_SECONDS = 3600
+
     def execute(self, args, task_vars):
         return self.poll_until_done(args, task_vars)
 
     def poll_until_done(self, args, task_vars):
         """Run the module until its work finishes, and return the merged result. The option `seconds` is the timeout."""
         began, last_message = time.monotonic(), None
-        limit, total = int(args.get("seconds", 3600)), {"steps": [], "changed": False}
+        limit, total = int(args.get("seconds", self.DEFAULT_TIMEOUT_SECONDS)), {"steps": [], "changed": False}
         notes: list[str] = []
         while True:
             args["seconds"] = max(0, int(limit - (time.monotonic() - began)))

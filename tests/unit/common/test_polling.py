@@ -1,0 +1,18 @@
+"""The action plugins that poll a module until its background work finishes."""
+
+import importlib
+
+import pytest
+import yaml
+
+
+# The Citus role always passes a timeout to its two polling modules.
+@pytest.mark.parametrize("name", ["cache_warm", "redis_cluster"])
+def test_passes_the_documented_default_timeout_to_the_module(name):
+    package = "ansible_collections.cistern.core.plugins"
+    documented = yaml.safe_load(importlib.import_module(f"{package}.modules.{name}").DOCUMENTATION)["options"]
+    action = object.__new__(importlib.import_module(f"{package}.action.{name}").ActionModule)
+    calls = []
+    action._execute_module = lambda module_args, task_vars: calls.append(dict(module_args)) or {}
+    action.poll_until_done({}, {})
+    assert calls[0]["seconds"] == pytest.approx(documented["seconds"]["default"], abs=60)
