@@ -282,6 +282,8 @@ class Connection:
             self.close()
             if isinstance(error.__context__, OSError) and error.__context__ is not unrelated:
                 raise error.__context__ from None
+            if isinstance(error, self._redis.TimeoutError):  # redis-py 8.2 wraps a read timeout twice.
+                raise socket.timeout("timed out") from None
             if isinstance(error, self._redis.InvalidResponse):
                 raise ConnectionError("the peer is not a Redis server") from None
             raise ConnectionError("the server closed the connection") from None
