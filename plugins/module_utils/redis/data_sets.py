@@ -46,7 +46,7 @@ class DataSet(typing.NamedTuple):
 class Newest(enum.Enum):
     PRIMARY = enum.auto()
     REPLICA = enum.auto()
-    # The order is unknown, and the replica has more keys.
+    # The order is unknown, and the replica has more keys or the primary's files were replaced.
     UNCLEAR = enum.auto()
 
 
@@ -132,9 +132,10 @@ def find_newest(primary: DataSet, replica: DataSet) -> Newest:
     if contains(replica, primary):
         return Newest.REPLICA
     if replica.age is None:
-        if not has_fewer_keys(primary, replica):
-            return Newest.PRIMARY
-        return Newest.REPLICA if primary.origin == "replaced" else Newest.UNCLEAR
+        # After deletions or expiry, older files can have more keys.
+        if primary.origin == "replaced":
+            return Newest.REPLICA if has_fewer_keys(primary, replica) else Newest.UNCLEAR
+        return Newest.UNCLEAR if has_fewer_keys(primary, replica) else Newest.PRIMARY
     was_linked_at_last_write = replica.age <= (primary.age or 0) + 1
     # After a process crash, the AOF also contains the acknowledged writes that had not reached the replica.
     has_shrunk = is_much_smaller(primary, replica) and replica.keys >= SIGNIFICANT_KEYS

@@ -107,6 +107,23 @@ def test_stopped_deployment_recovers_from_the_replica_with_the_newest_files(netw
     assert_replicated(deployment, 600)
 
 
+def test_stale_aof_with_more_keys_does_not_overwrite_a_stopped_replica(network):
+    deployment, primary, replica = create(network, AOF)
+    fill(deployment, 500)
+    old = shutil.copytree(primary.data_directory, primary.host.path("/old"))
+    primary.call("FLUSHALL")
+    fill(deployment, 400)
+    primary.service.stop()
+    replica.service.stop()
+    shutil.copytree(old, primary.data_directory, dirs_exist_ok=True)
+    with raises(ModuleFailed, "REDIS_STOPPED_REPLICA_NEWER", [replica.name, 400], [primary.name, 500]):
+        deployment.converge()
+    replica.service.start()
+    with raises(ModuleFailed, "REDIS_PRIMARY_MAY_BE_STALE", 400, 500):
+        deployment.converge()
+    assert replica.call("DBSIZE") == 400
+
+
 @both_formats
 def test_ordinary_starts_need_no_confirmation(network, config):
     deployment, primary, replica = create(network, config)
