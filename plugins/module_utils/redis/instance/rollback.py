@@ -136,5 +136,6 @@ def roll_back(unit, previous, start, error) -> RuntimeError:
         ) from error
     return RuntimeError(
         "[REDIS_CONFIG_ROLLED_BACK] The server did not start with the new configuration and is running with the "
-        f"previous one (restored: {', '.join(paths)}). Fix the cause before the next run: {text_of(error)}"
+        f"previous one (restored: {', '.join(paths)}). Correct the inventory and rerun now, because other members "
+        f"keep the new configuration and may not start after a crash or reboot. Cause: {text_of(error)}"
     )
