@@ -14,6 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.errors import 
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import metrics, rdb, samples, take
 from ansible_collections.cistern.core.plugins.module_utils.redis.election import Election
 from messages import Message
+from promtool import check_metrics
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 NEWEST = {"id": "2", "at": NOON, "keys": 70, "bytes": 900, "verified": 0, "kept": False}
@@ -38,6 +39,7 @@ def test_each_metric_is_reported():
     facts = {"run": RUN, "verify": {"ok": True, "at": NOON - 120}, "snapshots": [NEWEST, OLDER]}
     found = reported(facts)
     assert set(found) == set(metrics.METRICS)
+    check_metrics(metrics.text("cache", facts, PERIODS))
     known = {
         "timestamp_seconds": NOON,
         "keys": 70,

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import m
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NotReachable
 from fake_backup_job import Job
 from pgbackrest_fakes import NOON, Repository, backup, stanza
+from promtool import check_metrics
 
 PERIODS = {"period_seconds": 86400.0, "verify_period_seconds": 604800.0, "restore_point_period_seconds": 3600.0}
 OLDER, NEWEST = backup("20261127-120000F", at=NOON - 86400, size=800), backup("20261128-120000F", size=900)
@@ -47,6 +48,11 @@ def test_each_metric_is_reported():
         **PERIODS,
     }
     assert set(collect_metrics(FACTS)) == set(metrics.METRICS)
+
+
+def test_metrics_follow_prometheus_conventions():
+    values = collect_metrics(FACTS)
+    check_metrics(metrics.exposition(metrics.PREFIX, metrics.METRICS, metrics.CLUSTER, values))
 
 
 def test_omits_backup_metrics_without_a_backup():

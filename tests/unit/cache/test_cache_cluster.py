@@ -19,6 +19,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import hash_tag
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
 from messages import Message, codes_in
+from promtool import check_metrics
 from redis.crc import key_slot
 from test_cache_events import POLICY as GUIDE
 from test_cache_report import POLICY, TEMPLATE, Text, healthy_observations
@@ -272,6 +273,12 @@ def test_cache_metrics_have_a_shard_label():
     lines = metrics.text(found, {**POLICY, "deployment": "feed"}, 1, "feed1").splitlines()
     assert 'cistern_cache_family_keys{deployment="feed",family="user_profile",shard="feed1"} 1.0' in lines
     assert 'cistern_cache_scan_keys{deployment="feed",shard="feed1"} 1.0' in lines
+
+
+@pytest.mark.parametrize("shard", ["", "feed1"])
+def test_cache_metrics_follow_prometheus_conventions(shard):
+    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["found"]
+    check_metrics(metrics.text(found, {**POLICY, "deployment": "feed"}, 1, shard))
 
 
 # -- Events that delete keys in several slots

@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring impo
 from grafana_foundation_sdk.cog import plugins
 from grafana_foundation_sdk.cog.encoder import JSONEncoder
 from grafana_foundation_sdk.models.dashboard import Dashboard
+from promtool import check_metrics
 
 ROOT = Path(__file__).resolve().parents[3]
 ALERTS, RECORDS = queries.alerts(), queries.records()
@@ -119,6 +120,21 @@ def test_citus_exporter_queries_provide_every_metric_that_rules_use():
     }
     used = {name for rule in queries.rules() for name in re.findall(r"(?<![\w:])citus_\w+", rule["expr"])}
     assert used and used <= exported
+
+
+def test_citus_exporter_queries_follow_prometheus_conventions():
+    """The exporter names each metric <query>_<column>."""
+    path = ROOT / "roles/monitoring/files/etc/cistern/postgres-exporter-citus.yml"
+    text = ""
+    for query, definition in yaml.safe_load(path.read_text(encoding="utf-8")).items():
+        columns = {name: column for each in definition["metrics"] for name, column in each.items()}
+        labels = ",".join(f'{name}="x"' for name, column in columns.items() if column["usage"] == "LABEL")
+        for name, column in columns.items():
+            if column["usage"] != "LABEL":
+                metric = f"{query}_{name}"
+                text += f"# HELP {metric} {column['description']}\n# TYPE {metric} {column['usage'].lower()}\n"
+                text += f"{metric}{{{labels}}} 1\n"
+    check_metrics(text)
 
 
 # -- Recording rules

@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.monitoring import certificates
 from messages import raises
 from prometheus_client.parser import text_string_to_metric_families
+from promtool import check_metrics
 
 
 def test_exports_only_certificates_in_use(tmp_path):
@@ -20,6 +21,7 @@ def test_exports_only_certificates_in_use(tmp_path):
     (tmp_path / "cistern-redis/tls/endpoints").touch()
     target = tmp_path / "certificates.prom"
     certificates.write_metrics(target, tmp_path)
+    check_metrics(target.read_text(encoding="utf-8"))
     [family] = text_string_to_metric_families(target.read_text(encoding="utf-8"))
     assert (family.name, family.type, target.stat().st_mode & 0o777) == (certificates.METRIC, "gauge", 0o644)
     expiry = pytest.approx(time.time() + 2 * 86400, abs=600)
