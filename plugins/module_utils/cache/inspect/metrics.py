@@ -3,10 +3,10 @@
 from ...host import textfile
 
 OF_FAMILY = {
-    "keys": ("cistern_cache_family_keys", "Keys of a family."),
-    "bytes": ("cistern_cache_family_bytes", "Memory of the keys of a family, with their values."),
-    "without_ttl": ("cistern_cache_family_keys_without_ttl", "Keys of a family that never expire."),
-    "over_ttl": ("cistern_cache_family_keys_over_ttl", "Keys of a family that live longer than its policy says."),
+    "keys": ("cistern_cache_family_keys", "Number of keys in the family."),
+    "bytes": ("cistern_cache_family_bytes", "Memory used by the family's keys and values."),
+    "without_ttl": ("cistern_cache_family_keys_without_ttl", "Number of the family's keys that have no TTL."),
+    "over_ttl": ("cistern_cache_family_keys_over_ttl", "Number of the family's keys whose TTL exceeds the policy."),
 }
 
 
@@ -25,10 +25,10 @@ def text(found, policy, now, shard=""):
     scan = found["walk"]
     unknown = sum(database["unknown"]["keys"] for database in found["databases"])
     for metric, about, value in (
-        ("cistern_cache_unknown_keys", "Keys that belong to no family.", unknown),
-        ("cistern_cache_scan_keys", "Keys that the last walk saw.", scan["keys"]),
-        ("cistern_cache_scan_duration_seconds", "How long the last walk took.", scan["seconds"]),
-        ("cistern_cache_scan_timestamp_seconds", "When the last walk ended.", int(now)),
+        ("cistern_cache_unknown_keys", "Number of keys that match no family.", unknown),
+        ("cistern_cache_scan_keys", "Number of keys found by the last scan.", scan["keys"]),
+        ("cistern_cache_scan_duration_seconds", "Duration of the last scan.", scan["seconds"]),
+        ("cistern_cache_scan_timestamp_seconds", "Unix time at which the last scan finished.", int(now)),
     ):
         samples.append((metric, about, labels, value))
     return textfile.format_gauges(samples)
