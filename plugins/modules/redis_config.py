@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import client a
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence, rollback
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.apply import (
     STEP_FAILURES,
     apply_steps,
@@ -96,8 +96,10 @@ options:
       - V(prove) tests new connections to the other members, and fails if one is refused.
       - V(restart) restarts the instance if necessary, as part of a rolling restart. Before and after, it waits until
         all replicas are in sync. A primary monitored by Sentinel is switched over first.
+      - V(revert) restores the files with which the running server can start again, after another member failed to
+        start. It does not restart the server.
     type: str
-    choices: [change, join, restart, prove]
+    choices: [change, join, restart, revert, prove]
     default: change
   force_restart: {description: Whether to restart even if no change requires it., type: bool, default: false}
   deployment:
@@ -126,6 +128,10 @@ pending: {description: Changes that require a restart., type: list, returned: al
 notes: {description: "Notices, for example about kernel settings in a container.", type: list, returned: always}
 version: {description: The running Redis version., type: str, returned: always}
 role: {description: "The role of the instance, C(primary) or C(replica).", type: str, returned: when it is replicated}
+start_failed:
+  description: Whether the module failed because the server did not start.
+  type: bool
+  returned: when a step fails
 health:
   description: "Lists of health problems of the C(instance) and of its C(deployment), as seen from this host."
   type: dict
@@ -134,7 +140,7 @@ health:
 
 SPEC = {
     **INSTANCE,
-    "phase": {"type": "str", "choices": ["change", "join", "restart", "prove"], "default": "change"},
+    "phase": {"type": "str", "choices": ["change", "join", "restart", "revert", "prove"], "default": "change"},
     "force_restart": {"type": "bool", "default": False},
     "playing": {"type": "list", "elements": "str", "default": []},
 }
@@ -208,6 +214,21 @@ def wait_for_replication(module, want: Want):
     module.exit_json(changed=False, health=redis_health.check_instance(want, have))
 
 
+def revert(module, want: Want):
+    """Remove the changes that await a restart from a running server's files."""
+    link = redis_server.Link()
+    # Do not query the other members, because the primary may be down. As for a forced restart, compare the server with
+    # the redis.conf on disk instead of the inventory.
+    want = typing.cast("Want", {**want, "deployment": {}, "force_restart": True})
+    have = observe(want, link)
+    previous = rollback.prepare_restart(want, have, link.client) if link.client else {}
+    paths = rollback.list_changed(previous)
+    if paths and not module.check_mode:
+        rollback.revert(previous, paths)
+    steps = [f"[REDIS_CONFIG_REVERT] restore {path}, because another member did not start" for path in paths]
+    module.exit_json(changed=bool(paths), steps=steps)
+
+
 def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
@@ -217,6 +238,8 @@ def main():
     try:
         if want["phase"] in ("join", "prove"):
             wait_for_replication(module, want)
+        if want["phase"] == "revert":
+            revert(module, want)
         run_phase(module, want)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
@@ -232,7 +255,10 @@ def main():
             "the password."
         )
     except FAILURES as error:
-        module.fail_json(msg=with_default("[REDIS_CONFIGURATION_FAILED]", error))
+        module.fail_json(
+            msg=with_default("[REDIS_CONFIGURATION_FAILED]", error),
+            start_failed=isinstance(error, rollback.StartFailed),
+        )
 
 
 if __name__ == "__main__":

@@ -598,6 +598,16 @@ class RedisInstance(RedisHost):
         """Whether a member of the deployment has failed. The run then changes no other member."""
         return self.deployment_name in self.select_deployments(self.failed_hosts)
 
+    @property
+    def has_failed_start(self):
+        """Whether a member of the deployment has failed to start or restart in this run."""
+        return self.deployment_name in self.select_deployments(
+            host
+            for host in self.failed_hosts
+            for register in ("__redis_configured", "__redis_restarted")
+            if self.get_result(register, host).get("start_failed")
+        )
+
     def describe_rollout(self):
         """Return the flags that decide whether this run reconfigures, restarts and verifies this instance.
 
@@ -611,12 +621,13 @@ class RedisInstance(RedisHost):
         differs = self.observed["instance"]["differs"] or missing or self.deployment_name in moved
         configured, pending = self.get_result("__redis_configured"), self.list_pending("__redis_configured")
         has_changes = self.deployment_name in self.changed_deployments or self.deployment_name in self.due["clusters"]
-        has_restarts = self.is_rolling and bool(pending)
+        has_restarts = (self.is_rolling or self.has_failed_start) and bool(pending)
         return {
             "configures": is_active and bool(differs),
             "settles": (has_restarts or has_changes) if self.mode.linked else has_restarts and self.host in pending,
             "forms_cluster": is_active and self.mode.has_slots and self.is_leader,
-            "waits_for_sync": self.mode.replicated and bool(configured.get("changed")),
+            # The failed member may be the primary, and a timeout would prevent the revert in tasks/restart.yml.
+            "waits_for_sync": is_active and self.mode.replicated and bool(configured.get("changed")),
             # An instance whose restart is postponed may still listen on its previous address.
             "verified_hosts": [
                 host
@@ -628,13 +639,14 @@ class RedisInstance(RedisHost):
     def describe_restart(self):
         """Return the batches of the rolling restart (replicas first), and this host's batch number.
 
-        The result is {batches, batch, balances_cluster}. `batch` is -1 if this host does not restart.
+        The result is {batches, batch, reverts, balances_cluster}. `batch` is -1 if this host does not restart.
         """
         if self.variables.get("__redis_forces_restart"):
             nodes = self.deployments[self["redis_restart"]]["nodes"]
-            hosts = [node["host"] for node in nodes if node["host"] in self["ansible_play_hosts_all"]]
+            hosts = pending = [node["host"] for node in nodes if node["host"] in self["ansible_play_hosts_all"]]
         else:
-            hosts = self.list_pending("__redis_configured") if self.is_rolling else []
+            pending = self.list_pending("__redis_configured")
+            hosts = pending if self.is_rolling else []
         queues = {
             name: sorted({*members["instances"]} & {*hosts}, key=lambda host: (self._is_primary(host), host))
             for name, members in self.check["members"].items()
@@ -643,6 +655,7 @@ class RedisInstance(RedisHost):
         return {
             "batches": list(range(max(map(len, queues.values())))),
             "batch": queue.index(self.host) if self.host in queue else -1,
+            "reverts": self.host in pending and self.has_failed_start,
             "balances_cluster": bool(queue) and self.mode.has_slots and self.is_leader,
         }
 

@@ -8,6 +8,13 @@
   loop_control:
     loop_var: __redis_batch
 
+# These members would otherwise fail to start after a crash or reboot.
+- name: Restore the previous configuration after another member failed to start
+  cistern.core.redis_config:
+    phase: revert
+    instance: "{{ __redis_instance }}"
+  when: __redis_restart.reverts
+
 - name: Spread the cluster's primaries over the machines
   cistern.core.redis_cluster:
     cluster: "{{ __redis_server.deployment }}"

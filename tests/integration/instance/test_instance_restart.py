@@ -4,6 +4,7 @@ import hashlib
 import shutil
 
 import pytest
+from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_keys import KEYS, write_keys
 from messages import Message, raises
@@ -29,8 +30,9 @@ def test_restart_depends_on_a_new_save_instead_of_the_last_status(instance, reco
     write_keys(instance)
     pid, snapshot = instance.service.pid, instance.data_directory / "dump.rdb"
     snapshot.mkdir()
-    with raises(ModuleFailed, "REDIS_RESTART_UNSAFE", "Is a directory"):
+    with raises(ModuleFailed, "REDIS_RESTART_UNSAFE", "Is a directory") as failure:
         reconfigure({"databases": 20})
+    assert not failure.value.result["start_failed"]
     assert instance.service.pid == pid
     snapshot.rmdir()
     reconfigure({"databases": 20})
@@ -83,6 +85,57 @@ def test_rolls_back_a_stopped_server_and_its_acl_file(instance, reconfigure):
     assert instance.call("DBSIZE") == KEYS and "cart" not in acl_file.read_text()
     instance.variables["redis_users"] = []
     assert reconfigure({"aclfile": str(acl_file)}) == []
+
+
+def fail_to_start(instance, phase, **options):
+    with pytest.raises(ModuleFailed, match="REDIS_CONFIG_ROLLED_BACK") as failure:
+        instance.configure(phase, **options)
+    assert failure.value.result["start_failed"]
+
+
+@pytest.mark.parametrize(("mode", "size"), [("replication", 2), ("sentinel", 3), ("cluster", 3)])
+def test_other_members_can_start_after_a_failed_restart(network, mode, size):
+    deployment = Deployment(network, size, redis_mode=mode, redis_cluster_replicas=0).converge()
+    *others, failing = deployment.instances
+    drop_ins = [read_drop_ins(each) for each in others]
+    deployment.variables["redis_config"] = {**UNSTARTABLE, "maxclients": 70000, "hz": 20}
+    for _run in range(2):
+        assert all(result["pending"] for result in deployment.configure())
+        fail_to_start(failing, "restart")
+        assert all(each.configure("revert")["changed"] for each in others)
+        assert [read_drop_ins(each) for each in others] == drop_ins
+    assert not any(each.configure("revert")["changed"] for each in others)
+
+    # The reverted files need neither a change nor a restart.
+    deployment.variables["redis_config"] = {"hz": 20}
+    assert not any(each.observe()["differs"] for each in deployment.instances)
+    others[-1].service.restart()
+    assert others[-1].get_config("hz") == "20"
+
+
+def test_reverts_a_replica_while_its_primary_is_down(deployment):
+    primary, replica, _other = deployment.instances
+    primary.service.stop()
+    deployment.variables["redis_config"] = UNSTARTABLE
+    replica.configure()
+    fail_to_start(primary, "change")
+    primary.service.stop()
+    pending = replica.config_file.read_text()
+    assert replica.configure("revert", check=True)["changed"] and replica.config_file.read_text() == pending
+    replica.configure("revert")
+    replica.service.restart()
+    assert replica.call("PING")
+
+
+def test_reverts_a_postponed_change_that_the_inventory_no_longer_has(deployment):
+    _primary, waiting, failing = deployment.instances
+    deployment.variables["redis_config"] = UNSTARTABLE
+    deployment.configure()
+    deployment.variables["redis_config"] = {}
+    fail_to_start(failing, "restart", force_restart=True)
+    waiting.configure("revert")
+    waiting.service.restart()
+    assert waiting.client().info()["role"] == "slave"
 
 
 @pytest.mark.parametrize("rename", ['CONFIG ""', "INFO hidden-name", "BGSAVE hidden-name"])

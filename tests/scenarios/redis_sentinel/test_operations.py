@@ -149,6 +149,22 @@ def test_failed_sentinel_restart_stops_the_others(playbook, sentinels):
             )
 
 
+def test_every_member_can_start_after_a_failed_restart(playbook, cache):
+    pids = read_pids(cache)
+    try:
+        run = playbook.run(override_cache_config({"unixsocket": "/nonexistent/redis.sock"}), fails=True, name="redis")
+        assert "REDIS_CONFIG_ROLLED_BACK" in codes_in(run.output) and "Unix socket" in run.output, run.output
+        waiting = [instance for name, instance in cache.items() if instance.pid() == pids[name]]
+        assert len(waiting) == 2
+        for instance in cache.values():
+            assert "/nonexistent" not in instance.run(f"cat {instance.conf}")
+        [replica] = [instance for instance in waiting if instance.role() == "slave"]
+        replica.run(f"systemctl restart {replica.unit}")
+        wait_for(lambda: replica.role() == "slave", 60)
+    finally:
+        playbook.run(name="redis")
+
+
 def read_downtime(sentinel):
     """Return when the unit last stopped and started. All lab hosts share one monotonic clock."""
     properties = ("InactiveEnterTimestampMonotonic", "ActiveEnterTimestampMonotonic")

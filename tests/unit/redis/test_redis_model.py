@@ -119,6 +119,25 @@ def test_restarts_one_instance_per_deployment_at_a_time_and_primaries_last():
     assert {*plan(redis_restart_policy="report").values()} == {-1}
 
 
+@pytest.mark.parametrize("register", ["__redis_configured", "__redis_restarted"])
+@pytest.mark.parametrize(
+    ("start_failed", "play", "expected"),
+    [
+        (True, {}, "b"),
+        (True, {"redis_restart_policy": "report"}, "b"),
+        (True, {"__redis_forces_restart": True, "redis_restart": "cache"}, "bc"),
+        (False, {}, ""),
+    ],
+)
+def test_failed_start_reverts_the_members_that_await_a_restart(register, start_failed, play, expected):
+    hosts = {**replicated("abc"), **replicated("ef", "other")}
+    registers = {host: {"__redis_configured": {"pending": ["restart"]}} for host in "bef"}
+    registers["a"] = {register: {"failed": True, "start_failed": start_failed}}
+    play = {**play, "ansible_play_hosts": [*"bcef"]}
+    reverts = [host for host in "bcef" if SPECS["restart"](resolve_checked(hosts, host, registers, **play))["reverts"]]
+    assert reverts == [*expected]
+
+
 def test_certificate_tasks_keep_their_input_after_another_member_fails():
     hosts = dict.fromkeys("ab", {"redis_mode": "replication", "redis_tls": "required"})
     registers = {"a": {"__redis_observed": {"instance": {"certificate": "expired"}}}}

@@ -47,7 +47,7 @@ def apply_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
     """Apply the planned changes to a Redis instance. Before and after a restart, wait until replication is in sync.
 
     `replan(want, link)` returns the new state and steps after a switchover. `link` holds the connection to the server.
-    Raises RuntimeError.
+    Raises RuntimeError, or its subclass rollback.StartFailed.
     """
     if want["restart"]:
         wait_in_sync(want, have, link, seconds=30)
@@ -58,7 +58,9 @@ def apply_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
             apply(step, want, have, link)
         except STEP_FAILURES as error:
             cause = with_default("[HOST_STEP_FAILED]", error)
-            raise RuntimeError(with_context(text_of(describe(step)), cause)) from error
+            has_not_started = isinstance(error, (rollback.StartFailed, systemd.Timeout))
+            failure = rollback.StartFailed if has_not_started and step["do"] in ("start", "restart") else RuntimeError
+            raise failure(with_context(text_of(describe(step)), cause)) from error
         if step["do"] == "switch over":
             have, remaining = replan(want, link)
             apply_steps(select_restart_steps(remaining, want), want, have, replan, link)

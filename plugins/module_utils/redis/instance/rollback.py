@@ -1,4 +1,4 @@
-"""Restore the configuration that an instance had before a failed start.
+"""Restore the configuration that an instance had before a failed start of itself or of another member.
 
 The previous redis.conf cannot simply be put back. Since it was replaced, the server may have received a new password,
 primary or AOF state, and the old values would lock clients out or load stale data.
@@ -24,6 +24,10 @@ MULTIPLE_ARGUMENTS = (
 )
 # The guard has approved the start of a stopped server with the new values of these directives only.
 GUARDED_DIRECTIVES = ("replicaof", "slaveof", "appendonly", "maxmemory", "maxmemory-policy")
+
+
+class StartFailed(RuntimeError):
+    """A server did not start, so the other members may be unable to start with the same configuration."""
 
 
 def record_running(want: Want, have: Have, client) -> dict:
@@ -113,29 +117,46 @@ def prepare_start(want: Want, have: Have) -> dict:
     return {**_get_drop_ins(want, have), **acl_file, path: {**conf, "text": text}}
 
 
-def roll_back(unit, previous, start, error) -> RuntimeError:
+def list_changed(previous) -> list[str]:
+    """Return the paths whose current content differs from `previous`, which is {path: observed file or None}."""
+    current = files.observe(previous)
+    return [path for path in previous if (previous[path] or {}).get("text") != (current[path] or {}).get("text")]
+
+
+def _restore(previous, paths):
+    for path in paths:
+        file = previous[path]
+        files.write({**file, "path": path, "content": file["text"]} if file else {"path": path, "absent": True})
+    systemd.run_systemctl("daemon-reload")
+
+
+def revert(previous, paths):
+    """Restore `paths` from `previous`, the result of prepare_restart(), while the server keeps running."""
+    _restore(previous, paths)
+    for path in paths:
+        # A drop-in that is newer than the process would cause a restart.
+        if file := previous[path]:
+            os.utime(path, (file["mtime"], file["mtime"]))
+
+
+def roll_back(unit, previous, start, error) -> StartFailed:
     """Restore the `previous` configuration after a failed start, start the server, and return the error to report.
 
-    Raises `error`, the failure of the first start, if no file differs, and RuntimeError if this start fails too.
+    `error` is the failure of the first start. Raises StartFailed if no file differs, or if this start fails too.
     """
-    current = files.observe(previous)
-    paths = [path for path in previous if (previous[path] or {}).get("text") != (current[path] or {}).get("text")]
+    paths = list_changed(previous)
     if not paths:
-        raise error
+        raise StartFailed(str(error)) from error
     try:
         systemd.run_systemctl("stop", unit)
-        for path in paths:
-            file = previous[path]
-            files.write({**file, "path": path, "content": file["text"]} if file else {"path": path, "absent": True})
-        systemd.run_systemctl("daemon-reload")
+        _restore(previous, paths)
         start()
     except (RuntimeError, OSError) as second_error:
-        raise RuntimeError(
+        raise StartFailed(
             "[REDIS_ROLLBACK_FAILED] The server is down. It starts with neither the new nor the previous configuration."
             f"\nNew configuration: {error}\nPrevious configuration: {second_error}"
         ) from error
-    return RuntimeError(
+    return StartFailed(
         "[REDIS_CONFIG_ROLLED_BACK] The server did not start with the new configuration and is running with the "
-        f"previous one (restored: {', '.join(paths)}). Correct the inventory and rerun now, because other members "
-        f"keep the new configuration and may not start after a crash or reboot. Cause: {text_of(error)}"
+        f"previous one (restored: {', '.join(paths)}). Fix the cause before the next run: {text_of(error)}"
     )
