@@ -194,7 +194,8 @@ class ServerModel(ClusterModel):
         `restarts` lists hosts and is equal on all nodes.
         """
         report, is_present, roles = self.report, self.is_present, self.list_application_roles()
-        pending = [host for host in self.play_hosts if self.get_result("__citus_configured", host).get("pending")]
+        configured = {host: self.get_result("__citus_configured", host) for host in self.play_hosts}
+        pending = [host for host, result in configured.items() if result.get("pending")]
         return {
             "needs_packages": is_present
             and pending_changes.has_package_drift(report["facts"]["packages"], self.packages.apt),
@@ -203,6 +204,7 @@ class ServerModel(ClusterModel):
             and pending_changes.has_database_drift(report["database"], self["citus_user"], self.observers),
             "needs_backup_units": self.is_backed_up or pending_changes.has_backup_units(report, self.backup_unit),
             "needs_stop": not is_present and self.start_file["path"] in report["facts"]["files"],
+            "needs_revert": self.host in pending and any(result.get("failed") for result in configured.values()),
             "restarts": pending if self["citus_restart_policy"] == "rolling" else [],
             "role": roles[0]["name"] if roles else self["citus_user"],
             "observers": self.observers,

@@ -8,6 +8,13 @@
   register: __citus_configured
   when: __citus_changes.needs_configuration
 
+# A stopped node may have failed to start with the new settings, and this node would fail at its next reboot.
+- name: Restore the previous settings after another node failed
+  cistern.core.citus_server:
+    phase: revert
+    node: "{{ __citus_server }}"
+  when: __citus_changes.needs_revert
+
 - name: Restart one node at a time, the coordinator last
   ansible.builtin.include_tasks:
     file: restart.yml

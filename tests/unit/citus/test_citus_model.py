@@ -126,6 +126,15 @@ def test_restarts_the_coordinator_last(policy, restarts):
     assert derive("changes", "db1", pending, citus_restart_policy=policy)["restarts"] == restarts
 
 
+@pytest.mark.parametrize(
+    ("own", "peer", "reverts"),
+    [(["port"], {"failed": True}, True), ([], {"failed": True}, False), (["port"], {"failed": False}, False)],
+)
+def test_reverts_a_pending_restart_if_configuring_another_node_failed(own, peer, reverts):
+    registers = {"db1": {**observed(), "__citus_configured": {"pending": own}}, "db2": {"__citus_configured": peer}}
+    assert derive("changes", "db1", registers)["needs_revert"] is reverts
+
+
 def test_every_host_derives_the_same_locks():
     assert derive("locks", "cache") == [{"name": "citus-cluster", "host": host} for host in HOSTS[:3]]
 

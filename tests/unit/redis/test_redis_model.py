@@ -138,6 +138,21 @@ def test_failed_start_reverts_the_members_that_await_a_restart(register, start_f
     assert reverts == [*expected]
 
 
+@pytest.mark.parametrize("policy", ["rolling", "report"])
+@pytest.mark.parametrize("changed", [True, False])
+def test_replica_reaches_the_revert_without_waiting_for_a_failed_primary(policy, changed):
+    observed = {"instance": {"differs": True}, "facts": {"packages": {}}}
+    registers = {
+        "a": {"__redis_configured": {"failed": True, "start_failed": True}},
+        "b": {"__redis_observed": observed, "__redis_configured": {"changed": changed, "pending": ["restart"]}},
+    }
+    variables = resolve_checked(replicated("ab"), "b", registers, ansible_play_hosts=["b"], redis_restart_policy=policy)
+    model = RedisInstance(variables)
+    model.plan = {"due": {"moved_primaries": {}, "clusters": [], "instances": ["a", "b"]}}
+    rollout = model.describe_rollout()
+    assert rollout["settles"] and not rollout["waits_for_sync"]
+
+
 def test_certificate_tasks_keep_their_input_after_another_member_fails():
     hosts = dict.fromkeys("ab", {"redis_mode": "replication", "redis_tls": "required"})
     registers = {"a": {"__redis_observed": {"instance": {"certificate": "expired"}}}}
