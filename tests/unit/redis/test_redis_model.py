@@ -119,6 +119,40 @@ def test_restarts_one_instance_per_deployment_at_a_time_and_primaries_last():
     assert {*plan(redis_restart_policy="report").values()} == {-1}
 
 
+@pytest.mark.parametrize("register", ["__redis_configured", "__redis_restarted"])
+@pytest.mark.parametrize(
+    ("start_failed", "play", "expected"),
+    [
+        (True, {}, "b"),
+        (True, {"redis_restart_policy": "report"}, "b"),
+        (True, {"__redis_forces_restart": True, "redis_restart": "cache"}, "bc"),
+        (False, {}, ""),
+    ],
+)
+def test_failed_start_reverts_the_members_that_await_a_restart(register, start_failed, play, expected):
+    hosts = {**replicated("abc"), **replicated("ef", "other")}
+    registers = {host: {"__redis_configured": {"pending": ["restart"]}} for host in "bef"}
+    registers["a"] = {register: {"failed": True, "start_failed": start_failed}}
+    play = {**play, "ansible_play_hosts": [*"bcef"]}
+    reverts = [host for host in "bcef" if SPECS["restart"](resolve_checked(hosts, host, registers, **play))["reverts"]]
+    assert reverts == [*expected]
+
+
+@pytest.mark.parametrize("policy", ["rolling", "report"])
+@pytest.mark.parametrize("changed", [True, False])
+def test_replica_reaches_the_revert_without_waiting_for_a_failed_primary(policy, changed):
+    observed = {"instance": {"differs": True}, "facts": {"packages": {}}}
+    registers = {
+        "a": {"__redis_configured": {"failed": True, "start_failed": True}},
+        "b": {"__redis_observed": observed, "__redis_configured": {"changed": changed, "pending": ["restart"]}},
+    }
+    variables = resolve_checked(replicated("ab"), "b", registers, ansible_play_hosts=["b"], redis_restart_policy=policy)
+    model = RedisInstance(variables)
+    model.plan = {"due": {"moved_primaries": {}, "clusters": [], "instances": ["a", "b"]}}
+    rollout = model.describe_rollout()
+    assert rollout["settles"] and not rollout["waits_for_sync"]
+
+
 def test_certificate_tasks_keep_their_input_after_another_member_fails():
     hosts = dict.fromkeys("ab", {"redis_mode": "replication", "redis_tls": "required"})
     registers = {"a": {"__redis_observed": {"instance": {"certificate": "expired"}}}}
