@@ -103,7 +103,7 @@ def measure(cluster, rounds):
     moves = {
         IDLE: lambda: time.sleep(10),
         RESHARD: cluster.reshard,
-        REBALANCE: lambda: run_playbook("redis_rebalance", "-e", "redis_rebalance=feed"),
+        REBALANCE: lambda: run_playbook("redis_rebalance", "-e", "cistern_target=feed"),
     }
     for _round in range(rounds):
         for method, move in moves.items():

@@ -1,11 +1,11 @@
 ---
 # Deletes cache keys: those affected by an event, a whole key family, or all keys.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/cache_invalidate.yml -e 'event=message_sent user1=7 user2=42'
-#   ... -e family=user_profile             deletes all keys of a family
-#   ... -e flush=<deployment>              deletes all keys of database 0; the name confirms it
-#   ... -e cache_invalidate=<deployment>   selects the deployment if several have key families
-#   ... --check                            reports the keys and deletes nothing
+#   ansible-playbook -i inventories/<environment> playbooks/cache_invalidate.yml -e 'cache_event=message_sent user1=7 user2=42'
+#   ... -e cache_family=user_profile     deletes all keys of a family
+#   ... -e cache_flush=true              deletes all keys of database 0; requires -e cistern_confirm=<deployment>
+#   ... -e cistern_target=<deployment>   selects the deployment if several have key families
+#   ... --check                          reports the keys and deletes nothing
 #
 # It runs SCAN and UNLINK on the primary in bounded batches. The inventory defines the events and families.
 # Page: docs/cache-invalidate.md.

@@ -2,7 +2,7 @@
 # Reports keys, memory and TTLs per key family, hit rate, evictions and slow commands, with advice, as text, JSON and HTML.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/cache_report.yml
-#   ... -e cache_report=<deployment>       selects the deployment if several have key families
+#   ... -e cistern_target=<deployment>     selects the deployment if several have key families
 #   ... -e cache_report_rate=5000          keys per second; a primary is scanned at a quarter of this rate
 #   ... -e cache_report_dir=/srv/reports   directory for <deployment>.html and <deployment>.json
 #

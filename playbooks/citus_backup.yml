@@ -1,10 +1,10 @@
 ---
 # Backs up every Citus node now and creates a restore point. citus.yml installs the timers for scheduled backups.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_backup.yml -e citus_backup_now=<database>
-#   ... -e citus_backup_full=true                takes full backups
+#   ansible-playbook -i inventories/<environment> playbooks/citus_backup.yml -e cistern_target=<database>
+#   ... -e citus_backup_full=true                        takes full backups
 #   ... -e citus_backup_restore_point=before-migration   names the restore point
-#   ... --check                                  prints the steps and changes nothing
+#   ... --check                                          prints the steps and changes nothing
 #
 # Variables: docs/reference/citus.md. Page: docs/citus-backup.md.
 # Tags: citus, citus_backup. Validation runs with every tag.

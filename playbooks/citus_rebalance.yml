@@ -2,6 +2,7 @@
 # Rebalances the shards across the workers in a background job, and reports its progress.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/citus_rebalance.yml
+#   ... -e cistern_target=<database>   optional, because an inventory has one cluster
 #   ... --check                        lists the moves and changes nothing
 #   ... -e citus_rebalance_stop=true   stops a running rebalance
 #

@@ -2,7 +2,7 @@
 # Rotates citus_password without downtime. It gives the new password to a second database role, updates and restarts the
 # applications, and revokes the old password when no client uses it.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_rotate.yml -e citus_rotate=<database>
+#   ansible-playbook -i inventories/<environment> playbooks/citus_rotate.yml -e cistern_target=<database>
 #
 # Set the new citus_password first. If the run is interrupted, rerun it to resume. Page: docs/citus-rotate.md.
 # Tags: those of app_env.yml and citus.yml, such as citus, citus_rotate. Validation runs with every tag.
@@ -43,6 +43,7 @@
 
 - name: Update the applications
   ansible.builtin.import_playbook: app_env.yml
+  vars: {__cistern_operation: citus_rotate}
   when: groups.app | default([]) != []
 
 - name: Wait for the Citus clients
@@ -62,4 +63,5 @@
 # In check mode the new password was not set, so this would report changes to the old role.
 - name: Converge Citus with the new password
   ansible.builtin.import_playbook: citus.yml
+  vars: {__cistern_operation: citus_rotate}
   when: not ansible_check_mode

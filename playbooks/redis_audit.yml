@@ -3,7 +3,8 @@
 # with the cache permissions. Changes no host.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_audit.yml
-#   ... -e redis_audit_json=<path>   writes the report to a JSON file on the controller
+#   ... -e cistern_target=<deployment>   audits one deployment instead of all
+#   ... -e redis_audit_json=<path>       writes the report to a JSON file on the controller
 #
 # Page: docs/redis-audit.md.
 # Tags: redis, redis_audit. Validation runs with every tag.

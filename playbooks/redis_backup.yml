@@ -3,8 +3,8 @@
 # first, because it creates their user.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_backup.yml
-#   ... -e redis_backup_now=<deployment>   also takes a backup now
-#   ... --check                            prints the steps and changes nothing
+#   ... -e cistern_target=<deployment>   also takes a backup now
+#   ... --check                          prints the steps and changes nothing
 #
 # Variables: docs/reference/redis.md. Page: docs/redis-backup.md.
 # Tags: redis, redis_backup. Validation runs with every tag.

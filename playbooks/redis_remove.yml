@@ -2,8 +2,9 @@
 # Removes an instance or a whole deployment: stops it, archives its configuration and resets the remaining Sentinels. The data is
 # kept unless redis_remove_data is true. Refuses to stop a primary.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_remove.yml -e redis_remove=<host or deployment>
-#   ... -e redis_remove=<host>,<host>   removes several hosts, such as a Cluster shard
+#   ansible-playbook -i inventories/<environment> playbooks/redis_remove.yml -e cistern_target=<host or deployment>
+#   ... -e cistern_target=<host>,<host>   removes several hosts, such as a Cluster shard
+#   ... -e cistern_confirm=<deployment>   required to remove all instances of a deployment
 #
 # Afterwards remove the host from the inventory, or redis.yml adds it again. Page: docs/redis-remove.md.
 # Tags: redis, redis_remove. Validation runs with every tag.

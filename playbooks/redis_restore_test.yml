@@ -1,11 +1,11 @@
 ---
 # Tests a restore and measures its duration: restores the newest backup of a deployment into a scratch deployment.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_restore_test.yml -e redis_restore_test=<scratch> -e redis_restore_test_source=<deployment>
+#   ansible-playbook -i inventories/<environment> playbooks/redis_restore_test.yml -e cistern_target=<scratch> -e redis_restore_test_source=<deployment>
 #   ... --check   prints the steps and changes nothing
 #
 # The scratch hosts must be in the group redis_restore_test. Their data is replaced.
-# Variables: redis_restore_test, redis_restore_test_source. Page: docs/redis-restore.md.
+# Variables: cistern_target, redis_restore_test_source. Page: docs/redis-restore.md.
 # Tags: redis, redis_restore, redis_restore_test. Validation runs with every tag.
 
 - name: Check the inventory groups
@@ -16,10 +16,6 @@
   hosts: redis
   become: true
   gather_facts: false
-  vars:
-    redis_restore: "{{ redis_restore_test | default('') }}"
-    redis_restore_source: "{{ redis_restore_test_source | default('') }}"
-    redis_restore_to: latest
   tasks:
     - name: Restore the newest backup into the scratch deployment
       ansible.builtin.import_role:

@@ -2,7 +2,7 @@
 # Rotates the passwords of a deployment without downtime. It adds the new passwords, updates and restarts the applications, and
 # revokes the old passwords when no client uses them.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_rotate.yml -e redis_rotate=<deployment>
+#   ansible-playbook -i inventories/<environment> playbooks/redis_rotate.yml -e cistern_target=<deployment>
 #
 # Set the new redis_password, redis_sentinel_password or redis_users passwords first.
 # If the run is interrupted, rerun it to resume. Page: docs/redis-rotate.md.
@@ -18,7 +18,7 @@
   tasks:
     - name: Require all hosts that use the passwords in the run
       ansible.builtin.import_role: {name: cistern.core.redis, tasks_from: validate, rolespec_validate: false}
-      vars: {__redis_validate_target: redis_rotate}
+      vars: {__cistern_operation: redis_rotate_scope}
       tags: [always]
 
 - name: Add the new Redis passwords
@@ -38,6 +38,7 @@
 
 - name: Update the applications
   ansible.builtin.import_playbook: app_env.yml
+  vars: {__cistern_operation: redis_rotate}
   when: groups.app | default([]) != []
 
 - name: Wait for the Redis clients
@@ -56,3 +57,4 @@
 
 - name: Converge Redis with the new passwords
   ansible.builtin.import_playbook: redis.yml
+  vars: {__cistern_operation: redis_rotate}

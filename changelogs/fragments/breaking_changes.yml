@@ -14,6 +14,16 @@ changed:
     ``cistern_confirm``, as does restoring a Redis backup taken after a sharp drop in data size.
   - "**Breaking:** ``cistern_confirm=<lost primary>`` replaces ``redis_failover_force``."
   - >-
+    **Breaking:** Every operation takes its target from ``cistern_target``. It replaces ``cache_invalidate``, ``cache_report``,
+    ``cache_warm``, ``citus_backup_now``, ``citus_remove``, ``citus_restore``, ``citus_rotate``, ``citus_upgrade``, ``monitoring_remove``,
+    ``redis_backup_now``, ``redis_failover``, ``redis_rebalance``, ``redis_remove``, ``redis_restart``, ``redis_restore``,
+    ``redis_restore_test`` and ``redis_rotate``, which fail with ``VAR_REPLACED``. Provisioning rejects it with ``VAR_TARGET_UNSUPPORTED``;
+    use ``--limit``. The modules ``redis_check`` and ``citus_check`` no longer have the option ``names``.
+  - >-
+    **Breaking:** Renamed variables: ``event`` -> ``cache_event``, ``family`` -> ``cache_family``, ``flush=<deployment>`` ->
+    ``cache_flush=true``, ``citus_rebalance`` -> ``citus_auto_rebalance``. Flushing a cache, and removing a whole Redis deployment or Citus
+    cluster, require its name in ``cistern_confirm``.
+  - >-
     **Breaking:** ``redis_ca_dir`` and ``citus_ca_dir`` default to ``.cistern-pki/`` in the inventory directory. An existing CA in ``pki/``
     stays in use, with a warning that explains how to move it.
   - >-
@@ -29,7 +39,7 @@ changed:
     **Breaking:** ``citus_tables`` cannot list a table both with and without its schema, or set ``shard_count`` when ``colocate_with``
     names a table. The ``app_env`` role requires Redis or Citus hosts, and the ``CACHE_*`` TTLs must be set in ``cache_ttls``.
   - >-
-    **Breaking:** The ``redis`` role also sets up Sentinel, backups and the firewall. ``site.yml`` ignores ``redis_backup_now``; use
+    **Breaking:** The ``redis`` role also sets up Sentinel, backups and the firewall. ``site.yml`` takes no backup; use
     ``redis_backup.yml``.
   - "**Breaking:** A Redis Cluster on several machines requires a remote backup repository."
   - "**Breaking:** Sentinel monitors that belong to no deployment in the inventory are kept instead of removed."
@@ -57,7 +67,7 @@ changed:
     ``firewall_strangers`` -> ``firewall_on_blocked_clients``, ``monitoring_node_port`` -> ``monitoring_node_exporter_port``,
     ``monitoring_postgresql_port`` -> ``monitoring_postgresql_exporter_port``, ``monitoring_redis_port`` ->
     ``monitoring_redis_exporter_port``, ``monitoring_sentinels`` -> ``monitoring_scrape_sentinels``, ``redis_drill`` ->
-    ``redis_restore_test``, ``redis_drill_source`` -> ``redis_restore_test_source``, ``redis_kernel`` -> ``redis_tune_kernel``,
+    ``cistern_target``, ``redis_drill_source`` -> ``redis_restore_test_source``, ``redis_kernel`` -> ``redis_tune_kernel``,
     ``redis_memory_headroom`` -> ``redis_memory_headroom_percent``, ``redis_memory_policy`` -> ``redis_insufficient_memory_action``,
     ``redis_replace`` -> ``redis_cluster_replaces``, ``redis_restore_from`` -> ``redis_restore_to``, ``redis_rotate_seconds`` ->
     ``redis_rotate_grace_seconds``.

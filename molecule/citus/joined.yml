@@ -3,7 +3,7 @@ all:
   children:
     citus:
       vars:
-        citus_rebalance: true
+        citus_auto_rebalance: true
     citus_worker:
       hosts:
         worker2:

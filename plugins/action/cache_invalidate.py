@@ -14,7 +14,7 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
-        arguments = {name for policy in policies.values() for event in policy["events"].values() for name in event}
+        arguments = cache_events.list_event_arguments(policies)
         variables = {name: self._read_variable(name, task_vars) for name in {*cache_events.VARIABLES, *arguments}}
         request, errors = cache_events.resolve_request(variables, policies)
         if errors:

@@ -21,7 +21,7 @@ class ActionModule(ReportingAction):
     _supports_check_mode = True
 
     def execute(self, args, task_vars):
-        deployment, errors = cache_members.select_deployment("cache_report", args["deployment"], args["policies"])
+        deployment, errors = cache_members.select_deployment(args["deployment"], args["policies"])
         if errors:
             return {"failed": True, "msg": "; ".join(errors)}
         reported = {

@@ -12,7 +12,7 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
-        deployment, errors = cache_members.select_deployment("cache_report", args.pop("deployment"), policies)
+        deployment, errors = cache_members.select_deployment(args.pop("deployment"), policies)
         for name, minimum in (("rate", 1000), ("seconds", 1)):
             if isinstance(args[name], bool) or not isinstance(args[name], int) or args[name] < minimum:
                 errors.append(

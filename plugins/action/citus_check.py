@@ -27,9 +27,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server im
 class ActionModule(InventoryCheck):
     """Validates the Citus inventory and returns the nodes of the cluster, with the coordinator first.
 
-    `names` is the variable that contains the target of a removal; those nodes are returned as absent. With `machines`,
-    it also validates against the hosts' observations (the register `observed`). `upgrading` skips the comparison with
-    the installed version.
+    During a removal, the nodes that cistern_target selects are returned as absent. With `machines`, it also validates
+    against the hosts' observations (the register `observed`). `upgrading` skips the comparison with the
+    installed version.
     """
 
     ROLE = "citus"
@@ -43,16 +43,15 @@ class ActionModule(InventoryCheck):
         errors, warnings = citus_inventory.check(nodes, options, citus_schema.settings())
         if self.is_own_play:
             errors += citus_inventory.check_batch(names, self.vars)
-        variable = self._task.args.get("names")
-        target = self.vars.get(variable, "") if variable else ""
-        if variable:
-            errors = [*errors, *citus_removal.validate_target(nodes, options, target)]
-        claims = {} if variable else host_claims.build_citus_claims(nodes, options)
+        errors = [*errors, *self._validate_target(nodes, options)]
+        is_removal = self.operation == "citus_remove"
+        removed = self.target if is_removal else ""
+        claims = {} if is_removal else host_claims.build_citus_claims(nodes, options)
         lost = []
         if self._task.args.get("machines"):
             errors += self.find_bystanders(names, self._get_register_name())
             if not errors:
-                errors, lost = self._check_data(self._describe_cluster(nodes, options, target, claims)["nodes"])
+                errors, lost = self._check_data(self._describe_cluster(nodes, options, removed, claims)["nodes"])
             observed = host_checks.collect_observations(
                 claims, self.vars["hostvars"], self._get_register_name(), "node"
             )
@@ -80,21 +79,32 @@ class ActionModule(InventoryCheck):
                     f"[CITUS_NODE_FAILED] {', '.join(failed)} failed earlier in this play, so the role does not "
                     "configure any Citus node. Fix the failure, or exclude the host with --limit"
                 )
-        return errors, warnings, lambda: {**self._describe_cluster(nodes, options, target, claims), "lost": lost}
+        return errors, warnings, lambda: {**self._describe_cluster(nodes, options, removed, claims), "lost": lost}
+
+    def _validate_target(self, nodes, options):
+        """Yield the errors in cistern_target. Backups and restores validate it with the rest of their request."""
+        database = nodes[0].get("citus_database", options) if nodes else ""
+        is_required = self.operation in ("citus_rotate", "citus_upgrade")
+        if self.operation == "citus_remove":
+            yield from citus_removal.validate_target(nodes, options, self.target)
+            if nodes and self.target == database:
+                yield from self.require_removal_confirmation(database)
+        elif (is_required or (self.operation == "citus_rebalance" and self.target)) and self.target != database:
+            yield f"[CITUS_TARGET_REQUIRED] cistern_target: specify the cluster's database, {database}"
 
     def _check_data(self, endpoints):
         args = self._task.args
         observed = {
             node["host"]: self.inventory.get_result(node["host"], self._get_register_name()) for node in endpoints
         }
-        is_maintenance = args.get("names") or any(
+        is_maintenance = self.operation == "citus_remove" or any(
             map(boolean, (args.get("upgrading", False), args.get("rotating", False)))
         )
         confirm = [str(target) for target in check_type_list(args.get("confirm") or [])]
         return data_safety.check(endpoints, observed, "maintenance" if is_maintenance else "converge", confirm)
 
-    def _describe_cluster(self, nodes, options, target, claims):
-        leaving = citus_removal.select_hosts(nodes, options, target)
+    def _describe_cluster(self, nodes, options, removed, claims):
+        leaving = citus_removal.select_hosts(nodes, options, removed)
         states = {name: {"state": "absent"} for name in leaving}
         endpoints = [{**node.endpoint(options), **states.get(node.name, {})} for node in nodes]
         cluster = {"database": nodes[0].get("citus_database", options), "role": nodes[0].get("citus_user", options)}
@@ -126,7 +136,7 @@ class ActionModule(InventoryCheck):
             database = node.get("citus_database", citus_schema.options())
             yield (
                 f"[CITUS_RESTORE_IN_PROGRESS] {node.name} is being restored and rejects clients. Finish the restore: "
-                f"playbooks/citus_restore.yml -e citus_restore={database} -e citus_restore_to=latest"
+                f"playbooks/citus_restore.yml -e cistern_target={database} -e citus_restore_to=latest"
             )
 
     def _check_version(self, node, options):

@@ -22,15 +22,18 @@ def _read_previous_audit(path):
 class ActionModule(ReportingAction):
     """Merges the ACL audits of all hosts into one report, and optionally saves it as JSON.
 
-    `audited` is the name of the register that contains each host's result of redis_audit.
+    `audited` is the name of the register that contains each host's result of redis_audit. `deployment` restricts
+    the report to one deployment; the JSON file then keeps its entries for the others.
     """
 
     def execute(self, args, task_vars):
         inventory = hostvars.resolve(self._templar, task_vars).inventory
         audited = {host: inventory.get_result(host, args["audited"]) for host in task_vars["ansible_play_hosts_all"]}
-        found = audit.combine_audits(args["deployments"], audited)
+        target = args.get("deployment")
+        found = audit.combine_audits({target: args["deployments"][target]} if target else args["deployments"], audited)
         if args.get("json"):
             path = os.path.expanduser(args["json"])
-            audit.update_last_seen(found, _read_previous_audit(path), time.strftime("%Y-%m-%d"))
-            atomic.write(path, json.dumps(found, indent=2) + "\n", 0o600)
+            previous = _read_previous_audit(path)
+            audit.update_last_seen(found, previous, time.strftime("%Y-%m-%d"))
+            atomic.write(path, json.dumps({**previous, **found} if target else found, indent=2) + "\n", 0o600)
         return {"changed": False, "report": audit.format_report(found)}

@@ -23,14 +23,16 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection 
     select_verifiers,
 )
 
+# The operations whose first check requires cistern_target. They claim no new ports or directories.
+TARGETED_OPERATIONS = ("redis_rebalance", "redis_remove", "redis_restart", "redis_restore", "redis_rotate_scope")
+
 
 class ActionModule(InventoryCheck):
     """Validates the Redis inventory and returns the topology of all deployments.
 
     With `machines`, also validates against the hosts' observations (the register `observed`), and returns `due`.
 
-    `names` is the variable that contains the target of an operation. The hosts in redis_remove are returned as
-    `leaving`, and the rest is validated without them.
+    During a removal, the hosts in cistern_target are returned as `leaving`, and the rest is validated without them.
     """
 
     ROLE = "redis"
@@ -43,25 +45,18 @@ class ActionModule(InventoryCheck):
         known = {instance.name: instance for instance in instances}
         sentinel_hosts = [known.get(name) or self._read_instance(name) for name in groups.get("redis_sentinel", [])]
         options = redis_schema.load_options()
-        variable = self._task.args.get("names")
-        target = self.vars.get(variable, "") if variable else None
-        is_removal = variable == "redis_remove"
+        target, is_removal = self.target, self.operation == "redis_remove"
+        is_targeted = self.operation in TARGETED_OPERATIONS and not self._task.args.get("machines")
         # Several cluster hosts can be removed in one run, so that slots move only once.
-        targets = (
-            [each.strip() for each in str(target).split(",") if each.strip()] if is_removal and target else [target]
-        )
-        staying, left = redis_deployments.split_removed(
-            instances, sentinel_hosts, targets if is_removal else [], options
-        )
+        targets = [each.strip() for each in str(target).split(",") if each.strip()] if is_removal else []
+        staying, left = redis_deployments.split_removed(instances, sentinel_hosts, targets, options)
         errors, warnings = redis_inventory.validate_inventory(schema=redis_schema.load(), options=options, **staying)
-        if variable:
+        if is_targeted or (self.operation == "redis_audit" and target):
             all_deployments = redis_deployments.build_deployments(instances, sentinel_hosts, options)
-            allowed_modes = modes.SHARDED if variable == "redis_rebalance" else None
-            for each in targets:
-                errors += redis_deployments.validate_target(
-                    variable, each, all_deployments, hosts=is_removal, modes=allowed_modes
-                )
-        if variable == "redis_rotate":
+            allowed_modes = modes.SHARDED if self.operation == "redis_rebalance" else None
+            for each in targets or [target]:
+                errors += redis_deployments.validate_target(each, all_deployments, is_removal, allowed_modes)
+        if self.operation == "redis_rotate_scope":
             applications = {name: uses.get("app_env_deployment") for name, uses in self._read_applications().items()}
             errors += redis_deployments.check_partial_rotation(target, all_deployments, applications, play_hosts)
         errors += redis_users.find_removed_application_users(
@@ -74,10 +69,12 @@ class ActionModule(InventoryCheck):
             )
         if is_removal:
             errors += redis_clusters.check_partial_removal(staying["deployments"], play_hosts)
+            for name in sorted({node["deployment"] for node in left["instances"].values()} - {*staying["deployments"]}):
+                errors += self.require_removal_confirmation(name)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
         servers = [*staying["instances"], *redis_inventory.list_sentinel_only_hosts(*remaining)]
         reached = (*remaining[:2], redis_deployments.select_linked(staying["deployments"]))
-        claims = {} if variable else host_claims.build_redis_claims(*reached, options)
+        claims = {} if is_targeted else host_claims.build_redis_claims(*reached, options)
         if self._task.args.get("machines"):
             observed = host_checks.collect_observations(claims, self.vars["hostvars"], self._get_register_name())
             host_errors, risks = host_checks.check_redis_hosts(claims, observed, *reached)
@@ -97,8 +94,9 @@ class ActionModule(InventoryCheck):
             )
             lost, new = self._check_authorities(servers, staying["deployments"])
             errors, warnings = [*errors, *cluster_errors, *partial_ca_change, *lost], [*warnings, *risks, *steps, *new]
+            restarted = target if self.operation == "redis_restart" else ""
             errors += rollout.find_obstacles(
-                staying["instances"], staying["deployments"], self._collect_observations(), self.left_out()
+                staying["instances"], staying["deployments"], self._collect_observations(), self.left_out(), restarted
             )
         return (
             errors,

@@ -25,7 +25,7 @@ class ActionModule(ReportingAction):
 
 def validate_request(deployments, name, to):
     """Yield the errors in a switchover request."""
-    errors = list(redis_deployments.validate_target("redis_failover", name, deployments, modes=modes.LINKED))
+    errors = list(redis_deployments.validate_target(name, deployments, modes=modes.LINKED))
     yield from errors
     if errors:
         return

@@ -9,17 +9,13 @@ description:
   - Validates all hosts in the groups C(citus_coordinator) and C(citus), which C(cistern_groups) can rename. If the play
     has no member of C(citus), its hosts are the nodes.
   - Fails if C(serial) puts the nodes into different batches.
+  - Validates C(cistern_target) during an operation, and rejects it otherwise. During a removal, the selected nodes are
+    returned as absent.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
   - cistern.core.confirm
 options:
-  names:
-    description:
-      - Name of the variable that holds the target of a removal, such as V(citus_remove). The selected nodes are
-        returned as absent.
-    type: str
-    default: ''
   machines:
     description: Whether to also validate the inventory against the observed state of the hosts.
     type: bool

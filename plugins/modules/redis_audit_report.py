@@ -9,6 +9,7 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
+  deployment: {description: The deployment to report on. Empty selects all., type: str, default: ''}
   deployments: {description: The deployments returned by M(cistern.core.redis_check)., type: dict, required: true}
   audited: {description: Name of the registered variable that holds each host's result., type: str, required: true}
   json:

@@ -7,17 +7,11 @@ short_description: Validate the inventory of all Redis hosts
 description:
   - Runs on the controller, before a host is changed. All errors are reported at once.
   - Validates all hosts in the groups C(redis) and C(redis_sentinel), even if the run is limited to some of them.
+  - Validates C(cistern_target) during an operation, and rejects it otherwise. During a removal, the selected hosts are
+    returned in RV(leaving), and the inventory is validated and returned as it will be without them.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  names:
-    description:
-      - Name of the variable that selects the target deployment of an operation, such as V(redis_restart). The
-        deployment must be in the inventory.
-      - With V(redis_remove), the selected hosts are returned in RV(leaving), and the inventory is validated and
-        returned as it will be without them.
-    type: str
-    default: ''
   machines:
     description:
       - Whether to also validate the state observed on the hosts.

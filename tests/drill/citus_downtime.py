@@ -22,7 +22,7 @@ INVENTORY = str(ROOT / "molecule/citus/inventory.yml")
 MAX_DOWNTIME_SECONDS = 5
 # The upgrade comes first because it would revert the setting.
 EVENTS = {
-    "upgrade": ("citus_upgrade", {"citus_upgrade": "chat"}),
+    "upgrade": ("citus_upgrade", {"cistern_target": "chat"}),
     "rolling restart": ("citus", {"citus_config": {"max_locks_per_transaction": 160}}),
 }
 

@@ -36,7 +36,7 @@ def ensure_no_shard(cluster):
 def begin_creation(cluster):
     """Remove the cluster and recreate it in the background. Return once each primary has acknowledged a write."""
     ensure_no_shard(cluster)
-    cluster.run_operation("redis_remove", redis_remove_data=True)
+    cluster.run_operation("redis_remove", redis_remove_data=True, cistern_confirm=cluster.name)
     pool = concurrent.futures.ThreadPoolExecutor(1)
     cluster.creating = pool.submit(cluster.run)
     pool.shutdown(wait=False)
@@ -105,7 +105,7 @@ def reshard(cluster):
 @event("cluster-remove-shard", "shard removed", lost=0, gap=NO_GAP, before=ensure_shard)
 def remove_shard(cluster):
     cluster.set_extra_shard(has_joined=True)
-    cluster.run({"redis_remove": ",".join(node.name for node in cluster.new)}, "redis_remove")
+    cluster.run({"cistern_target": ",".join(node.name for node in cluster.new)}, "redis_remove")
     assert not any(node.role() for node in cluster.new), "a removed server is still running"
     cluster.set_extra_shard(has_joined=False)
     # Remove the hosts from the firewall rules and backup jobs of the others.
@@ -209,7 +209,7 @@ def join_killed(cluster):
     "cluster-removal-killed", "playbook killed 3 times while removing a shard", lost=0, gap=None, before=ensure_shard
 )
 def removal_killed(cluster):
-    removal = {"redis_remove": ",".join(node.name for node in cluster.new)}
+    removal = {"cistern_target": ",".join(node.name for node in cluster.new)}
     half = count_slots(cluster.new) / 2
     cluster.kill_run(lambda: count_slots(cluster.new) < half, removal, "redis_remove")
     cluster.kill_run(lambda: not count_slots(cluster.new), removal, "redis_remove")

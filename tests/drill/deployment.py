@@ -43,10 +43,10 @@ class Deployment:
         return self.playbook.check(options=self.options)
 
     def run_operation(self, name, **more):
-        return self.run({name: self.name, **more}, name)
+        return self.run({"cistern_target": self.name, **more}, name)
 
     def kill_operation(self, reached, name, **more):
-        self.kill_run(reached, {name: self.name, **more}, name)
+        self.kill_run(reached, {"cistern_target": self.name, **more}, name)
 
     def kill_run(self, reached, more=None, name=None):
         """Start a playbook, and kill it and its remote modules as soon as `reached()` is true."""

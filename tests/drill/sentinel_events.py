@@ -50,7 +50,7 @@ def rolling_restart(cache):
 def add_and_remove_replica(cache):
     options = [*cache.options, "--inventory", str(Path(cache.playbook.inventory).with_name("joined.yml"))]
     cache.playbook.run(options=options)
-    cache.playbook.run({"redis_remove": "redis4"}, options, name="redis_remove")
+    cache.playbook.run({"cistern_target": "redis4"}, options, name="redis_remove")
     # Remove the host from the firewall rules and backup jobs of the others.
     cache.run()
 

@@ -2,7 +2,7 @@
 
 cache = LocalCache([primary, replica], {"message": {"warm": {"file": "/path/rows.jsonl"}}})
 on_primary, on_replica = cache.warm()
-on_primary, on_replica = cache.invalidate(family="message", check=True)
+on_primary, on_replica = cache.invalidate(cache_family="message", check=True)
 report = cache.report()
 """
 

@@ -88,7 +88,7 @@ def test_invalidation_during_load_leaves_no_stale_value(run):
 
 def test_playbook_invalidation_during_load_leaves_no_stale_value(run, caches, policy):
     async def by_the_operator(_cache):
-        assert invalidate_by_playbook(caches, policy, event="messages_read", user_id=ONE) == 1
+        assert invalidate_by_playbook(caches, policy, cache_event="messages_read", user_id=ONE) == 1
 
     run(lambda one, other: check_invalidation_during_load(one, other, by_the_operator), 2)
 
@@ -272,7 +272,9 @@ def test_event_deletes_the_same_keys_as_the_playbook(event, run, caches, policy,
         drop()
         return {key.decode() for key in client.scan_iter()}
 
-    by_operator = find_remaining_keys(lambda: invalidate_by_playbook(caches, policy, event=event, **EVENTS[event]))
+    by_operator = find_remaining_keys(
+        lambda: invalidate_by_playbook(caches, policy, cache_event=event, **EVENTS[event])
+    )
     by_application = find_remaining_keys(lambda: run_event(run, event))
     assert by_application == by_operator < keys
 

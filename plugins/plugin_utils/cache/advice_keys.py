@@ -47,7 +47,7 @@ def _check_families(database, where, limits):
         do = [
             "Write each key and its TTL in one command: SET key value EX seconds.",
             "SET without EX removes the existing TTL of a key.",
-            "Delete the existing keys: playbooks/cache_invalidate.yml -e family=<name>.",
+            "Delete the existing keys: playbooks/cache_invalidate.yml -e cache_family=<name>.",
         ]
         yield _make_finding("ttl_missing", "high", f"Keys{where} never expire and leak memory", without, do)
     if over:

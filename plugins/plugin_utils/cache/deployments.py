@@ -4,13 +4,13 @@ from ansible_collections.cistern.core.plugins.module_utils.host.spelling import 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed
 
 
-def select_deployment(variable, name, policies):
+def select_deployment(name, policies):
     """Select the deployment `name`, or else the only one with cache key families. Return (deployment, errors)."""
     if name in policies:
         return name, []
     if name:
         return None, [
-            f"[CACHE_DEPLOYMENT_UNKNOWN] {variable}: {name} is not a deployment with key families; "
+            f"[CACHE_DEPLOYMENT_UNKNOWN] cistern_target: {name} is not a deployment with key families; "
             f"use one of {', '.join(policies)}"
         ]
     if len(policies) == 1:
@@ -20,15 +20,15 @@ def select_deployment(variable, name, policies):
     first = next(iter(policies))
     known = ", ".join(policies)
     return None, [
-        f"[CACHE_DEPLOYMENT_REQUIRED] {variable}: several deployments have key families; select one, "
-        f"for example with -e {variable}={first} ({known})"
+        f"[CACHE_DEPLOYMENT_REQUIRED] cistern_target: several deployments have key families; select one, "
+        f"for example with -e cistern_target={first} ({known})"
     ]
 
 
 def resolve_warm_request(policies, deployment, names):
     """Select the deployment and the cache key families to warm, and return {deployment, families, errors}.
 
-    `deployment` is cache_warm, and `names` is the comma-separated cache_warm_families.
+    `deployment` is cistern_target, and `names` is the comma-separated cache_warm_families.
     """
     known = {name: select_warmed(policy["families"]) for name, policy in policies.items()}
     known = {name: families for name, families in known.items() if families}
@@ -41,11 +41,11 @@ def resolve_warm_request(policies, deployment, names):
             )
         elif deployment:
             text = (
-                f"[CACHE_DEPLOYMENT_NOT_WARMED] cache_warm: {deployment} has no family with "
+                f"[CACHE_DEPLOYMENT_NOT_WARMED] cistern_target: {deployment} has no family with "
                 f"`warm`{did_you_mean(deployment, known)}"
             )
         else:
-            text = f"[CACHE_DEPLOYMENT_REQUIRED] cache_warm: is required; set it to one of {', '.join(known)}"
+            text = f"[CACHE_DEPLOYMENT_REQUIRED] cistern_target: is required; set it to one of {', '.join(known)}"
         return {"deployment": "", "families": {}, "errors": [text]}
     families = known[deployment]
     wanted = [name.strip() for name in str(names).split(",") if name.strip()] or list(families)

@@ -1,12 +1,21 @@
 """Resolve an invalidation request (an event, a family or a flush) into the key patterns to delete."""
 
+from ansible.module_utils.common.validation import check_type_list
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 
-VARIABLES = ("cache_invalidate", "event", "family", "flush")
+# Other roles may use these unprefixed names, so only an invalidation rejects them.
+REPLACED = {"event": "cache_event", "family": "cache_family", "flush": "cache_flush=true and cistern_confirm"}
+VARIABLES = ("cistern_target", "cistern_confirm", "cache_event", "cache_family", "cache_flush", *REPLACED)
 
 
-def select_deployment(variable, value, policies):
+def list_event_arguments(policies):
+    """Return the names of the arguments of all events, as a set."""
+    return {name for policy in policies.values() for event in policy["events"].values() for name in event}
+
+
+def select_deployment(value, policies):
     """Select the deployment named `value`, or else the only one with cache key families. Return (deployment, error)."""
     known = ", ".join(policies) or "none has key families"
     if not value and len(policies) == 1:
@@ -17,56 +26,61 @@ def select_deployment(variable, value, policies):
         code, problem = "[CACHE_DEPLOYMENT_UNKNOWN]", f"unknown cache {value}{did_you_mean(value, policies)}"
     else:
         code, problem = "[CACHE_DEPLOYMENT_REQUIRED]" if policies else "[CACHE_NO_FAMILIES]", "is required"
-    return None, f"{code} {variable}: {problem}; specify a deployment with key families ({known})"
+    return None, f"{code} cistern_target: {problem}; specify a deployment with key families ({known})"
 
 
 def resolve_request(variables, policies):
-    """Resolve the operator's `event`, `family` or `flush` variable into the key patterns to delete.
+    """Resolve cache_event, cache_family or cache_flush into the key patterns to delete.
 
     Return ({deployment, targets, flush}, errors). `variables` is {name: value}.
     """
-    selectors = [name for name in ("event", "family", "flush") if variables.get(name)]
-    if len(selectors) != 1:
-        given = " and ".join(selectors)
-        if selectors:
-            return None, [f"[CACHE_TARGET_AMBIGUOUS] specify only one of event, family and flush, not {given}"]
+    arguments = list_event_arguments(policies)
+    if replaced := [name for name in REPLACED if variables.get(name) and name not in arguments]:
+        return None, [f"[VAR_REPLACED] {name}: no longer exists; use {REPLACED[name]}" for name in replaced]
+    is_flush = boolean(variables.get("cache_flush") or False, strict=False)
+    selectors = [name for name in ("cache_event", "cache_family") if variables.get(name)]
+    selectors += ["cache_flush"] if is_flush else []
+    if len(selectors) > 1:
         return None, [
-            "[CACHE_TARGET_MISSING] specify the keys to delete: -e 'event=message_sent user1=7 user2=42', "
-            "-e family=message, or -e flush=<deployment>"
+            "[CACHE_TARGET_AMBIGUOUS] specify only one of cache_event, cache_family and cache_flush, "
+            f"not {' and '.join(selectors)}"
         ]
-    name, error = select_deployment(
-        "cache_invalidate", variables.get("cache_invalidate") or variables.get("flush"), policies
-    )
-    if variables.get("flush") and (error or variables["flush"] != name):
+    if not selectors:
         return None, [
-            "[CACHE_FLUSH_UNCONFIRMED] flush: deletes every key; "
-            f"to confirm, set it to the name of the deployment ({', '.join(policies)})"
+            "[CACHE_TARGET_MISSING] specify the keys to delete: -e 'cache_event=message_sent user1=7 user2=42', "
+            "-e cache_family=message, or -e cache_flush=true"
         ]
+    name, error = select_deployment(variables.get("cistern_target"), policies)
     if error:
         return None, [error]
-    policy = policies[name]
-    if variables.get("flush"):
-        return {"deployment": name, "targets": [], "flush": True}, []
-    targets, errors = (_resolve_event if variables.get("event") else _resolve_family)(variables, policy)
-    return {"deployment": name, "targets": targets, "flush": False}, errors
+    if not is_flush:
+        resolve = _resolve_event if variables.get("cache_event") else _resolve_family
+        targets, errors = resolve(variables, policies[name])
+        return {"deployment": name, "targets": targets, "flush": False}, errors
+    if name not in [str(each).strip() for each in check_type_list(variables.get("cistern_confirm") or [])]:
+        return None, [
+            f"[CACHE_FLUSH_UNCONFIRMED] cache_flush: deletes every key of {name}. "
+            f"To proceed, rerun with -e cistern_confirm={name}"
+        ]
+    return {"deployment": name, "targets": [], "flush": True}, []
 
 
 def _resolve_family(variables, policy):
-    family = variables["family"]
+    family = variables["cache_family"]
     if family not in policy["families"]:
         suggestion = did_you_mean(family, policy["families"])
         return [], [
-            f"[CACHE_FAMILY_UNKNOWN] family: unknown family {family}{suggestion}; "
+            f"[CACHE_FAMILY_UNKNOWN] cache_family: unknown family {family}{suggestion}; "
             f"use one of {', '.join(policy['families'])}"
         ]
     return [{"family": family, "pattern": policy["families"][family]["key"], "values": {}}], []
 
 
 def _resolve_event(variables, policy):
-    event, events = variables["event"], policy["events"]
+    event, events = variables["cache_event"], policy["events"]
     if event not in events:
         return [], [
-            f"[CACHE_EVENT_UNKNOWN] event: unknown event {event}{did_you_mean(event, events)}; "
+            f"[CACHE_EVENT_UNKNOWN] cache_event: unknown event {event}{did_you_mean(event, events)}; "
             f"use one of {', '.join(events)}"
         ]
     values, errors = {}, []
@@ -89,5 +103,5 @@ def _resolve_event(variables, policy):
         if all(each in values for each in Pattern(pattern).names)
     ]
     if not errors and not targets:
-        errors.append(f"[CACHE_EVENT_NO_TARGETS] event: no rule for {event} applies with these arguments")
+        errors.append(f"[CACHE_EVENT_NO_TARGETS] cache_event: no rule for {event} applies with these arguments")
     return targets, errors

@@ -20,11 +20,11 @@ def validate_target(nodes, options, target):
         "whole cluster"
     )
     if not target:
-        yield f"[VAR_MISSING] citus_remove: is missing; {choice}"
+        yield f"[VAR_MISSING] cistern_target: is missing; {choice}"
     elif target in [node.name for node in nodes]:
         yield (
-            f"[CITUS_COORDINATOR_NOT_REMOVABLE] citus_remove: {target} is the coordinator, which can be removed only "
+            f"[CITUS_COORDINATOR_NOT_REMOVABLE] cistern_target: {target} is the coordinator, which can be removed only "
             f"with the whole cluster; {choice}"
         )
     else:
-        yield f"[CITUS_REMOVE_TARGET_UNKNOWN] citus_remove: {target} is not a node of the cluster; {choice}"
+        yield f"[CITUS_REMOVE_TARGET_UNKNOWN] cistern_target: {target} is not a node of the cluster; {choice}"

@@ -1,5 +1,6 @@
 """The base of the actions that validate an inventory. They contact no host and report all errors together."""
 
+from ansible.module_utils.common.validation import check_type_list
 from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars
@@ -12,6 +13,8 @@ class InventoryCheck(ActionBase):
     """The base class of the actions that validate the inventory on the controller.
 
     Subclasses implement validate(). `vars` is the current host's HostVariables and `inventory` its Inventory.
+    `operation` is __cistern_operation, which the entry point of an operation sets, and `target` is cistern_target.
+    Both are "" if unset. A target without an operation is an error.
     """
 
     _requires_connection = False
@@ -24,6 +27,7 @@ class InventoryCheck(ActionBase):
         self.is_own_play = hostvars.ROLE_GROUPS.get(caller, caller) == hostvars.ROLE_GROUPS.get(self.ROLE, self.ROLE)
         self.vars = hostvars.resolve(self._templar, task_vars, self.ROLE if self.is_own_play else caller)
         self.inventory = self.vars.inventory
+        self.operation, self.target = task_vars.get("__cistern_operation", ""), self.vars.get("cistern_target") or ""
         if self.inventory.source.strategy.rpartition(".")[2] in ("free", "host_pinned"):
             return build_failure_result(
                 [
@@ -42,6 +46,14 @@ class InventoryCheck(ActionBase):
     def validate(self):
         """Validate the inventory, and return (errors, warnings, a function that builds the rest of the task result)."""
         raise NotImplementedError
+
+    def require_removal_confirmation(self, name):
+        """Yield an error unless cistern_confirm names the deployment or database that this run removes entirely."""
+        if name not in [str(each).strip() for each in check_type_list(self.vars.get("cistern_confirm") or [])]:
+            yield (
+                f"[REMOVAL_UNCONFIRMED] cistern_target: removes every server of {name}. "
+                f"To proceed, rerun with -e cistern_confirm={name}"
+            )
 
     def applies_changes(self, tags):
         """Whether this run executes the tasks with these tags, outside check mode.

@@ -25,7 +25,7 @@ GROUPS = ("redis", "redis_sentinel", "redis_restore_test", "citus", "citus_coord
 ROLE_GROUPS = {"redis": "redis", "cache": "redis", "citus": "citus", "app_env": "app", "app_example": "app"}
 OPT_INS = ("cistern_firewall", "cistern_monitoring")
 # The variables that apply to all roles.
-SHARED_VARIABLES = (*OPT_INS, "cistern_confirm", "cistern_groups", "cistern_ignore_variables")
+SHARED_VARIABLES = (*OPT_INS, "cistern_confirm", "cistern_groups", "cistern_ignore_variables", "cistern_target")
 
 
 def _trust_templates(value):
@@ -168,7 +168,7 @@ class Inventory(Mapping):
 
     def find_shared_problems(self):
         """Return the errors in the cistern_* variables of the hosts that have been read so far."""
-        errors = []
+        errors, is_operation = [], "__cistern_operation" in self.source.current
         for host in self._hosts.values():
             for variable, raw in host.select_defined(("cistern_",)).items():
                 problem = None
@@ -178,6 +178,13 @@ class Inventory(Mapping):
                     problem = f"[VAR_WRONG_TYPE] must be true or false, not {host[variable]!r}"
                 elif variable == "cistern_ignore_variables" and not isinstance(host[variable] or [], (list, str)):
                     problem = "[VAR_WRONG_TYPE] must be a list of variable names"
+                elif variable == "cistern_target" and isinstance(host[variable], (list, Mapping)):
+                    problem = "[VAR_WRONG_TYPE] must be a string; separate several hosts with commas"
+                elif variable == "cistern_target" and host[variable] and not is_operation:
+                    problem = (
+                        "[VAR_TARGET_UNSUPPORTED] applies only to operations, such as redis_restart.yml. "
+                        "Remove it, and use --limit to restrict this run to some hosts"
+                    )
                 if problem:
                     origin = ansible_compat.origin(raw)
                     errors.append(with_context(f"{variable} ({origin})" if origin else variable, problem))

@@ -2,7 +2,14 @@
 
 import functools
 
+_TARGET_VARIABLES = (
+    *("cache_invalidate", "cache_report", "cache_warm", "monitoring_remove"),
+    *("citus_backup_now", "citus_remove", "citus_restore", "citus_rotate", "citus_upgrade"),
+    *("redis_backup_now", "redis_drill", "redis_failover", "redis_rebalance", "redis_remove", "redis_restart"),
+    *("redis_restore", "redis_restore_test", "redis_rotate"),
+)
 REPLACED_VARIABLES = {
+    **dict.fromkeys(_TARGET_VARIABLES, "cistern_target"),
     "cache_metrics_every": "cache_metrics_interval",
     "cache_report_seconds": "cache_report_sample_seconds",
     "cache_warm_memory": "cache_warm_maxmemory_ratio",
@@ -12,6 +19,7 @@ REPLACED_VARIABLES = {
     "citus_client_connections": "citus_max_client_connections",
     "citus_clients": "citus_client_networks",
     "citus_move_seconds": "citus_shard_move_timeout",
+    "citus_rebalance": "citus_auto_rebalance",
     "citus_role": "citus_user",
     "citus_rotate_seconds": "citus_rotate_grace_seconds",
     "firewall_addresses": "firewall_source_addresses",
@@ -20,7 +28,6 @@ REPLACED_VARIABLES = {
     "monitoring_postgresql_port": "monitoring_postgresql_exporter_port",
     "monitoring_redis_port": "monitoring_redis_exporter_port",
     "monitoring_sentinels": "monitoring_scrape_sentinels",
-    "redis_drill": "redis_restore_test",
     "redis_drill_source": "redis_restore_test_source",
     "redis_failover_force": "-e cistern_confirm=<lost primary>",
     "redis_kernel": "redis_tune_kernel",

@@ -266,7 +266,7 @@ class Operations(Cache):
 
     @functools.cached_property
     def _request(self):
-        deployment, names = (self.variables.get(name, "") for name in ("cache_warm", "cache_warm_families"))
+        deployment, names = (self.variables.get(name, "") for name in ("cistern_target", "cache_warm_families"))
         return deployments.resolve_warm_request(self.check["policies"], deployment, names)
 
     def describe_warm_request(self):
@@ -295,6 +295,13 @@ class Operations(Cache):
 
     def list_locks(self, target):
         return list_lock_candidates(self.check["members"], "redis", [target])
+
+    def list_flush_locks(self):
+        """Return the lock candidates of the deployment to flush, or [] for any other invalidation."""
+        deployment, _errors = deployments.select_deployment(
+            self.variables.get("cistern_target"), self.check["policies"]
+        )
+        return self.list_locks(deployment) if deployment and self.is_enabled("cache_flush") else []
 
     def find_warming_problem(self):
         """Return an error message if keys were not warmed because no primary responded for their slots, or ""."""
@@ -341,7 +348,7 @@ SPECS = {
     "warm_request": lambda variables: Operations(variables).describe_warm_request(),
     "warm_connection": lambda variables: Operations(variables).describe_warm_connection(),
     "warm_problem": lambda variables: Operations(variables).find_warming_problem(),
-    "flush_locks": lambda variables: Operations(variables).list_locks(variables.get("flush", "")),
+    "flush_locks": lambda variables: Operations(variables).list_flush_locks(),
     "invalidate_problem": lambda variables: Operations(variables).find_invalidation_problem(),
     "reports": lambda variables: Model(variables).collect_results("__cache_reported"),
 }

@@ -124,8 +124,8 @@ class BackupModel(ClusterModel):
                 "[BACKUP_POINT_NAME_INVALID] citus_backup_restore_point: "
                 "must have at most 63 letters, digits, dots, hyphens and underscores"
             )
-        if self.variables.get("citus_backup_now") != self["citus_database"]:
-            return f"[BACKUP_TARGET_INVALID] citus_backup_now: must be the cluster's database, {self['citus_database']}"
+        if self.variables.get("cistern_target") != self["citus_database"]:
+            return f"[BACKUP_TARGET_INVALID] cistern_target: must be the cluster's database, {self['citus_database']}"
         return ""
 
     def _format_path(self, extension):

@@ -152,7 +152,7 @@ class ClusterModel(Model):
             "port": self["citus_port"],
             "coordinator": select_endpoint(self.coordinator),
             "nodes": [{**select_endpoint(node), "state": node["state"]} for node in self.nodes[1:]],
-            "rebalance": self["citus_rebalance"],
+            "rebalance": self["citus_auto_rebalance"],
             "seconds": self["citus_shard_move_timeout"],
         }
 

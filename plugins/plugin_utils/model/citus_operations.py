@@ -58,8 +58,8 @@ class RestoreModel(ClusterModel):
     def check_request(self):
         """Return the reasons why the restore cannot start."""
         database, errors = self["citus_database"], []
-        if self.variables.get("citus_restore") != database:
-            errors.append(f"[RESTORE_TARGET_INVALID] citus_restore: must be the cluster's database, {database}")
+        if self.variables.get("cistern_target") != database:
+            errors.append(f"[RESTORE_TARGET_INVALID] cistern_target: must be the cluster's database, {database}")
         if not self["citus_backup"]:
             errors.append("[BACKUP_NOT_CONFIGURED] citus_backup: must be set, because it installs the restore programs")
         if self.is_limited:
@@ -147,17 +147,17 @@ class RotationModel(ClusterModel):
             return "[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a rotation must include all nodes. Remove --limit"
         if not roles:
             return (
-                f"[CITUS_ROLE_MISSING] citus_rotate: the role {self['citus_user']} does not exist yet. "
+                f"[CITUS_ROLE_MISSING] cistern_target: the role {self['citus_user']} does not exist yet. "
                 "Run playbooks/citus.yml"
             )
         if all(role["whole"] for role in roles):
             return (
-                f"[CITUS_PASSWORD_UNCHANGED] citus_rotate: {self['citus_database']} already accepts only this "
+                f"[CITUS_PASSWORD_UNCHANGED] cistern_target: {self['citus_database']} already accepts only this "
                 "citus_password. Set the new password first"
             )
         if not roles[0]["next"]:
             return (
-                "[CITUS_ROTATION_IN_PROGRESS] citus_rotate: a rotation to a different citus_password has not finished. "
+                "[CITUS_ROTATION_IN_PROGRESS] A rotation to a different citus_password has not finished. "
                 "Set citus_password to that password again and rerun"
             )
         if hosts := [host for host in self.groups["redis"] if self._get_warming_user(host) in self.check["roles"]]:

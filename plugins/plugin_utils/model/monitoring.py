@@ -163,8 +163,8 @@ class Monitoring(Model):
         return "\n".join([summary, *(f"- {text}" for text in errors)]) if errors else ""
 
     def removals(self):
-        """Return the systemd_units options that uninstall each component, if monitoring_remove selects this host."""
-        target = self["monitoring_remove"]
+        """Return the systemd_units options that uninstall each component, if cistern_target selects this host."""
+        target = self["cistern_target"]
         return REMOVALS if target == self.host or (target == "all" and self.machine.get("is_owner")) else []
 
     def _describe_exporter(self, unit, kind, other_files=(), other_addresses=()):

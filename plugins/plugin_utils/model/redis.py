@@ -66,7 +66,7 @@ def describe_switchover(variables):
     The action rejects an invalid request.
     """
     host = RedisHost(variables)
-    deployment = host.deployments.get(variables.get("redis_failover", ""), {})
+    deployment = host.deployments.get(variables.get("cistern_target", ""), {})
     members, candidate = [node["host"] for node in deployment.get("nodes", [])], variables.get("redis_failover_to")
     name = candidate if candidate in members else next(iter(members), host.host)
     password = host.inventory[name]["redis_password"]

@@ -195,20 +195,20 @@ class Backup(RedisInstance):
         return [name for name, each in members if any(self.inventory[one]["redis_backup"] for one in each["instances"])]
 
     def validate_backup_request(self):
-        """Return the errors in redis_backup_now."""
-        target, choices = self["redis_backup_now"], self.deployments_with_backups
+        """Return the errors in the target of a backup."""
+        target, choices = self["cistern_target"], self.deployments_with_backups
         if not choices:
             return ["[BACKUP_NOT_CONFIGURED] No deployment has redis_backup; set it in the deployment's group_vars"]
         problem = f"'{target}' is not a deployment with redis_backup; use {' or '.join(choices)}"
-        return [] if target in choices else [f"[BACKUP_TARGET_INVALID] redis_backup_now: {problem}"]
+        return [] if target in choices else [f"[BACKUP_TARGET_INVALID] cistern_target: {problem}"]
 
     def validate_restore_request(self):
-        """Return the errors in the redis_restore* variables."""
+        """Return the errors in the target of a restore and in the redis_restore_* variables."""
         choices, external = self.deployments_with_backups, self.variables.get("redis_restore_backup")
         source, errors = self.variables.get("redis_restore_source"), self._select_families()["errors"]
-        if self["redis_restore"] not in choices:
+        if self["cistern_target"] not in choices:
             errors.append(
-                f"[BACKUP_NOT_CONFIGURED] redis_restore: {self['redis_restore']} has no redis_backup, and a restore "
+                f"[BACKUP_NOT_CONFIGURED] cistern_target: {self['cistern_target']} has no redis_backup, and a restore "
                 "needs the backup jobs"
             )
         if external and (missing := [key for key in ("repository", "password") if key not in external]):
@@ -221,25 +221,22 @@ class Backup(RedisInstance):
         return errors
 
     def validate_drill_request(self):
-        """Return the errors in redis_restore_test and redis_restore_test_source. Does not need redis_check."""
-        target, source = (
-            self.variables.get("redis_restore_test", ""),
-            self.variables.get("redis_restore_test_source", ""),
-        )
+        """Return the errors in cistern_target and redis_restore_test_source."""
+        target, source = (self.variables.get("cistern_target", ""), self.variables.get("redis_restore_test_source", ""))
         hosts = [host for host in self.groups["redis"] if self.inventory[host]["redis_deployment"] == target]
         if not hosts:
             return [
-                "[RESTORE_TARGET_INVALID] redis_restore_test: is missing or not a deployment; name a scratch deployment"
+                "[RESTORE_TARGET_INVALID] cistern_target: is missing or not a deployment; name a scratch deployment"
             ]
         if others := [host for host in hosts if host not in self.groups["redis_restore_test"]]:
             return [
-                f"[RESTORE_TARGET_NOT_DISPOSABLE] redis_restore_test: {', '.join(others)} is not in the group "
+                f"[RESTORE_TARGET_NOT_DISPOSABLE] cistern_target: {', '.join(others)} is not in the group "
                 "redis_restore_test, "
                 "and a restore test would replace its data"
             ]
         if source in ("", target):
             return [
-                "[RESTORE_SOURCE_INVALID] redis_restore_test_source: is missing or equals redis_restore_test; "
+                "[RESTORE_SOURCE_INVALID] redis_restore_test_source: is missing or equals cistern_target; "
                 "name the deployment "
                 "whose backup is tested"
             ]

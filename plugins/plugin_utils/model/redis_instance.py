@@ -631,7 +631,7 @@ class RedisInstance(RedisHost):
         The result is {batches, batch, balances_cluster}. `batch` is -1 if this host does not restart.
         """
         if self.variables.get("__redis_forces_restart"):
-            nodes = self.deployments[self["redis_restart"]]["nodes"]
+            nodes = self.deployments[self["cistern_target"]]["nodes"]
             hosts = [node["host"] for node in nodes if node["host"] in self["ansible_play_hosts_all"]]
         else:
             hosts = self.list_pending("__redis_configured") if self.is_rolling else []

@@ -183,7 +183,7 @@ def split_removed(instances, sentinel_hosts, names, options):
     }
 
 
-def validate_target(variable, value, declared, hosts=False, modes=None):
+def validate_target(value, declared, hosts=False, modes=None):
     """Yield an error unless an operation's target, `value`, names a known deployment.
 
     `modes` restricts the deployment's mode. With `hosts`, one of the deployment's hosts is also a valid target.
@@ -193,11 +193,11 @@ def validate_target(variable, value, declared, hosts=False, modes=None):
     if value not in known:
         expected = "a deployment or one of its hosts" if hosts else "a deployment"
         problem = f"[REDIS_TARGET_UNKNOWN] {value} is not a valid target" if value else "[VAR_MISSING] is required"
-        example = f"-e {variable}={next(iter(known), 'cache')}"
-        yield with_context(variable, f"{problem}. Specify {expected} ({', '.join(known)}), such as {example}")
+        example = f"-e cistern_target={next(iter(known), 'cache')}"
+        yield with_context("cistern_target", f"{problem}. Specify {expected} ({', '.join(known)}), such as {example}")
     elif known.count(value) > 1 and len(declared[value]["nodes"]) > 1:
         yield (
-            f"[REDIS_TARGET_AMBIGUOUS] {variable}: {value} is both a deployment and one of its hosts. "
+            f"[REDIS_TARGET_AMBIGUOUS] cistern_target: {value} is both a deployment and one of its hosts. "
             "Rename the host in the inventory"
         )
 
@@ -216,7 +216,7 @@ def check_partial_rotation(value, declared, applications, playing):
     missing = [host for host in select_affected_hosts(hosts) if host not in playing]
     if missing:
         yield (
-            f"[REDIS_ROTATION_PARTIAL] redis_rotate: --limit excludes {', '.join(missing)}, "
+            f"[REDIS_ROTATION_PARTIAL] --limit excludes {', '.join(missing)}, "
             "but a password must change on all hosts that share it. Remove --limit, or include these hosts"
         )
 

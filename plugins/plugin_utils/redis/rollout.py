@@ -11,10 +11,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages, tls
 
 
-def find_obstacles(instances, deployments, observed, left_out=()) -> list[str]:
+def find_obstacles(instances, deployments, observed, left_out=(), restarted="") -> list[str]:
     """Return an error for each address change or primary restart that this run could start but not finish.
 
-    `left_out` contains the hosts that --limit excludes.
+    `left_out` contains the hosts that --limit excludes. `restarted` is the target of a forced restart.
     """
     errors = [
         with_context(host, text)
@@ -25,7 +25,8 @@ def find_obstacles(instances, deployments, observed, left_out=()) -> list[str]:
     for name, deployment in deployments.items():
         if modes.get_deployment_mode(deployment).replicated:
             rollout = _Rollout(deployment, observed)
-            found = [*rollout.check_sentinels()] or [*rollout.check_moves(left_out), *rollout.check_restarts(variables)]
+            restart_errors = rollout.check_restarts(variables, restarted)
+            found = [*rollout.check_sentinels()] or [*rollout.check_moves(left_out), *restart_errors]
             errors += [with_context(f"deployment {name}", text) for text in found]
     return errors
 
@@ -81,7 +82,7 @@ class _Rollout:
             yield (
                 f"[SENTINEL_PRIMARY_NOT_IN_INVENTORY] the primary of the monitor {monitor} is {min(elected)}, which is "
                 "not in the inventory. To change the primary's address or port, restore the previous value, run "
-                f"playbooks/redis_failover.yml -e redis_failover={self.name}, and change the host as a replica. If the "
+                f"playbooks/redis_failover.yml -e cistern_target={self.name}, and change the host as a replica. If the "
                 "monitor belongs to other servers, set another redis_sentinel_master_name. If it is obsolete, run "
                 f"`SENTINEL REMOVE {monitor}` on every Sentinel."
             )
@@ -113,19 +114,19 @@ class _Rollout:
                     "primary, first make it a replica with playbooks/redis_failover.yml."
                 )
 
-    def check_restarts(self, variables):
+    def check_restarts(self, variables, restarted):
         """Yield the reasons why the switchover before a restart of the primary would fail."""
         state = self.instances.get(self.primary)
         if not state or not state["running"] or not self.peers or len(self.nodes) == 1:
             return
         own = variables[self.primary]
-        is_forced = own.get("redis_restart") == self.name
+        is_forced = restarted == self.name
         installed = self.results[self.primary].get("facts", {}).get("packages", {})
         version = str(own.get("redis_version") or "")
         is_pending = state["restarts"] or (
             version and packages.list_packages_to_install(["redis-server"], installed, version)
         )
-        is_rolling = own.get("redis_restart_policy", "rolling") == "rolling" and "redis_restart" not in own
+        is_rolling = own.get("redis_restart_policy", "rolling") == "rolling" and not restarted
         if is_forced or (is_pending and is_rolling):
             remedy = "" if is_forced else " To apply the other changes first, run with -e redis_restart_policy=report."
             for reason in [*self._check_replicas(state, is_forced), *self._check_switchover_sentinels()]:

@@ -57,7 +57,7 @@
   # An interrupted rotation may already have written the file.
   when: >-
     app_env_restart != '' and (__app_env_written is changed or __app_env_certificate.why | default('') != ''
-                               or redis_rotate is defined or citus_rotate is defined)
+                               or __cistern_operation | default('') in ['redis_rotate', 'citus_rotate'])
 
 - name: Install the Python libraries for the doctor
   ansible.builtin.apt:

@@ -75,7 +75,7 @@ argument_specs:
     description:
       - Loads the families that have a C(warm) setting into the primary. Used by C(playbooks/cache_warm.yml).
     options:
-      cache_warm:
+      cistern_target:
         description: The deployment to warm. Required if several deployments have families with C(warm).
         type: str
         default: ''
@@ -93,27 +93,27 @@ argument_specs:
       - Deletes the keys that an event invalidates, the keys of a family, or all keys, on the primary. Used by C(playbooks/cache_invalidate.yml).
       - Pass each argument of an event as a separate variable, such as C(user1).
     options:
-      cache_invalidate:
+      cistern_target:
         description: The deployment to invalidate. Required if several deployments have key families.
         type: str
         default: ''
-      event:
+      cache_event:
         description: The name of an event in O(cistern.core.cache#role:main:cache_events).
         type: str
         default: ''
-      family:
+      cache_family:
         description: A key family whose keys are deleted from all databases.
         type: str
         default: ''
-      flush:
-        description: Deletes all keys in database 0. To confirm, the value must be the name of the deployment.
-        type: str
-        default: ''
+      cache_flush:
+        description: Whether to delete all keys in database 0. Requires the name of the deployment in C(cistern_confirm).
+        type: bool
+        default: false
   report:
     short_description: Report on the keys and servers of a cache
     description: Scans one instance per shard with C(SCAN), preferably a replica. Used by C(playbooks/cache_report.yml).
     options:
-      cache_report:
+      cistern_target:
         description: The deployment to report on. Required if several deployments have key families.
         type: str
         default: ''

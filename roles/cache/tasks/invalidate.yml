@@ -3,6 +3,7 @@
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
+  vars: {__cistern_operation: cache_invalidate}
   tags: [always]
 
 - name: Lock the deployment for a flush

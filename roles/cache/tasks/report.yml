@@ -3,13 +3,14 @@
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
+  vars: {__cistern_operation: cache_report}
   tags: [always]
 
 - name: Query the instances and scan the keys
   cistern.core.cache_report:
     policies: "{{ __cache_check.policies }}"
     instances: "{{ __cache_check.instances }}"
-    deployment: "{{ cache_report | default('') }}"
+    deployment: "{{ cistern_target | default('') }}"
     rate: "{{ cache_report_rate | default(20000) | int(default=0) }}"
     seconds: "{{ cache_report_sample_seconds | default(5) | int(default=0) }}"
     password: "{{ redis_password }}"
@@ -21,7 +22,7 @@
 - name: Write the report
   cistern.core.cache_pages:
     policies: "{{ __cache_check.policies }}"
-    deployment: "{{ cache_report | default('') }}"
+    deployment: "{{ cistern_target | default('') }}"
     told: "{{ lookup('cistern.core.spec', 'cache.reports') }}"
     instances: "{{ __cache_check.instances }}"
     template: cache_report.html.j2

@@ -3,6 +3,7 @@
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
+  vars: {__cistern_operation: cache_warm}
   tags: [always]
 
 - name: Validate the request

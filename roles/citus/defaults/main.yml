@@ -27,7 +27,7 @@ citus_hba: []
 
 # Table distribution
 citus_tables: {}
-citus_rebalance: false
+citus_auto_rebalance: false
 citus_shard_move_timeout: 3600
 
 # Backups, disabled by default

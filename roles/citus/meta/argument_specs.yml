@@ -130,7 +130,7 @@ argument_specs:
           - A table that does not exist yet is reported. Rerun the playbook after the application's migration has created it.
         type: dict
         default: {}
-      citus_rebalance:
+      citus_auto_rebalance:
         description: Whether to rebalance existing shards when a worker joins. Otherwise, the worker receives only shards of new tables.
         type: bool
         default: false
@@ -253,8 +253,8 @@ argument_specs:
       - Backs up the nodes one at a time, then creates a restore point.
       - Used by C(playbooks/citus_backup.yml).
     options:
-      citus_backup_now:
-        description: Name of the cluster's database, required as confirmation of the target.
+      cistern_target:
+        description: Name of the cluster's database.
         type: str
         required: true
       citus_backup_full:
@@ -271,8 +271,8 @@ argument_specs:
       - Restores and verifies every node's data in a separate directory, then switches all nodes to it together. The previous data is kept.
       - Used by C(playbooks/citus_restore.yml).
     options:
-      citus_restore:
-        description: Name of the cluster's database, required as confirmation of the target.
+      cistern_target:
+        description: Name of the cluster's database.
         type: str
         required: true
       citus_restore_to:
@@ -294,6 +294,10 @@ argument_specs:
     description:
       - Used by C(playbooks/citus_rebalance.yml). With C(--check), it only lists the planned moves.
     options:
+      cistern_target:
+        description: Name of the cluster's database. Optional, because an inventory has one cluster.
+        type: str
+        default: ''
       citus_rebalance_stop:
         description: Whether to cancel the running rebalance instead of starting one.
         type: bool
@@ -309,8 +313,8 @@ argument_specs:
         extensions and checks that all nodes have the same versions.
       - Used by C(playbooks/citus_upgrade.yml). Installs O(cistern.core.citus#role:main:citus_version) and the newest PostgreSQL minor release.
     options:
-      citus_upgrade:
-        description: Name of the cluster's database, required as confirmation of the target.
+      cistern_target:
+        description: Name of the cluster's database.
         type: str
         required: true
   remove:
@@ -319,9 +323,10 @@ argument_specs:
       - Drains a worker, removes it from the cluster and stops its server. Its data is kept unless O(citus_remove_data) is true.
       - Used by C(playbooks/citus_remove.yml).
     options:
-      citus_remove:
+      cistern_target:
         description:
-          - The worker's inventory host name, or the database name to remove the whole cluster. Required as confirmation of the target.
+          - The worker's inventory host name, or the database name to remove the whole cluster.
+          - Removing the whole cluster also requires the database name in C(cistern_confirm).
         type: str
         required: true
       citus_remove_data:
@@ -334,8 +339,8 @@ argument_specs:
       - Sets the new password on the application's unused second role. The old password remains valid.
       - Used by C(playbooks/citus_rotate.yml).
     options:
-      citus_rotate:
-        description: Name of the cluster's database, required as confirmation of the target. Set C(citus_password) to the new password first.
+      cistern_target:
+        description: Name of the cluster's database. Set C(citus_password) to the new password first.
         type: str
         required: true
   rotated:

@@ -6,6 +6,7 @@
   block:
     - name: Validate the inventory
       ansible.builtin.import_tasks: validate.yml
+      vars: {__cistern_operation: citus_backup}
       tags: [always]
 
     - name: Validate the request

@@ -7,7 +7,6 @@
 
 - name: Validate the inventory against the observed state
   cistern.core.citus_check:
-    names: "{{ __citus_validate_target | default('') }}"
     machines: true
     upgrading: "{{ __citus_upgrading | default(false) }}"
     rotating: "{{ __citus_rotating | default(false) }}"

@@ -7,7 +7,7 @@
     - name: Validate the inventory and inspect the nodes
       ansible.builtin.import_tasks: observe.yml
       vars:
-        __citus_validate_target: citus_remove
+        __cistern_operation: citus_remove
       tags: [always]
 
     - name: Lock the cluster

@@ -7,6 +7,7 @@
   block:
     - name: Validate the inventory
       ansible.builtin.import_tasks: validate.yml
+      vars: {__cistern_operation: citus_restore}
       tags: [always]
 
     - name: Validate the request
@@ -108,5 +109,6 @@
         rolespec_validate: false
         apply:
           tags: [citus, citus_restore]
+      vars: {__cistern_operation: citus_restore}
       when: not ansible_check_mode
       tags: [citus, citus_restore]

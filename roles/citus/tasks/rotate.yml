@@ -4,17 +4,10 @@
 - name: Add the new password
   any_errors_fatal: true
   block:
-    - name: Require the database name as confirmation
-      ansible.builtin.assert:
-        that: citus_rotate | default('') == citus_database
-        fail_msg: "[CITUS_TARGET_REQUIRED] citus_rotate: specify the cluster's database, {{ citus_database }}. No host was touched."
-        quiet: true
-      run_once: true
-      tags: [always]
-
     - name: Validate the inventory and inspect the nodes
       ansible.builtin.import_tasks: observe.yml
       vars:
+        __cistern_operation: citus_rotate
         __citus_rotating: true
       tags: [always]
 

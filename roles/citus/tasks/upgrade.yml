@@ -4,19 +4,10 @@
 - name: Upgrade the cluster
   any_errors_fatal: true
   block:
-    - name: Require the database name as confirmation
-      ansible.builtin.assert:
-        that: citus_upgrade | default('') == citus_database
-        fail_msg: >-
-          [CITUS_TARGET_REQUIRED]
-          citus_upgrade: specify the database of the cluster to upgrade, {{ citus_database }}. No host was touched.
-        quiet: true
-      run_once: true
-      tags: [always]
-
     - name: Validate the inventory and inspect the nodes
       ansible.builtin.import_tasks: observe.yml
       vars:
+        __cistern_operation: citus_upgrade
         __citus_upgrading: true
       tags: [always]
 

@@ -3,7 +3,6 @@
 
 - name: Validate the Citus inventory
   cistern.core.citus_check:
-    names: "{{ __citus_validate_target | default('') }}"
   register: __citus_check
   run_once: true
   check_mode: false

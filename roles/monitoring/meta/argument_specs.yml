@@ -94,7 +94,7 @@ argument_specs:
       - Stops the role's services and removes its files. Collected metrics and packages remain.
       - Used by C(playbooks/monitoring_remove.yml).
     options:
-      monitoring_remove:
-        description: An inventory host on the machine to remove monitoring from, or V(all). It also serves as the confirmation.
+      cistern_target:
+        description: An inventory host on the machine to remove monitoring from, or V(all).
         type: str
         required: true

@@ -4,6 +4,7 @@
 - name: Validate the monitoring variables
   cistern.core.monitoring_check:
     removing: true
+  vars: {__cistern_operation: monitoring_remove}
   register: __monitoring_check
   run_once: true
   check_mode: false
@@ -11,10 +12,10 @@
 
 - name: Validate the removal target
   ansible.builtin.assert:
-    that: monitoring_remove | default('') in ['all'] + ansible_play_hosts_all | intersect(__monitoring_check.machines | list)
+    that: cistern_target | default('') in ['all'] + ansible_play_hosts_all | intersect(__monitoring_check.machines | list)
     fail_msg: >-
-      [MONITORING_REMOVE_TARGET_INVALID] monitoring_remove is {{ monitoring_remove | default('not set') }}.
-      Pass -e monitoring_remove=<monitored host>, or all. No host was touched.
+      [MONITORING_REMOVE_TARGET_INVALID] cistern_target is {{ cistern_target | default('not set') }}.
+      Pass -e cistern_target=<monitored host>, or all. No host was touched.
     quiet: true
   run_once: true
   tags: [always]

@@ -405,7 +405,7 @@ argument_specs:
         previous primary.
       - Used by C(playbooks/redis_restart.yml).
     options:
-      redis_restart:
+      cistern_target:
         description: The deployment to restart.
         type: str
         required: true
@@ -415,7 +415,7 @@ argument_specs:
       - Installs the jobs that take and verify the backups defined in C(redis_backup), and optionally takes a backup now.
       - Used by C(playbooks/redis_backup.yml).
     options:
-      redis_backup_now:
+      cistern_target:
         description: The deployment to back up now. If it is not set, no backup is taken.
         type: str
         default: ''
@@ -425,7 +425,7 @@ argument_specs:
       - Saves the current data, then loads a backup into the primary, from which it is replicated.
       - Used by C(playbooks/redis_restore.yml).
     options:
-      redis_restore:
+      cistern_target:
         description: The deployment to restore into.
         type: str
         required: true
@@ -464,7 +464,7 @@ argument_specs:
       - Restores the newest backup of a deployment into a scratch deployment.
       - Used by C(playbooks/redis_restore_test.yml).
     options:
-      redis_restore_test:
+      cistern_target:
         description: The scratch deployment to restore into. Its hosts must be in the group C(redis_restore_test).
         type: str
         required: true
@@ -478,7 +478,7 @@ argument_specs:
       - Makes a replica the primary without losing an acknowledged write.
       - Used by C(playbooks/redis_failover.yml).
     options:
-      redis_failover:
+      cistern_target:
         description: The deployment to switch over.
         type: str
         required: true
@@ -491,6 +491,10 @@ argument_specs:
     description:
       - Reports the users, denied requests and commands in use of each instance. Used by C(playbooks/redis_audit.yml).
     options:
+      cistern_target:
+        description: The deployment to audit. Empty selects all deployments.
+        type: str
+        default: ''
       redis_audit_json:
         description: Path on the controller for the full report as JSON. If it is empty, no file is written.
         type: str
@@ -501,7 +505,7 @@ argument_specs:
       - Each server accepts the new passwords from the inventory in addition to the old ones, until clients have had time to switch.
       - Used by C(playbooks/redis_rotate.yml).
     options:
-      redis_rotate:
+      cistern_target:
         description: The deployment whose passwords to rotate. Set the new passwords in the inventory first.
         type: str
         required: true
@@ -523,7 +527,7 @@ argument_specs:
       - Moves slots between primaries without downtime, and reports its progress.
       - Used by C(playbooks/redis_rebalance.yml).
     options:
-      redis_rebalance:
+      cistern_target:
         description: The cluster deployment to rebalance.
         type: str
         required: true
@@ -542,9 +546,10 @@ argument_specs:
       - Stops the instance and its Sentinel, and makes the remaining Sentinels forget both. In a cluster, its slots are moved first.
       - Used by C(playbooks/redis_remove.yml).
     options:
-      redis_remove:
+      cistern_target:
         description:
-          - The inventory host to remove, or a whole deployment. It confirms what is removed; there is no default.
+          - The inventory hosts to remove, separated by commas, or a deployment.
+          - Removing all instances of a deployment also requires its name in C(cistern_confirm).
         type: str
         required: true
       redis_remove_data:

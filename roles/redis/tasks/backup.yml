@@ -3,6 +3,7 @@
 
 - name: Validate the variables
   ansible.builtin.import_tasks: validate.yml
+  vars: {__cistern_operation: redis_backup}
   tags: [always]
 
 - name: Validate the request
@@ -12,7 +13,7 @@
     quiet: true
   vars: {__redis_errors: "{{ lookup('cistern.core.spec', 'redis.backup_errors') }}"}
   run_once: true
-  when: redis_backup_now is defined
+  when: cistern_target is defined
   tags: [always]
 
 - name: Converge the backup jobs
@@ -21,5 +22,5 @@
 
 - name: Take a backup now
   ansible.builtin.include_tasks: {file: backup_now.yml, apply: {tags: [redis, redis_backup]}}
-  when: redis_backup_now is defined
+  when: cistern_target is defined
   tags: [redis, redis_backup]

@@ -1,6 +1,11 @@
 ---
 # The entry point of playbooks/redis_restore_test.yml: restores a backup into a scratch deployment.
 
+- name: Validate the inventory
+  ansible.builtin.import_tasks: validate.yml
+  vars: {__cistern_operation: redis_restore_test}
+  tags: [always]
+
 - name: Validate the request
   ansible.builtin.assert:
     that: __redis_errors == []
@@ -12,11 +17,14 @@
 
 - name: Restore the newest backup
   ansible.builtin.import_tasks: restore.yml
+  vars:
+    redis_restore_source: "{{ redis_restore_test_source }}"
+    redis_restore_to: latest
 
 - name: Report the restore duration
   ansible.builtin.debug:
     msg: >-
       [RESTORE_TEST_SUCCEEDED] Backup {{ __redis_restored.snapshot.id }} of {{ redis_restore_test_source }} ({{ __redis_restored.snapshot['keys'] }} keys,
-      {{ __redis_restored.snapshot.bytes | human_readable }}) was restored into {{ redis_restore_test }} in {{ __redis_restored.seconds }} s
+      {{ __redis_restored.snapshot.bytes | human_readable }}) was restored into {{ cistern_target }} in {{ __redis_restored.seconds }} s
   when: __redis_restored.seconds is defined and not ansible_check_mode
   tags: [redis, redis_restore_test]

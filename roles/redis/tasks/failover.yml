@@ -3,16 +3,17 @@
 
 - name: Validate the variables
   ansible.builtin.import_tasks: validate.yml
+  vars: {__cistern_operation: redis_failover}
 
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __redis_lock_targets: ["{{ redis_failover | default('') }}"]
+    __redis_lock_targets: ["{{ cistern_target | default('') }}"]
 
 - name: Switch over to a replica
   cistern.core.redis_failover:
     deployments: "{{ __redis_check.deployments }}"
-    deployment: "{{ redis_failover | default('') }}"
+    deployment: "{{ cistern_target | default('') }}"
     to: "{{ redis_failover_to | default('') }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ __redis_switchover.password }}"
@@ -24,5 +25,5 @@
   ansible.builtin.import_tasks: health.yml
   vars:
     __redis_verifies: >-
-      {{ redis_deployment == redis_failover
+      {{ redis_deployment == cistern_target
          and (inventory_hostname == redis_failover_to if redis_failover_to | default('') else __redis_server.is_leader) }}

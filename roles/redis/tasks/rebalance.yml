@@ -3,13 +3,13 @@
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
-  vars: {__redis_validate_target: redis_rebalance}
+  vars: {__cistern_operation: redis_rebalance}
   tags: [always]
 
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __redis_lock_targets: ["{{ redis_rebalance }}"]
+    __redis_lock_targets: ["{{ cistern_target }}"]
   when: not redis_rebalance_stop | default(false) | bool
 
 - name: Rebalance the slots
@@ -19,11 +19,11 @@
     password: "{{ redis_password }}"
     balance: "{{ redis_rebalance_by | default('slots') }}"
     stop: "{{ redis_rebalance_stop | default(false) }}"
-  when: redis_deployment == redis_rebalance and __redis_server.is_leader
+  when: redis_deployment == cistern_target and __redis_server.is_leader
   tags: [redis, redis_rebalance]
 
 - name: Check the health of the deployment
   ansible.builtin.import_tasks: health.yml
   vars:
     __redis_verifies: >-
-      {{ redis_deployment == redis_rebalance and __redis_server.is_leader and not redis_rebalance_stop | default(false) | bool }}
+      {{ redis_deployment == cistern_target and __redis_server.is_leader and not redis_rebalance_stop | default(false) | bool }}

@@ -3,7 +3,7 @@
 
 - name: Validate the deployment without the removed members
   ansible.builtin.import_tasks: validate.yml
-  vars: {__redis_validate_target: redis_remove}
+  vars: {__cistern_operation: redis_remove}
   tags: [always]
 
 - name: Lock the deployment

@@ -4,7 +4,7 @@
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   vars:
-    __redis_validate_target: redis_restore
+    __cistern_operation: redis_restore
   tags: [always]
 
 - name: Validate the request
@@ -19,12 +19,12 @@
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __redis_lock_targets: ["{{ redis_restore }}"]
+    __redis_lock_targets: ["{{ cistern_target }}"]
   when: redis_restore_to | default('', true) != ''
 
 - name: Skip hosts of other deployments
   ansible.builtin.meta: end_role
-  when: redis_deployment != redis_restore
+  when: redis_deployment != cistern_target
   tags: [redis, redis_restore]
 
 - name: List the backups

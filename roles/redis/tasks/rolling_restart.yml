@@ -1,16 +1,16 @@
 ---
-# The entry point of playbooks/redis_restart.yml: restarts every instance of the deployment in redis_restart.
+# The entry point of playbooks/redis_restart.yml: restarts every instance of the deployment in cistern_target.
 
 - name: Validate the variables and inspect the hosts
   ansible.builtin.import_tasks: observe.yml
   vars:
-    __redis_validate_target: redis_restart
+    __cistern_operation: redis_restart
   tags: [always]
 
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __redis_lock_targets: ["{{ redis_restart }}"]
+    __redis_lock_targets: ["{{ cistern_target }}"]
 
 - name: Restart the instances of the deployment
   ansible.builtin.import_tasks: restart.yml
@@ -22,4 +22,4 @@
   ansible.builtin.import_tasks: health.yml
   vars:
     __redis_verifies: >-
-      {{ redis_deployment == redis_restart }}
+      {{ redis_deployment == cistern_target }}

@@ -4,6 +4,7 @@
 
 - name: Validate the variables and inspect the hosts
   ansible.builtin.import_tasks: observe.yml
+  vars: {__cistern_operation: redis_rotate}
   tags: [always]
 
 # playbooks/redis.yml would issue the certificate, but would also remove the old passwords.
@@ -22,7 +23,7 @@
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __redis_lock_targets: "{{ [redis_rotate | default('')] + __redis_plan.due.hosts }}"
+    __redis_lock_targets: "{{ [cistern_target | default('')] + __redis_plan.due.hosts }}"
 
 - name: Add the new passwords to the instances
   cistern.core.redis_password:
@@ -64,7 +65,7 @@
     fail_msg: >-
       {{ '[REDIS_ROTATION_SERVERS_SKIPPED] --tags: skips the servers, which must accept a new password before the applications get it. Remove --tags.'
          if __redis_rotated is undefined else
-         '[REDIS_ROTATION_PASSWORD_UNCHANGED] redis_rotate: ' ~ redis_rotate
+         '[REDIS_ROTATION_PASSWORD_UNCHANGED] cistern_target: ' ~ cistern_target
          ~ ' already accepts only the passwords in the inventory. Set a new password in the vault first.' }}
       No password was changed.
     quiet: true

@@ -3,7 +3,6 @@
 
 - name: Validate the Redis variables
   cistern.core.redis_check:
-    names: "{{ __redis_validate_target | default('') }}"
   register: __redis_check
   run_once: true
   check_mode: false

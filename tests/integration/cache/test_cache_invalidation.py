@@ -6,7 +6,7 @@ from local_host import ModuleFailed
 from messages import Message, raises
 from waiting import wait_for
 
-EVENT = {"event": "message_sent", "user1": 7, "user2": 42}
+EVENT = {"cache_event": "message_sent", "user1": 7, "user2": 42}
 STALE = [
     "conversation:7:42:messages:50:0",
     "conversation:42:7:messages:50:100",
@@ -57,7 +57,7 @@ def test_family_is_deleted_in_bounded_batches(cache, primary):
     # The binary key belongs to the family; the key with a second colon does not.
     client.mset({b"message:\xff\x00 ": "x", "message:1:2": "x"})
     client.config_resetstat()
-    applied, _ = cache.invalidate(family="message")
+    applied, _ = cache.invalidate(cache_family="message")
     assert applied["steps"] == [Message("CACHE_DELETE_KEYS", ["message", 20_001, "message:{message_id}"])]
     assert read_keys(primary) == {*STALE, *FRESH, "message:1:2"} - {"message:7"}
     stats = client.info("commandstats")
@@ -68,19 +68,20 @@ def test_family_is_deleted_in_bounded_batches(cache, primary):
 def test_family_is_deleted_from_every_database(cache, primary):
     other = primary.client(db=3)
     other.mset({"message:9": "x", "unread_count:9": "x"})
-    planned, _ = cache.invalidate(check=True, family="message")
+    planned, _ = cache.invalidate(check=True, cache_family="message")
     assert other.dbsize() == 2
-    applied, _ = cache.invalidate(family="message")
+    applied, _ = cache.invalidate(cache_family="message")
     assert applied["steps"] == planned["steps"]
     assert Message("CACHE_DELETE_KEYS", [1, "message:{message_id}", 3, "message:9"]) in applied["steps"]
     assert other.keys() == ["unread_count:9"] and not primary.call("EXISTS", "message:7")
 
 
 def test_flush_deletes_all_keys(cache, primary, replica):
-    planned, _ = cache.invalidate(check=True, flush="cache")
+    planned, _ = cache.invalidate(check=True, cache_flush=True, cistern_confirm="cache")
     assert planned["steps"] == [Message("CACHE_FLUSH_DATABASE", 15)]
     assert read_keys(primary) == {*STALE, *FRESH}
-    assert [result["changed"] for result in cache.invalidate(flush="cache")] == [True, False]
+    applied = cache.invalidate(cache_flush=True, cistern_confirm="cache")
+    assert [result["changed"] for result in applied] == [True, False]
     assert read_keys(primary) == set()
     wait_for(lambda: read_keys(replica) == set(), 60)
 

@@ -54,11 +54,11 @@ def test_report_and_invalidation_cover_all_shards(cluster, migrated):
     assert report["total"]["keys"] in {len(keys), len(keys) - migrated}, scan
     assert len(scan["host"].split(", ")) == 3 and codes_in(scan["why"]) == [] and scan["by"] == "script"
 
-    planned = cache.invalidate(family="message", check=True)
+    planned = cache.invalidate(cache_family="message", check=True)
     assert all_keys(cluster) == keys
-    results = cache.invalidate(family="message")
+    results = cache.invalidate(cache_family="message")
     assert all_keys(cluster) == OTHER_KEYS
     assert [result["steps"] for result in results] == [result["steps"] for result in planned]
     assert sum(result["changed"] for result in results) == 3
-    assert not any(result["changed"] for result in cache.invalidate(family="message"))
+    assert not any(result["changed"] for result in cache.invalidate(cache_family="message"))
     assert cluster.configure()["changed"] == bool(migrated)

@@ -18,7 +18,7 @@ LIGHT_LOAD = {"pairs": 2, "pause": 0.3, "health_interval": 0.25}
 def test_stays_available_during_switchover(urls, playbook):
     with Chatting(urls, **LIGHT_LOAD) as chat:
         chat.wait_for_reads()
-        playbook.run({"redis_failover": "cache"}, name="redis_failover")
+        playbook.run({"cistern_target": "cache"}, name="redis_failover")
         wait_for(lambda: chat.status() == {"ok"}, TIMEOUT_SECONDS)
         chat.wait_for_reads()
     assert chat.seconds_in_status("down") == 0
@@ -105,7 +105,7 @@ def test_stays_available_during_password_rotation(urls, playbook, all_instances)
     with Chatting(urls, **LIGHT_LOAD) as chat:
         chat.wait_for_reads()
         for secret in ("another#throw-away$`x`", original):
-            new = {"redis_password": secret, "redis_rotate": "cache", "redis_rotate_grace_seconds": 5}
+            new = {"redis_password": secret, "cistern_target": "cache", "redis_rotate_grace_seconds": 5}
             playbook.run(new, name="redis_rotate")
             chat.wait_for_reads()
         wait_for(lambda: chat.status() == {"ok"}, TIMEOUT_SECONDS)

@@ -41,7 +41,7 @@ def read_metrics(units, *names):
 def test_playbook_creates_backup(cache, playbook, monitored):
     fill_random(cache.instance.redis(), 3000)
     snapshots = set(cache.snapshots())
-    run = playbook.run({"redis_backup_now": "cache"}, monitored, name="redis_backup")
+    run = playbook.run({"cistern_target": "cache"}, monitored, name="redis_backup")
     assert run.steps("cache1") == [Message("BACKUP_CREATE", 3000, "cache1")]
     assert run.changed == 1
     assert len(set(cache.snapshots()) - snapshots) == 1

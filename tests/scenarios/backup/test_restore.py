@@ -30,7 +30,7 @@ def test_point_in_time_recovery_survives_crash(sessions, playbook):
     assert sessions.run("take")["took"]
 
     # Here and below, backups from earlier tests may have had more keys.
-    request = {"redis_restore": "sessions", "redis_restore_to": str(target), "cistern_confirm": "sessions"}
+    request = {"cistern_target": "sessions", "redis_restore_to": str(target), "cistern_confirm": "sessions"}
     run = playbook.run(request, name="redis_restore")
     assert Message("RESTORE_LOAD", time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(target))) in run.messages
     assert contents(client) == expected
@@ -45,7 +45,7 @@ def test_refuses_backup_from_newer_redis(cache, sessions, playbook):
     before = contents(client)
     if not sessions.snapshots():
         sessions.run("take")
-    request = {"redis_restore": "cache", "redis_restore_to": "latest", "redis_restore_source": "sessions"}
+    request = {"cistern_target": "cache", "redis_restore_to": "latest", "redis_restore_source": "sessions"}
     run = playbook.run({**request, "cistern_confirm": "cache"}, fails=True, name="redis_restore")
     assert Message("BACKUP_RDB_VERSION_UNSUPPORTED") in run.messages
     assert contents(client) == before
@@ -53,7 +53,7 @@ def test_refuses_backup_from_newer_redis(cache, sessions, playbook):
 
 
 def test_refuses_invalid_request(playbook):
-    request = {"redis_restore": "cache", "redis_restore_to": "latest", "redis_restore_families": "-user_onlin"}
+    request = {"cistern_target": "cache", "redis_restore_to": "latest", "redis_restore_families": "-user_onlin"}
     run = playbook.run(request, fails=True, name="redis_restore")
     assert Message("RESTORE_UNKNOWN_FAMILY", "user_onlin", "user_online") in run.messages
     assert run.changed == 0
@@ -63,7 +63,7 @@ def test_drill_restores_only_into_designated_deployment(cache, sessions, playboo
     client = refill(cache)
     expected = contents(client)
     backup = cache.run("take")["snapshot"]["id"]
-    request = {"redis_restore_test": "sessions", "redis_restore_test_source": "cache", "cistern_confirm": "sessions"}
+    request = {"cistern_target": "sessions", "redis_restore_test_source": "cache", "cistern_confirm": "sessions"}
     refused = playbook.run(request, name="redis_restore_test", fails=True)
     assert Message("RESTORE_TARGET_NOT_DISPOSABLE", "sessions1") in refused.messages
 

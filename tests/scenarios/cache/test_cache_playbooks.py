@@ -5,7 +5,7 @@ import json
 from messages import Message
 from waiting import wait_for
 
-EVENT = {"event": "message_sent", "user1": 7, "user2": 42}
+EVENT = {"cache_event": "message_sent", "user1": 7, "user2": 42}
 STALE_KEY = "unread_count:42"
 
 
@@ -15,7 +15,7 @@ def test_invalidation_affects_only_the_named_deployment(cache, all_instances, pl
     for deployment, target, other in (("media", media, primary), ("cache", primary, media)):
         for instance in (target, other):
             instance.redis().mset({STALE_KEY: "x", "unread_count:7": "x"})
-        run = playbook.run({**EVENT, "cache_invalidate": deployment}, name="cache_invalidate")
+        run = playbook.run({**EVENT, "cistern_target": deployment}, name="cache_invalidate")
         assert run.steps(target.name) == [Message("CACHE_DELETE_KEYS", ["unread_count", 1, STALE_KEY, STALE_KEY])]
         assert run.changed == 1 and run.steps(replica.name) == []
         assert target.redis().keys() == ["unread_count:7"] and other.redis().dbsize() == 2
@@ -25,7 +25,7 @@ def test_invalidation_fails_without_a_primary(cache, playbook):
     primary, replica = cache
     primary.redis().set(STALE_KEY, "x")
     wait_for(lambda: replica.redis().exists(STALE_KEY), 120)
-    request = {**EVENT, "cache_invalidate": "cache"}
+    request = {**EVENT, "cistern_target": "cache"}
     run = playbook.run(request, ["--limit", replica.name], fails=True, name="cache_invalidate")
     assert Message("CACHE_NO_PRIMARY") in run.messages
     assert replica.redis().exists(STALE_KEY)
@@ -34,7 +34,7 @@ def test_invalidation_fails_without_a_primary(cache, playbook):
 def run_report(playbook, instance, directory):
     """Return the report of an instance's deployment. Require that the run changes nothing and leaks no password."""
     name = instance.vars["redis_deployment"]
-    request = {"cache_report": name, "cache_report_dir": str(directory), "cache_report_sample_seconds": 1}
+    request = {"cistern_target": name, "cache_report_dir": str(directory), "cache_report_sample_seconds": 1}
     run = playbook.run({**request, "cache_report_rate": 40_000}, name="cache_report")
     page, data = ((directory / f"{name}.{suffix}").read_text(encoding="utf-8") for suffix in ("html", "json"))
     assert run.changed == 0

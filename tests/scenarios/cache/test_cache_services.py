@@ -100,7 +100,7 @@ def test_timer_warms_the_primary_only(cache):
 
 def test_killed_warming_resumes_and_leaks_no_password(cache, playbook, variables):
     primary, replica = cache
-    request = {**variables, "cache_warm": "cache", "cache_warm_families": "message,user_profile"}
+    request = {**variables, "cistern_target": "cache", "cache_warm_families": "message,user_profile"}
     check = playbook.check(request, LIMIT, name="cache_warm")
     assert Message("CACHE_WARM_FAMILY", ["message", ROWS, 200, 200]) in check.steps(primary.name)
     assert count_keys(primary, "message") == count_keys(primary, "user_profile") == 0
@@ -179,6 +179,6 @@ def test_restart_warms_only_the_configured_families(cache):
 
 def test_switchover_warms_the_new_primary(cache, playbook):
     _primary, replica = cache
-    playbook.run({"redis_failover": "cache", "redis_failover_to": replica.name}, name="redis_failover")
+    playbook.run({"cistern_target": "cache", "redis_failover_to": replica.name}, name="redis_failover")
     wait_for_keys(replica, "user_username", USERS)
     wait_for_keys(replica, "message", ROWS)

@@ -38,12 +38,12 @@ def test_restores_backup_and_converges_to_the_inventory(playbook, cluster, coord
     insert = "INSERT INTO messages (conversation_id, sender_id, body) SELECT n, n, 'a' FROM generate_series(1, 64) n"
     coordinator.execute(insert)
     backed_up = chat_tables.checksum_messages(coordinator)
-    playbook.run({"citus_backup_now": "chat"}, name="citus_backup")
+    playbook.run({"cistern_target": "chat"}, name="citus_backup")
     coordinator.execute("DELETE FROM messages")
     coordinator.execute(insert)
     assert chat_tables.checksum_messages(coordinator) != backed_up
 
-    playbook.run({"citus_restore": "chat", "citus_restore_to": "latest"}, name="citus_restore")
+    playbook.run({"cistern_target": "chat", "citus_restore_to": "latest"}, name="citus_restore")
     assert chat_tables.checksum_messages(coordinator) == backed_up
     assert states.is_fully_connected(coordinator, len(cluster))
     assert "5001kB" not in states.setting_values(cluster.values(), "work_mem")

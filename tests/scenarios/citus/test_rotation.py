@@ -38,7 +38,7 @@ class EnvReader(Background):
 
 
 def rotation(password, grace_seconds=5):
-    return {"citus_password": password, "citus_rotate": "chat", "citus_rotate_grace_seconds": grace_seconds}
+    return {"citus_password": password, "cistern_target": "chat", "citus_rotate_grace_seconds": grace_seconds}
 
 
 def roles_with_password(nodes):

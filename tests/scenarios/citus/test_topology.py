@@ -139,7 +139,7 @@ def test_worker_leaves_after_killed_drain(playbook, coordinator, cluster, worker
             playbook.kill_when(states.throttled(lambda: coordinator.rows(blocked)), options=leaving)
             faults.kill_modules([coordinator])
         coordinator.execute("SELECT citus_rebalance_wait()")
-        run = states.check_and_run(playbook, {"citus_remove": SPARE}, JOINED, name="citus_remove")
+        run = states.check_and_run(playbook, {"cistern_target": SPARE}, JOINED, name="citus_remove")
     assert Message("CITUS_NODE_REMOVE", SPARE) in run.steps("coordinator")
     assert states.should_have_shards(coordinator) == {worker.address: True for worker in workers}
     assert set(states.shard_counts(coordinator)) == {worker.address for worker in workers}
@@ -147,7 +147,7 @@ def test_worker_leaves_after_killed_drain(playbook, coordinator, cluster, worker
     assert not spare.host.service(spare.unit).is_running
 
     for changes in (1, 0):
-        run = playbook.run({"citus_remove": SPARE, "citus_remove_data": True}, JOINED, name="citus_remove")
+        run = playbook.run({"cistern_target": SPARE, "citus_remove_data": True}, JOINED, name="citus_remove")
         assert run.changed == changes and spare.run("pg_lsclusters --no-header") == ""
     playbook.run()  # Removes the worker from pg_hba.conf and the firewall.
     assert states.start_times(cluster.values()) == before

@@ -8,7 +8,7 @@ import pytest
 import states
 from messages import Message
 
-UPGRADE = {"citus_upgrade": "chat"}
+UPGRADE = {"cistern_target": "chat"}
 
 
 @pytest.fixture(scope="module")
@@ -38,7 +38,7 @@ def test_upgrade_needs_an_explicit_request(playbook, cluster, coordinator, relea
     refused = playbook.run({"citus_version": new}, fails=True)
     assert Message("CITUS_UPGRADE_REQUIRED", new, [package_name(old), old], "citus_upgrade.yml") in refused.messages
     refused = playbook.run(fails=True, name="citus_upgrade")
-    assert Message("CITUS_TARGET_REQUIRED", "citus_upgrade", "chat") in refused.messages
+    assert Message("CITUS_TARGET_REQUIRED", "cistern_target", "chat") in refused.messages
     states.assert_unchanged(playbook)  # Both releases belong to the series in the inventory.
     assert states.start_times(cluster.values()) == before and running_versions(coordinator) == {old}
 

@@ -41,7 +41,7 @@ def restore_after_failure(request, playbook):
     """Tests undo their own changes, so restore the latest backup only after a failure."""
     yield
     if getattr(request.node, "failed", False):
-        playbook.run({"citus_restore": "chat", "citus_restore_to": "latest"}, name="citus_restore")
+        playbook.run({"cistern_target": "chat", "citus_restore_to": "latest"}, name="citus_restore")
 
 
 @pytest.fixture(scope="session")

@@ -25,7 +25,7 @@ def prepare_for_restore(playbook, refused):
     """Rerun with the printed confirmation, and return the variables of the restore command that this prints."""
     prepared = playbook.run(dict(re.findall(r"-e (cistern_confirm)=(\w+)", refused.output)), fails=True)
     assert Message("CITUS_RESTORE_REQUIRED", "playbooks/citus_restore.yml") in prepared.messages, prepared.output
-    return dict(re.findall(r"-e (citus_restore\w*)=(\w+)", prepared.output))
+    return dict(re.findall(r"-e (cistern_target|citus_restore_to)=(\w+)", prepared.output))
 
 
 def test_recovers_reinstalled_worker(backed_up, playbook, inventory, coordinator, worker):
@@ -36,7 +36,7 @@ def test_recovers_reinstalled_worker(backed_up, playbook, inventory, coordinator
 
     request = prepare_for_restore(playbook, refused)
     report = playbook.run(name="doctor", fails=True).output
-    assert "citus-shards-missing" in report and "citus_restore=chat" in report
+    assert "citus-shards-missing" in report and "cistern_target=chat" in report
     playbook.run(request, name="citus_restore")
     assert chat_tables.checksum_messages(coordinator) == backed_up
 

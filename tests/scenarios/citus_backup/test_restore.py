@@ -29,7 +29,7 @@ REFERENCE_ROW_COPIES = """SELECT result FROM run_command_on_placements('countrie
 
 
 def restore(playbook, target="latest", variables=None, **options):
-    request = {"citus_restore": "chat", "citus_restore_to": target, **(variables or {})}
+    request = {"cistern_target": "chat", "citus_restore_to": target, **(variables or {})}
     return playbook.run(request, name="citus_restore", **options)
 
 
@@ -40,7 +40,7 @@ def read_start_times(cluster):
 @contextlib.contextmanager
 def password_rotated(playbook, cluster):
     """Rotate the application's password for the duration of the block."""
-    playbook.run({"citus_rotate": "chat", "citus_rotate_grace_seconds": 1, **ROTATED}, name="citus_rotate")
+    playbook.run({"cistern_target": "chat", "citus_rotate_grace_seconds": 1, **ROTATED}, name="citus_rotate")
     try:
         yield
     finally:
@@ -88,7 +88,7 @@ def test_restores_exactly_to_restore_point_and_rolls_back(base_backups, playbook
     transactions = distributed_transactions(worker) if is_real_citus else contextlib.nullcontext()
     with citus_load.Load(coordinator.place()) as load, transactions:
         earlier = set(load.acknowledged)
-        playbook.run({"citus_backup_now": "chat", "citus_backup_restore_point": point}, name="citus_backup")
+        playbook.run({"cistern_target": "chat", "citus_backup_restore_point": point}, name="citus_backup")
         created_at = time.monotonic()
         load.wait_steady()
     later = {number for number, at in load.acknowledged.items() if at > created_at}
@@ -121,7 +121,7 @@ def test_restores_exactly_to_restore_point_and_rolls_back(base_backups, playbook
 def test_resumes_after_kill_in_each_phase(backed_up, playbook, cluster, coordinator, backups):
     coordinator.execute("DELETE FROM messages WHERE conversation_id >= 48")
     assert chat_tables.checksum_messages(coordinator) != backed_up
-    request = {"citus_restore": "chat", "citus_restore_to": "latest", **ROTATED}
+    request = {"cistern_target": "chat", "citus_restore_to": "latest", **ROTATED}
     with password_rotated(playbook, cluster):
         for state in ("fetching", "closed", "replaced"):
             with backups[coordinator.name].watching_for(state) as is_reached:
@@ -173,6 +173,6 @@ def test_missing_wal_fails_before_any_node_stops(backed_up, playbook, cluster, c
 def test_invalid_request_fails_before_any_node_stops(backed_up, playbook, cluster):
     start_times = read_start_times(cluster)
     assert Message("RESTORE_POINT_NOT_FOUND", "yesterday") in restore(playbook, "yesterday", fails=True).messages
-    run = restore(playbook, variables={"citus_restore": "chta"}, fails=True)
-    assert Message("RESTORE_TARGET_INVALID", "citus_restore", "chat") in run.messages
+    run = restore(playbook, variables={"cistern_target": "chta"}, fails=True)
+    assert Message("RESTORE_TARGET_INVALID", "cistern_target", "chat") in run.messages
     assert read_start_times(cluster) == start_times

@@ -22,7 +22,7 @@ def test_locked_deployment_is_not_changed(all_instances, playbook):
         assert playbook.run().changed == 0
         for name, request in {
             "redis": {"redis_config": {"hz": 20}},
-            "redis_restart": {"redis_restart": "cache"},
+            "redis_restart": {"cistern_target": "cache"},
         }.items():
             run = playbook.run(request, name=name, fails=True)
             assert Message("LOCK_HELD", "other.yml", os.getpid()) in run.messages and run.changed == 0

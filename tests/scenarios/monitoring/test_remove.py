@@ -12,7 +12,7 @@ RUNNING, STOPPED = {("active", "enabled")}, {("inactive", "disabled")}
 
 
 def remove(playbook, host, *options):
-    return playbook.run({"monitoring_remove": host}, options, name="monitoring_remove")
+    return playbook.run({"cistern_target": host}, options, name="monitoring_remove")
 
 
 def read_states(machine, *units):

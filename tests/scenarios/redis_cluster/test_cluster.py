@@ -29,7 +29,7 @@ def test_live_change_and_switchover_lose_no_writes(playbook, cluster):
         load.wait_steady()
         playbook.run({"redis_config": {"hz": 20}})
         assert server_info(cluster, "configured_hz") == {20}
-        run = playbook.run({"redis_failover": "feed", "redis_failover_to": replica.name}, name="redis_failover")
+        run = playbook.run({"cistern_target": "feed", "redis_failover_to": replica.name}, name="redis_failover")
         assert run.changed == 1 and replica in cluster.primaries()
         playbook.run()
         load.wait_steady()
@@ -44,11 +44,11 @@ def test_backup_restores_all_shards(playbook, cluster, spare):
     data, rules = cluster.populate(600), cluster.acl_rules()
     repository = Backups(cluster.nodes[0], spare)
     earlier_snapshots = set(repository.snapshots())
-    playbook.run({"redis_backup_now": "feed", "cistern_confirm": "feed"}, name="redis_backup")
+    playbook.run({"cistern_target": "feed", "cistern_confirm": "feed"}, name="redis_backup")
     assert len(set(repository.snapshots()) - earlier_snapshots) == 3
     cluster.flush()
     cluster.client().set("stray", 1)
-    run = playbook.run({"redis_restore": "feed", "redis_restore_to": "latest"}, name="redis_restore")
+    run = playbook.run({"cistern_target": "feed", "redis_restore_to": "latest"}, name="redis_restore")
     cluster.assert_data(data)
     assert cluster.acl_rules() == rules
     assert Message("RESTORE_ROLLBACK_BACKUP", "redis_restore_to=") in run.messages
@@ -56,7 +56,9 @@ def test_backup_restores_all_shards(playbook, cluster, spare):
 
 def test_cache_invalidation_fails_if_a_primary_is_excluded(playbook, cluster):
     excluded = cluster.primaries()[0]
-    run = playbook.run({"family": "message"}, ["--limit", f"!{excluded.name}"], name="cache_invalidate", fails=True)
+    run = playbook.run(
+        {"cache_family": "message"}, ["--limit", f"!{excluded.name}"], name="cache_invalidate", fails=True
+    )
     assert Message("CACHE_NO_PRIMARY", len(cluster.slots(excluded))) in run.messages
 
 
@@ -69,7 +71,7 @@ def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluste
         playbook.run(options=JOINED)
         assert sorted(len(cluster.slots(node)) for node in joined.values()) == [0] * 4 + [SLOTS // 4] * 4
         assert [cluster.call(node, "FCALL", "one", 0) for node in joined.values() if cluster.slots(node)] == [1] * 4
-        playbook.run({"redis_remove": "feed7,feed8"}, JOINED, name="redis_remove")
+        playbook.run({"cistern_target": "feed7,feed8"}, JOINED, name="redis_remove")
         assert not joined["feed7"].role() and not joined["feed8"].role()
         load.wait_steady()
     assert load.verify() == []
@@ -77,7 +79,7 @@ def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluste
 
 
 def test_rebalance_reports_a_balanced_cluster(playbook, cluster):
-    run = playbook.run({"redis_rebalance": "feed"}, name="redis_rebalance")
+    run = playbook.run({"cistern_target": "feed"}, name="redis_rebalance")
     assert run.changed == 0
     for primary in cluster.primaries():
         assert Message("CLUSTER_SHARD_USAGE", primary.name, len(cluster.slots(primary))) in run.messages
@@ -87,7 +89,7 @@ def test_rolling_restart_loses_no_writes(playbook, cluster):
     run_ids = server_info(cluster, "run_id")
     with cluster.load() as load:
         load.wait_steady()
-        playbook.run({"redis_restart": "feed"}, name="redis_restart")
+        playbook.run({"cistern_target": "feed"}, name="redis_restart")
         load.wait_steady()
     assert load.verify() == []
     assert not run_ids & server_info(cluster, "run_id")
@@ -100,7 +102,7 @@ def test_password_rotation_rejects_no_client(playbook, cluster, spare):
     playbook.run(options=WITH_APP, name="app_env")
     for old, new in (passwords, reversed(passwords)):
         with Application(first.host, first.encrypted()) as application:
-            rotation = {"redis_password": new, "redis_rotate": "feed", "redis_rotate_grace_seconds": 5}
+            rotation = {"redis_password": new, "cistern_target": "feed", "redis_rotate_grace_seconds": 5}
             playbook.run(rotation, WITH_APP, name="redis_rotate")
             wait_for(lambda: application.connections > 20, 60)
         assert application.errors == []

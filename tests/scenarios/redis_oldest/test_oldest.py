@@ -43,7 +43,7 @@ def test_changes_passwords_and_settings_without_restart(inventory, all_instances
     try:
         # Sentinel 6.0 accepts only one password, so the Sentinels temporarily have different ones.
         with Application(all_instances["redis1"].host, {}, seconds=4) as application:
-            rotation = {"redis_rotate": "cache", "redis_rotate_grace_seconds": 5}
+            rotation = {"cistern_target": "cache", "redis_rotate_grace_seconds": 5}
             playbook.run({**changed, **rotation}, name="redis_rotate")
         assert application.errors == [] and application.connections > 20
         found = sentinels.read(inventory)
@@ -63,7 +63,7 @@ def test_switchover_loses_no_writes(playbook, load, primary):
     before = primary()
     with load:
         load.wait_steady()
-        playbook.run({"redis_failover": "cache"}, name="redis_failover")
+        playbook.run({"cistern_target": "cache"}, name="redis_failover")
         load.wait_steady()
     assert load.verify() == []
     assert primary() is not before
@@ -73,7 +73,7 @@ def test_rolling_restart_loses_no_writes(all_instances, playbook, load):
     pids = {name: each.pid() for name, each in all_instances.items()}
     with load:
         load.wait_steady()
-        playbook.run({"redis_restart": "cache"}, name="redis_restart")
+        playbook.run({"cistern_target": "cache"}, name="redis_restart")
         load.wait_steady()
     assert load.verify() == []
     assert not [name for name, each in all_instances.items() if each.pid() == pids[name]]
@@ -81,10 +81,10 @@ def test_rolling_restart_loses_no_writes(all_instances, playbook, load):
 
 def test_warms_reports_and_invalidates_cache(playbook, primary, tmp_path):
     primary().redis().flushall()
-    assert playbook.run({"cache_warm": "cache"}, name="cache_warm").changed
+    assert playbook.run({"cistern_target": "cache"}, name="cache_warm").changed
     assert primary().redis().dbsize() == 3
-    assert playbook.run({"cache_warm": "cache"}, name="cache_warm").changed == 0
+    assert playbook.run({"cistern_target": "cache"}, name="cache_warm").changed == 0
     run = playbook.run({"cache_report_dir": str(tmp_path)}, name="cache_report")
     assert "user_profile" in next(tmp_path.glob("*.html")).read_text(encoding="utf-8"), run.output
-    playbook.run({"family": "user_profile", "cache_invalidate": "cache"}, name="cache_invalidate")
+    playbook.run({"cache_family": "user_profile", "cistern_target": "cache"}, name="cache_invalidate")
     assert primary().redis().dbsize() == 0

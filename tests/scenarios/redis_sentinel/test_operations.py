@@ -42,7 +42,7 @@ def test_switchover_loses_no_writes(playbook, cache, load):
     target = cache["redis2" if find_primary(cache).name == "redis3" else "redis3"]
     with load:
         load.wait_steady()
-        run = playbook.run({"redis_failover": "cache", "redis_failover_to": target.name}, name="redis_failover")
+        run = playbook.run({"cistern_target": "cache", "redis_failover_to": target.name}, name="redis_failover")
         load.wait_steady()
     assert load.verify() == []
     assert run.changed == 1
@@ -58,11 +58,11 @@ def test_restores_backup_without_failover(playbook, cache):
     fill(client, 200)
     assert client.wait(2, 30000) == 2
     saved = contents(client)
-    playbook.run({"redis_backup_now": "cache", "cistern_confirm": "cache"}, name="redis_backup")
+    playbook.run({"cistern_target": "cache", "cistern_confirm": "cache"}, name="redis_backup")
     client.flushall()
     client.set("written-after-backup", 1)
 
-    playbook.run({"redis_restore": "cache", "redis_restore_to": "latest"}, name="redis_restore")
+    playbook.run({"cistern_target": "cache", "redis_restore_to": "latest"}, name="redis_restore")
 
     wait_for(lambda: all(contents(instance.redis()) == saved for instance in cache.values()), 60)
     assert find_primary(cache) is primary
@@ -112,20 +112,20 @@ def test_adds_and_removes_host(playbook, cache, load):
         assert added.direct().execute_command("ROLE")[1:4] == [primary.address, primary.port, "connected"]
         wait_for(is_known, 60)
 
-        refused = playbook.run({"redis_remove": primary.name}, JOINED, fails=True, name="redis_remove")
+        refused = playbook.run({"cistern_target": primary.name}, JOINED, fails=True, name="redis_remove")
         assert Message("REDIS_REMOVAL_IS_PRIMARY", "cache") in refused.messages
         assert refused.changed == 0
 
         faults.power_off(added)
         try:
-            playbook.run({"redis_remove": "redis4"}, JOINED, name="redis_remove")
+            playbook.run({"cistern_target": "redis4"}, JOINED, name="redis_remove")
             assert not is_known()
         finally:
             faults.power_on(added)
 
         # The unreachable host kept its configuration, so it rejoins after booting.
         wait_for(is_known, 60)
-        playbook.run({"redis_remove": "redis4"}, JOINED, name="redis_remove")
+        playbook.run({"cistern_target": "redis4"}, JOINED, name="redis_remove")
         assert not is_known() and added.pid() == 0
         load.wait_steady()
     assert load.verify() == []
@@ -259,7 +259,7 @@ def test_broken_deployment_does_not_block_another(playbook, cache, sessions):
             assert Message("REDIS_SET_CONFIG", "slowlog-log-slower-than", 4321) in run.steps(name)
         assert read_pids(cache) == pids and find_primary(cache) is primary
         assert [read_monitors(sentinel)[monitor]["parallel-syncs"] for monitor in MONITORS] == ["1", "7"]
-        assert playbook.run({"redis_failover": "cache"}, name="redis_failover").changed == 1
+        assert playbook.run({"cistern_target": "cache"}, name="redis_failover").changed == 1
     finally:
         for instance in sessions.values():
             instance.run(f"systemctl unmask --runtime {instance.unit}; systemctl start {instance.unit}")

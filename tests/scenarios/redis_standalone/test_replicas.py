@@ -88,7 +88,7 @@ def test_user_passwords_do_not_leak(joined):
 
 
 def test_rolling_restart_stops_at_the_first_failure(joined, playbook):
-    members, restart = joined.members, {**joined.change, "redis_restart": "feed"}
+    members, restart = joined.members, {**joined.change, "cistern_target": "feed"}
     broken, primary = members["feed1"], members["feed2"]
     fill({primary.name: primary})
     wait_for(lambda: count_keys(members) == expected_counts(members), 60)
@@ -110,7 +110,7 @@ def test_rolling_restart_stops_at_the_first_failure(joined, playbook):
 
 def test_removes_a_replica_but_not_the_primary(joined, playbook):
     def remove(name, *options, fails=False, **variables):
-        return playbook.run({"redis_remove": name, **variables}, [*WITH_NEW_REPLICA, *options], fails, "redis_remove")
+        return playbook.run({"cistern_target": name, **variables}, [*WITH_NEW_REPLICA, *options], fails, "redis_remove")
 
     replica, remaining = joined.members["feed3"], {name: joined.members[name] for name in ("feed1", "feed2")}
     snapshot = replica.host.file(f"{replica.vars['redis_data_dir']}/dump.rdb")

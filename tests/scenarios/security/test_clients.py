@@ -37,7 +37,7 @@ def test_operations_use_host_client_certificate(all_instances, primary, playbook
         name="cache_report", options=["-e", f"cache_report_dir={tmp_path}", "-e", "cache_report_sample_seconds=1"]
     )
     assert json.loads((tmp_path / "feed.json").read_text(encoding="utf-8"))["total"]["keys"] == 9
-    playbook.run(name="cache_invalidate", options=["-e", "family=message"])
+    playbook.run(name="cache_invalidate", options=["-e", "cache_family=message"])
     assert primary.redis().dbsize() == 0
-    playbook.run({"redis_failover": "feed"}, name="redis_failover")
+    playbook.run({"cistern_target": "feed"}, name="redis_failover")
     assert instances.primaries(all_instances) != [primary]

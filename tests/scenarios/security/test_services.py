@@ -13,7 +13,7 @@ def monitored(playbook):
     """Install the services and remove them afterwards. The scenario's final run in check mode detects leftovers."""
     playbook.run(options=MONITORED, name="site")
     yield
-    playbook.run(options=[*MONITORED, "-e", "monitoring_remove=all"], name="monitoring_remove")
+    playbook.run(options=[*MONITORED, "-e", "cistern_target=all"], name="monitoring_remove")
     playbook.run(name="site")
     playbook.settled = True
 

@@ -85,7 +85,7 @@ def test_invalidation_in_check_mode_predicts_the_real_run(monkeypatch):
     """For a message from a user to the same user, two rules of one family match the same keys."""
     keys = [b"conversation:7:7:messages:50:0", b"user_messages:7:50:0", b"conversation_partners:7", b"unread_count:7"]
     databases = {0: {*keys, b"unread_count:8"}}
-    run_variables = {"event": "message_sent", "user1": 7, "user2": 7}
+    run_variables = {"cache_event": "message_sent", "user1": 7, "user2": 7}
     predicted = run_module(monkeypatch, databases, True, **run_variables)
     assert sum(predicted[1].values()) == 4 and len(predicted[0]) == 4
     assert len(databases[0]) == 5 and run_module(monkeypatch, databases, False, **run_variables) == predicted
@@ -99,7 +99,7 @@ def test_invalidates_a_family_in_every_database(monkeypatch):
         Message("CACHE_DELETE_KEYS", ["message", 2, "message:{message_id}", 3, "message:1", "message:2"]),
     ]
     for check in (True, False):
-        assert run_module(monkeypatch, databases, check, family="message") == (steps, {"message": 3})
+        assert run_module(monkeypatch, databases, check, cache_family="message") == (steps, {"message": 3})
     assert databases == {0: set(), 1: set(), 3: {b"left"}}
 
 
@@ -118,11 +118,16 @@ def test_key_count_deduplicates_only_a_bounded_number_of_keys(monkeypatch):
         (
             "cache_invalidate",
             {},
-            {"event": "mesage_sent"},
+            {"cache_event": "mesage_sent"},
             Message("CACHE_EVENT_UNKNOWN", "mesage_sent", "message_sent"),
         ),
-        ("cache_invalidate", {}, {"flush": "true"}, Message("CACHE_FLUSH_UNCONFIRMED")),
-        ("cache_invalidate", {}, {"flush": "media"}, Message("CACHE_FLUSH_UNCONFIRMED")),
+        ("cache_invalidate", {}, {"cache_flush": "true"}, Message("CACHE_FLUSH_UNCONFIRMED")),
+        (
+            "cache_invalidate",
+            {},
+            {"cache_flush": "true", "cistern_confirm": "media"},
+            Message("CACHE_FLUSH_UNCONFIRMED"),
+        ),
         (
             "cache_report",
             {"deployment": "cash", "rate": 1000, "seconds": 1},
@@ -137,6 +142,6 @@ def test_invalid_request_fails_before_any_host_is_contacted(monkeypatch, name, a
     task = mock.Mock(args={"policies": {"cache": POLICY, "media": POLICY}, "instances": instances, **arguments})
     action = plugin.ActionModule(task, mock.Mock(), None, None, mock.Mock(template=str))
     action._execute_module = mock.Mock()
-    result = action.execute(task.args, {"inventory_hostname": "a", "cache_invalidate": "cache", **variables})
+    result = action.execute(task.args, {"inventory_hostname": "a", "cistern_target": "cache", **variables})
     assert result["failed"] and messages_in(result["msg"]) == [Message("CACHE_REQUEST_INVALID"), error]
     action._execute_module.assert_not_called()

@@ -422,23 +422,20 @@ def test_scans_the_primary_if_it_is_the_only_server():
     ],
 )
 def test_report_uses_the_named_or_the_only_deployment(named, policies, found):
-    deployment, errors = cache_members.select_deployment("cache_report", named, dict.fromkeys(policies.split(), {}))
+    deployment, errors = cache_members.select_deployment(named, dict.fromkeys(policies.split(), {}))
     assert deployment == found and bool(errors) == (found is None)
 
 
 @pytest.mark.parametrize(
     ("named", "policies", "error"),
     [
-        ("cash", "a b", Message("CACHE_DEPLOYMENT_UNKNOWN", "cache_report", "cash", "a, b")),
-        ("", "a b", Message("CACHE_DEPLOYMENT_REQUIRED", "-e cache_report=a", "a, b")),
+        ("cash", "a b", Message("CACHE_DEPLOYMENT_UNKNOWN", "cistern_target", "cash", "a, b")),
+        ("", "a b", Message("CACHE_DEPLOYMENT_REQUIRED", "-e cistern_target=a", "a, b")),
         ("", "", Message("CACHE_NO_FAMILIES")),
     ],
 )
 def test_rejects_unknown_or_ambiguous_deployment(named, policies, error):
-    assert cache_members.select_deployment("cache_report", named, dict.fromkeys(policies.split(), {})) == (
-        None,
-        [error],
-    )
+    assert cache_members.select_deployment(named, dict.fromkeys(policies.split(), {})) == (None, [error])
 
 
 def test_lists_the_announced_addresses_of_a_deployment():

@@ -743,7 +743,7 @@ def test_warming_defaults_to_the_only_deployment_with_sources():
 @pytest.mark.parametrize(
     ("deployment", "names", "error_message"),
     [
-        ("cahce", "", Message("CACHE_DEPLOYMENT_NOT_WARMED", "cache_warm", ["cahce", "cache"])),
+        ("cahce", "", Message("CACHE_DEPLOYMENT_NOT_WARMED", "cistern_target", ["cahce", "cache"])),
         ("cache", "message", Message("CACHE_FAMILY_NOT_WARMED", "cache_warm_families", ["message", "user_profile"])),
     ],
 )
@@ -766,7 +766,7 @@ def test_parses_comma_separated_family_names():
 
 def test_warming_requires_a_name_if_there_are_several_deployments():
     errors = deployments.resolve_warm_request(policies(media=policies()["cache"]), "", "")["errors"]
-    assert errors == [Message("CACHE_DEPLOYMENT_REQUIRED", "cache_warm", "cache, media")]
+    assert errors == [Message("CACHE_DEPLOYMENT_REQUIRED", "cistern_target", "cache, media")]
 
 
 def test_warming_user_can_write_only_the_keys_of_warmed_families():

@@ -30,9 +30,9 @@ CHOICES = ("db2, db3", "chat")
 @pytest.mark.parametrize(
     ("target", "error"),
     [
-        ("", Message("VAR_MISSING", "citus_remove", *CHOICES)),
-        ("db1", Message("CITUS_COORDINATOR_NOT_REMOVABLE", "citus_remove", "db1", *CHOICES)),
-        ("db9", Message("CITUS_REMOVE_TARGET_UNKNOWN", "citus_remove", "db9", *CHOICES)),
+        ("", Message("VAR_MISSING", "cistern_target", *CHOICES)),
+        ("db1", Message("CITUS_COORDINATOR_NOT_REMOVABLE", "cistern_target", "db1", *CHOICES)),
+        ("db9", Message("CITUS_REMOVE_TARGET_UNKNOWN", "cistern_target", "db9", *CHOICES)),
     ],
 )
 def test_rejects_invalid_target(target, error):
@@ -59,5 +59,5 @@ def test_removes_nothing_without_a_cluster():
 def test_null_target_is_reported_as_missing():
     assert citus_removal.select_hosts(cluster(), OPTIONS, None) == []
     assert list(citus_removal.validate_target(cluster(), OPTIONS, None)) == [
-        Message("VAR_MISSING", "citus_remove", *CHOICES)
+        Message("VAR_MISSING", "cistern_target", *CHOICES)
     ]

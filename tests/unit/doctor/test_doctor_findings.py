@@ -93,7 +93,7 @@ def kernel(container, **state):
         (
             {"redis1": {"redis": {"installed": "7.0.16"}}},
             "redis-restart-pending",
-            {"evidence": ["7.0.15", "7.0.16"], "fix": f"{PLAY}/redis_restart.yml -e redis_restart=cache"},
+            {"evidence": ["7.0.15", "7.0.16"], "fix": f"{PLAY}/redis_restart.yml -e cistern_target=cache"},
         ),
         ({"redis1": {"redis": {"installed": ""}}}, "redis-restart-pending", None),
         ({"redis1": {"redis": {"info": {"redis_version": "gone"}}}}, "redis-restart-pending", None),

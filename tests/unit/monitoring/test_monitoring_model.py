@@ -79,9 +79,7 @@ def test_monitoring_is_observed_once_per_machine():
 
 @pytest.mark.parametrize(("target", "hosts"), [("all", ["a"]), ("b", ["b"])])
 def test_monitoring_is_removed_through_one_host_per_machine(target, hosts):
-    assert [
-        host for host in ("a", "b", "app") if SPECS["removals"](resolve_host(host, monitoring_remove=target))
-    ] == hosts
+    assert [host for host in ("a", "b", "app") if SPECS["removals"](resolve_host(host, cistern_target=target))] == hosts
 
 
 def test_monitoring_conflicts_are_counted_and_listed():

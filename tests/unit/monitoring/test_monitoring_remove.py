@@ -15,8 +15,8 @@ def test_monitoring_remove_rejects_target_that_is_not_a_host(tmp_path, target):
     inventory = tmp_path / "hosts.yml"
     inventory.write_text("monitoring: {hosts: {watch1: {ansible_host: 192.0.2.1, cistern_monitoring: true}}}\n")
     command = [Path(sys.executable).with_name("ansible-playbook"), "playbooks/monitoring_remove.yml", "-i", inventory]
-    run = subprocess.run([*command, "-e", f"monitoring_remove={target}"], cwd=ROOT, capture_output=True, text=True)
-    error = Message("MONITORING_REMOVE_TARGET_INVALID", "monitoring_remove", *target.split())
+    run = subprocess.run([*command, "-e", f"cistern_target={target}"], cwd=ROOT, capture_output=True, text=True)
+    error = Message("MONITORING_REMOVE_TARGET_INVALID", "cistern_target", *target.split())
     assert run.returncode == 2 and error in messages_in(run.stdout + run.stderr)
     assert "changed=0" in run.stdout and "unreachable=0" in run.stdout
 

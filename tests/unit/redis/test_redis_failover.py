@@ -125,9 +125,9 @@ def test_resume_step_reports_how_long_writes_were_paused():
     [
         ("cache", "", []),
         ("cache", "redis2", []),
-        ("", "", [["VAR_MISSING", "redis_failover"]]),
-        ("cash", "", [["REDIS_TARGET_UNKNOWN", "redis_failover", "cash"]]),
-        ("single", "", [["REDIS_TARGET_UNKNOWN", "redis_failover", "single"]]),
+        ("", "", [["VAR_MISSING", "cistern_target"]]),
+        ("cash", "", [["REDIS_TARGET_UNKNOWN", "cistern_target", "cash"]]),
+        ("single", "", [["REDIS_TARGET_UNKNOWN", "cistern_target", "single"]]),
         ("cache", "redis9", [["SWITCHOVER_UNKNOWN_TARGET", "redis_failover_to", "redis9", "redis1, redis2, redis3"]]),
     ],
 )

@@ -370,10 +370,10 @@ def test_password_rotation_requires_all_hosts_that_share_the_password(playing, m
     assert {*re.findall(r"\b[bcdwxy]\b", " ".join(target_errors))} <= {*missing}
 
 
-@pytest.mark.parametrize(("count", "found"), [(1, []), (2, [Message("REDIS_TARGET_AMBIGUOUS", "redis_remove", "a")])])
+@pytest.mark.parametrize(("count", "found"), [(1, []), (2, [Message("REDIS_TARGET_AMBIGUOUS", "cistern_target", "a")])])
 def test_rejects_target_that_names_both_a_host_and_a_larger_deployment(count, found):
     declared = {"a": {"mode": "cluster", "nodes": [{"host": "a"}, {"host": "b"}][:count]}}
-    target_errors = redis_deployments.validate_target("redis_remove", "a", declared, hosts=True)
+    target_errors = redis_deployments.validate_target("a", declared, hosts=True)
     assert list(target_errors) == found
 
 

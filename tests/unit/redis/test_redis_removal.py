@@ -76,7 +76,7 @@ def test_removal_skips_daemon_reload_if_no_unit_file_is_removed():
 
 
 def test_refuses_to_remove_the_primary_of_a_remaining_deployment():
-    with raises(Refused, "REDIS_REMOVAL_IS_PRIMARY", "playbooks/redis_failover.yml", "redis_failover=cache"):
+    with raises(Refused, "REDIS_REMOVAL_IS_PRIMARY", "playbooks/redis_failover.yml", "cistern_target=cache"):
         steps({"deployment": DEPLOYMENT}, decision=decision("192.0.2.1 6379"))
 
 

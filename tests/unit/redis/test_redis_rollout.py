@@ -38,12 +38,12 @@ def observe(host, instance, sentinel):
     }
 
 
-def find_codes(instance=None, sentinel=None, limit="abc", **variables):
+def find_codes(instance=None, sentinel=None, limit="abc", restarted="", **variables):
     """Return the error codes after applying the same overrides to every host in `limit`."""
     hosts = make_hosts(**variables)
     observed = {host: observe(host, instance or {}, sentinel or {}) for host in limit}
     declared = deployments.build_deployments(hosts, [], schema.load_options())
-    return codes_in(rollout.find_obstacles(hosts, declared, observed, {*ADDRESSES} - {*limit}))
+    return codes_in(rollout.find_obstacles(hosts, declared, observed, {*ADDRESSES} - {*limit}, restarted))
 
 
 @pytest.mark.parametrize(
@@ -67,7 +67,7 @@ def test_impossible_switchover_blocks_only_restarts(instance, sentinel, codes):
     assert find_codes(instance, sentinel) == []
 
 
-@pytest.mark.parametrize("run", [{"limit": "a"}, {"redis_restart": "cache"}])
+@pytest.mark.parametrize("run", [{"limit": "a"}, {"restarted": "cache"}])
 def test_uses_current_state_of_replicas_that_the_run_does_not_change(run):
     assert find_codes(RESTART, **run) == []
     assert find_codes(RESTART | {"priorities": dict.fromkeys(REPLICAS, 0)}, **run) == ["SWITCHOVER_NO_CANDIDATE"]

@@ -37,7 +37,7 @@ def describe_shrink(job, name, drop):
     return (
         f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe(drop)}. Backups and WAL from {drop['from']} "
         "onwards do not expire. If the deletion was intended, run playbooks/citus_backup.yml "
-        f"-e citus_backup_now={job.deployment} -e cistern_confirm={job.deployment}"
+        f"-e cistern_target={job.deployment} -e cistern_confirm={job.deployment}"
     )
 
 

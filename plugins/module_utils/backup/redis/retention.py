@@ -33,6 +33,6 @@ def describe_shrink(deployment, backup):
         return ""
     return (
         f"[BACKUP_SHRUNK] Backup {backup['id']} has {shrink.describe(drop)}. Backup {drop['from']} does not expire. "
-        f"If the deletion was intended, run playbooks/redis_backup.yml -e redis_backup_now={deployment} "
+        f"If the deletion was intended, run playbooks/redis_backup.yml -e cistern_target={deployment} "
         f"-e cistern_confirm={deployment}"
     )

@@ -25,7 +25,7 @@ def plan(want: Want, have: Have) -> list[Step]:
             name = want["deployment"]["name"]
             raise Refused(
                 f"[REDIS_REMOVAL_IS_PRIMARY] This instance is the primary of {name}. Switch over first: "
-                f"ansible-playbook playbooks/redis_failover.yml -e redis_failover={name}"
+                f"ansible-playbook playbooks/redis_failover.yml -e cistern_target={name}"
             )
     if have["serves"] is None and have["unit"]["active"] == "active":
         raise Refused(

@@ -49,7 +49,7 @@ def _check_data(case):
             is_lost = risk.target or code_of(risk.loss) == "CITUS_SHARDS_MISSING"
             name = "citus-shards-missing" if is_lost else "citus-node-mismatch"
             list_points = case.format_playbook(
-                "citus_restore", f"-e citus_restore={quote_word(case.want['cluster']['database'])}"
+                "citus_restore", f"-e cistern_target={quote_word(case.want['cluster']['database'])}"
             )
             fix = list_points if is_lost and state["data"]["is_initialized"] else preview
             yield case.make_finding(name, host, text_of(risk.loss), {"recovery": risk.alternative}, fix)
@@ -103,7 +103,7 @@ def _is_down(case, host):
 def _check_upgrades(case, host, want, state):
     """Report available package upgrades, and a server that has not been restarted since an upgrade."""
     database = case.want["cluster"].get("database") or "citus"
-    fix = case.format_playbook("citus_upgrade", f"-e {quote_word(f'citus_upgrade={database}')}")
+    fix = case.format_playbook("citus_upgrade", f"-e {quote_word(f'cistern_target={database}')}")
     offered = [{**each, "name": name} for name, each in state.get("packages", {}).items()]
     # Report one upgrade per node, preferring a security update.
     found = [each for package in offered for each in access.check_upgrade(case, "citus", host, package, fix)]

@@ -1,4 +1,4 @@
-says: {event: message_sent, user1: 7, user2: "42"}
+says: {cache_event: message_sent, user1: 7, user2: "42"}
 targets:
   - conversation conversation:{user1}:{user2}:* user1=7 user2=42
   - conversation conversation:{user2}:{user1}:* user1=7 user2=42

@@ -1,2 +1,3 @@
-says: {flush: cache}
+says: {cache_flush: 'true', cistern_target: cache, cistern_confirm: 'feeds,cache'}
+deployments: [cache, feeds]
 flush: true

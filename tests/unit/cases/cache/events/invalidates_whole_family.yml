@@ -1,2 +1,2 @@
-says: {family: message}
+says: {cache_family: message}
 targets: ['message message:{message_id}']

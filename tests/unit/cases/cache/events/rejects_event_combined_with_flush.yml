@@ -1,2 +1,2 @@
-says: {event: message_sent, flush: cache}
-errors: [[CACHE_TARGET_AMBIGUOUS, event, flush]]
+says: {cache_event: message_sent, cache_flush: true, cistern_confirm: cache}
+errors: [[CACHE_TARGET_AMBIGUOUS, cache_event, cache_flush]]

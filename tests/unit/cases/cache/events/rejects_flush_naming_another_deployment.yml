@@ -1,3 +1,3 @@
-says: {flush: cache, cache_invalidate: feeds}
+says: {cache_flush: true, cistern_target: feeds, cistern_confirm: cache}
 deployments: [cache, feeds]
-errors: [[CACHE_FLUSH_UNCONFIRMED, 'cache, feeds']]
+errors: [[CACHE_FLUSH_UNCONFIRMED, cistern_confirm=feeds]]

@@ -1,2 +1,2 @@
-says: {flush: 'true'}
-errors: [[CACHE_FLUSH_UNCONFIRMED, cache]]
+says: {cache_flush: 'true'}
+errors: [[CACHE_FLUSH_UNCONFIRMED, cistern_confirm=cache]]

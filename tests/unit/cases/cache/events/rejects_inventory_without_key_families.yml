@@ -1,3 +1,3 @@
-says: {family: message}
+says: {cache_family: message}
 deployments: []
-errors: [[CACHE_NO_FAMILIES, cache_invalidate]]
+errors: [[CACHE_NO_FAMILIES, cistern_target]]

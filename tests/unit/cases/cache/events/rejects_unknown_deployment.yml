@@ -1,3 +1,3 @@
-says: {family: message, cache_invalidate: feed}
+says: {cache_family: message, cistern_target: feed}
 deployments: [cache, feeds]
-errors: [[CACHE_DEPLOYMENT_UNKNOWN, cache_invalidate, [feed, feeds, 'cache, feeds']]]
+errors: [[CACHE_DEPLOYMENT_UNKNOWN, cistern_target, [feed, feeds, 'cache, feeds']]]

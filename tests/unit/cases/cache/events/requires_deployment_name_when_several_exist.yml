@@ -1,3 +1,3 @@
 deployments: [cache, feeds]
-says: {family: message}
-errors: [[CACHE_DEPLOYMENT_REQUIRED, cache_invalidate, 'cache, feeds']]
+says: {cache_family: message}
+errors: [[CACHE_DEPLOYMENT_REQUIRED, cistern_target, 'cache, feeds']]

@@ -1,6 +1,6 @@
 hosts:
   c:
-    says: {citus_bind: 127.0.0.1, citus_config: [work_mem], citus_rebalance: maybe, citus_port: many, postgresql_version: 17,
+    says: {citus_bind: 127.0.0.1, citus_config: [work_mem], citus_auto_rebalance: maybe, citus_port: many, postgresql_version: 17,
            citus_version: 13.2, citus_client_networks: 10.0.0.0/8, citus_hba: [all], citus_tables: [users]}
 errors:
   - [VAR_WRONG_TYPE, postgresql_version, 17, '[c]']
@@ -10,5 +10,5 @@ errors:
   - [VAR_WRONG_TYPE, citus_client_networks, 10.0.0.0/8, '[c]']
   - [VAR_WRONG_TYPE, citus_hba, all, '[c]']
   - [VAR_WRONG_TYPE, citus_tables, '[''users'']', '[c]']
-  - [VAR_WRONG_TYPE, citus_rebalance, maybe, '[c]']
+  - [VAR_WRONG_TYPE, citus_auto_rebalance, maybe, '[c]']
   - [VAR_WRONG_TYPE, citus_config, '[''work_mem'']', '[c]']

@@ -10,7 +10,7 @@ fires:
   finding:
     message: [PostgreSQL]
     evidence: [17.6-0+deb13u1, 17.7-0+deb13u1]
-    fix: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e citus_upgrade=citus
+    fix: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e cistern_target=citus
 quiet:
   have:
     db1:

@@ -10,7 +10,7 @@ fires:
   finding:
     message: [db1, 1, 2, 102009]
     evidence: [docs/citus-recovery.md]
-    fix: ansible-playbook -i inventories/staging playbooks/citus_restore.yml -e citus_restore=chat
+    fix: ansible-playbook -i inventories/staging playbooks/citus_restore.yml -e cistern_target=chat
 quiet:
   have:
     db1:

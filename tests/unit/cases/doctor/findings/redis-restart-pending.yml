@@ -8,7 +8,7 @@ fires:
     - redis2 redis-restart-pending
   finding:
     evidence: [7.0.15, 7.0.15]
-    fix: ansible-playbook -i inventories/staging playbooks/redis_restart.yml -e redis_restart=cache
+    fix: ansible-playbook -i inventories/staging playbooks/redis_restart.yml -e cistern_target=cache
 quiet:
   have:
     redis2:

@@ -1,0 +1,136 @@
+"""cistern_target and cistern_confirm, through ansible-playbook. Valid requests end at the unreachable hosts."""
+
+import json
+
+import plays
+import pytest
+import yaml
+from messages import Message, messages_in
+
+PASSWORD = "long-enough-for-the-check"
+
+
+def describe_hosts(prefix, network, count, **variables):
+    return {
+        f"{prefix}{number}": {"ansible_host": f"127.0.{network}.{number}", "ansible_port": 1, **variables}
+        for number in range(1, count + 1)
+    }
+
+
+REDIS = {
+    "redis": {
+        "hosts": describe_hosts("cache", 9, 1, redis_deployment="cache")
+        | describe_hosts("feed", 10, 1, redis_deployment="feed"),
+        "vars": {"redis_password": PASSWORD},
+    }
+}
+NODES = {
+    name: {**variables, "citus_address": f"192.0.2.{name[-1]}"}
+    for name, variables in describe_hosts("db", 11, 3).items()
+}
+CITUS = {
+    "citus": {"hosts": NODES, "vars": {"citus_password": PASSWORD, "citus_database": "chat"}},
+    "citus_coordinator": {"hosts": {"db1": {}}},
+}
+
+
+@pytest.fixture
+def run(tmp_path):
+    """Return a function that runs a shipped playbook or a list of plays, and returns the output."""
+
+    def run(playbook, groups, **variables):
+        (tmp_path / "hosts.json").write_text(json.dumps(groups))
+        path = f"playbooks/{playbook}.yml"
+        if isinstance(playbook, list):
+            path = f"{tmp_path}/play.yml"
+            (tmp_path / "play.yml").write_text(yaml.dump(playbook))
+        return plays.Play([path, "-i", f"{tmp_path}/hosts.json", "-e", json.dumps(variables)]).communicate(120)[0]
+
+    return run
+
+
+def assert_refused(output, *error):
+    assert Message(*error) in messages_in(output) and "UNREACHABLE" not in output, output
+
+
+def assert_accepted(output):
+    assert "INVENTORY_INVALID" not in output and "UNREACHABLE" in output, output
+
+
+def import_role(role, entry_point, **variables):
+    return {"import_role": {"name": f"cistern.core.{role}", "tasks_from": entry_point}, "vars": variables}
+
+
+@pytest.mark.parametrize("playbook", ["site", "redis", "citus", "cache", "doctor"])
+def test_provisioning_rejects_a_target(run, playbook):
+    assert_refused(run(playbook, REDIS | CITUS, cistern_target="cache"), "VAR_TARGET_UNSUPPORTED", "--limit")
+
+
+@pytest.mark.parametrize(
+    ("playbook", "variable", "replacement"),
+    [
+        ("redis_backup", "redis_backup_now", "cistern_target"),
+        ("redis_restore_test", "redis_restore_test", "cistern_target"),
+        ("citus_upgrade", "citus_upgrade", "cistern_target"),
+        ("cache_warm", "cache_warm", "cistern_target"),
+        ("citus", "citus_rebalance", "citus_auto_rebalance"),
+    ],
+)
+def test_old_variable_names_its_replacement(run, playbook, variable, replacement):
+    assert_refused(run(playbook, REDIS | CITUS, **{variable: "cache"}), "VAR_REPLACED", variable, replacement)
+
+
+@pytest.mark.parametrize(
+    ("playbook", "code"),
+    [
+        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("audit", "failover", "rebalance", "remove")),
+        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("restart", "restore", "rotate")),
+        *((f"citus_{name}", "CITUS_TARGET_REQUIRED") for name in ("rebalance", "rotate", "upgrade")),
+        *((f"cache_{name}", "CACHE_DEPLOYMENT_UNKNOWN") for name in ("invalidate", "report")),
+        ("cache_warm", "CACHE_DEPLOYMENT_NOT_WARMED"),
+        ("redis_backup", "BACKUP_NOT_CONFIGURED"),
+        ("redis_restore_test", "RESTORE_TARGET_INVALID"),
+        ("citus_remove", "CITUS_REMOVE_TARGET_UNKNOWN"),
+        ("citus_restore", "RESTORE_TARGET_INVALID"),
+    ],
+)
+def test_operation_rejects_an_unknown_target(run, playbook, code):
+    output = run(playbook, REDIS | CITUS, cistern_target="other", cache_family="message")
+    assert_refused(output, code)
+    assert "VAR_TARGET_UNSUPPORTED" not in output
+
+
+@pytest.mark.parametrize(
+    ("playbook", "target", "name"),
+    [("redis_remove", "cache", "cache"), ("redis_remove", "cache1", "cache"), ("citus_remove", "chat", "chat")],
+)
+def test_removing_all_servers_requires_confirmation(run, playbook, target, name):
+    refused = run(playbook, REDIS | CITUS, cistern_target=target, cistern_confirm="feed")
+    assert_refused(refused, "REMOVAL_UNCONFIRMED", f"cistern_confirm={name}")
+    assert_accepted(run(playbook, REDIS | CITUS, cistern_target=target, cistern_confirm=f"feed,{name}"))
+
+
+@pytest.mark.parametrize(
+    ("operation", "target", "expected"),
+    [("citus_remove", "db3", "absent=db3 claims=0"), ("citus_upgrade", "chat", "absent= claims=3")],
+)
+def test_only_a_removal_marks_citus_nodes_absent(run, operation, target, expected):
+    absent = "__citus_check.nodes | selectattr('state', 'eq', 'absent') | map(attribute='host') | join(',')"
+    show = {"debug": {"msg": f"absent={{{{ {absent} }}}} claims={{{{ __citus_check.claims | length }}}}"}}
+    # Until a host is inspected, the entry point runs only on the controller.
+    entry_point = import_role("citus", operation.removeprefix("citus_"), cistern_target=target)
+    play = {"hosts": "citus", "gather_facts": False}
+    clear = {"meta": "clear_host_errors"}
+    tasks = [{"block": [entry_point], "ignore_unreachable": True, "rescue": [clear], "always": [show]}]
+    assert expected in run([{**play, "tasks": tasks}], CITUS)
+
+
+def test_audit_contacts_only_its_target(run):
+    output = run("redis_audit", REDIS, cistern_target="feed")
+    assert "127.0.10.1" in output and "127.0.9.1" not in output and "failed=1" not in output, output
+
+
+def test_target_of_an_entry_point_does_not_apply_to_the_rest_of_the_play(run):
+    validate = {"import_role": {"name": "cistern.core.redis", "tasks_from": "validate", "rolespec_validate": False}}
+    tasks = [validate, import_role("redis", "rolling_restart", cistern_target="cache")]
+    assert_accepted(run([{"hosts": "redis", "gather_facts": False, "tasks": tasks}], REDIS))
