@@ -146,13 +146,10 @@ class RotationModel(ClusterModel):
         if self.is_limited:
             return "[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a rotation must include all nodes. Remove --limit"
         if not roles:
-            return (
-                f"[CITUS_ROLE_MISSING] cistern_target: the role {self['citus_user']} does not exist yet. "
-                "Run playbooks/citus.yml"
-            )
+            return f"[CITUS_ROLE_MISSING] The role {self['citus_user']} does not exist yet. Run playbooks/citus.yml"
         if all(role["whole"] for role in roles):
             return (
-                f"[CITUS_PASSWORD_UNCHANGED] cistern_target: {self['citus_database']} already accepts only this "
+                f"[CITUS_PASSWORD_UNCHANGED] citus_password: {self['citus_database']} already accepts only this "
                 "citus_password. Set the new password first"
             )
         if not roles[0]["next"]:

@@ -1,10 +1,12 @@
 """cistern_target and cistern_confirm, through ansible-playbook. Valid requests end at the unreachable hosts."""
 
 import json
+import re
 
 import plays
 import pytest
 import yaml
+from instances import ROOT
 from messages import Message, messages_in
 
 PASSWORD = "long-enough-for-the-check"
@@ -87,7 +89,7 @@ def test_old_variable_names_its_replacement(run, playbook, variable, replacement
         *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("restart", "restore", "rotate")),
         *((f"citus_{name}", "CITUS_TARGET_REQUIRED") for name in ("rebalance", "rotate", "upgrade")),
         *((f"cache_{name}", "CACHE_DEPLOYMENT_UNKNOWN") for name in ("invalidate", "report")),
-        ("cache_warm", "CACHE_DEPLOYMENT_NOT_WARMED"),
+        ("cache_warm", "CACHE_WARM_NOT_CONFIGURED"),
         ("redis_backup", "BACKUP_NOT_CONFIGURED"),
         ("redis_restore_test", "RESTORE_TARGET_INVALID"),
         ("citus_remove", "CITUS_REMOVE_TARGET_UNKNOWN"),
@@ -125,8 +127,24 @@ def test_only_a_removal_marks_citus_nodes_absent(run, operation, target, expecte
     assert expected in run([{**play, "tasks": tasks}], CITUS)
 
 
-def test_audit_contacts_only_its_target(run):
-    output = run("redis_audit", REDIS, cistern_target="feed")
+def test_confirmed_flush_contacts_only_its_target(run):
+    output = run("cache_invalidate", REDIS, cistern_target="feed", cistern_confirm="feed", cache_flush="true")
+    assert "127.0.10.1" in output and "127.0.9.1" not in output, output
+
+
+def test_restore_test_entry_point_restores_from_its_source(run):
+    task = import_role("redis", "drill", cistern_target="feed", redis_restore_test_source="cache")
+    scratch = {"redis_restore_test": {"hosts": {"feed1": {}}}}
+    output = run([{"hosts": "redis", "gather_facts": False, "tasks": [task]}], REDIS | scratch)
+    assert "[RESTORE_SOURCE_INVALID] redis_restore_source: cache" in output, output
+
+
+def test_audit_contacts_only_its_target_and_keeps_other_reports(run, tmp_path):
+    report = tmp_path / "audit.json"
+    report.write_text('{"cache": {"users": []}}')
+    output = run("redis_audit", REDIS, cistern_target="feed", redis_audit_json=str(report))
+    saved = json.loads(report.read_text())
+    assert saved["cache"] == {"users": []} and "feed" in saved
     assert "127.0.10.1" in output and "127.0.9.1" not in output and "failed=1" not in output, output
 
 
@@ -134,3 +152,22 @@ def test_target_of_an_entry_point_does_not_apply_to_the_rest_of_the_play(run):
     validate = {"import_role": {"name": "cistern.core.redis", "tasks_from": "validate", "rolespec_validate": False}}
     tasks = [validate, import_role("redis", "rolling_restart", cistern_target="cache")]
     assert_accepted(run([{"hosts": "redis", "gather_facts": False, "tasks": tasks}], REDIS))
+
+
+@pytest.mark.parametrize(("service", "target"), [("redis", "cache"), ("citus", "chat")])
+@pytest.mark.parametrize("imported", ["app_env", "provisioning"])
+def test_playbooks_that_a_rotation_imports_accept_its_target(run, service, target, imported):
+    name = service if imported == "provisioning" else imported
+    rotation = yaml.safe_load((ROOT / f"playbooks/{service}_rotate.yml").read_text())
+    [step] = [each for each in rotation if each.get("ansible.builtin.import_playbook") == f"{name}.yml"]
+    step["ansible.builtin.import_playbook"] = f"{ROOT}/playbooks/{name}.yml"
+    app = {"app": {"hosts": describe_hosts("app", 12, 1, app_env_deployment="cache")}}
+    output = run([step], REDIS | CITUS | app, cistern_target=target, cistern_firewall=True)
+    assert "INVENTORY_INVALID" not in output and re.search("Validate the (Redis|Citus)", output), output
+
+
+def test_provisioning_after_a_citus_restore_accepts_its_target(run):
+    include = yaml.safe_load((ROOT / "roles/citus/tasks/restore.yml").read_text())[0]["block"][-1]
+    include["ansible.builtin.include_role"]["name"] = "cistern.core.citus"
+    play = {"hosts": "citus", "gather_facts": False, "tasks": [include]}
+    assert_accepted(run([play], CITUS, cistern_target="chat", cistern_firewall=True))

@@ -14,7 +14,9 @@ from ansible_collections.cistern.core.plugins.module_utils.cache import invalida
 from ansible_collections.cistern.core.plugins.modules import cache_invalidate
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation as cache_events
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
+from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as cache_model
 from case_files import Cases
+from local_role import resolve
 from messages import Message, expected, messages_in
 
 CASES = Cases("cache/events", "says", "deployments", "targets", "flush", "errors")
@@ -40,6 +42,20 @@ def test_invalidation_request_matches_case_file(path):
 
 def test_invalidation_case_files_exist():
     assert len(CASES) >= 10
+
+
+@pytest.mark.parametrize(
+    ("deployments", "variables", "locks"),
+    [
+        (["cache"], {"cache_flush": "true"}, ["redis-cache"]),
+        (["cache", "feed"], {"cache_flush": True, "cistern_target": "feed"}, ["redis-feed"]),
+        (["cache"], {"cache_family": "message", "cistern_target": "cache"}, []),
+    ],
+)
+def test_only_a_flush_locks_its_target(deployments, variables, locks):
+    check = {"policies": dict.fromkeys(deployments, POLICY), "members": {n: {"instances": ["a"]} for n in deployments}}
+    host = resolve("cache", "a", {"a": variables}, registers={"a": {"__cache_check": check}})
+    assert [lock["name"] for lock in cache_model.SPECS["flush_locks"](host)] == locks
 
 
 # -- Deleting keys

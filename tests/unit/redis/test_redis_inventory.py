@@ -325,19 +325,29 @@ def test_invalid_deployment_name_creates_no_deployment():
     [
         ("cache", False, None, []),
         ("a", True, None, []),
-        ("a", False, None, [Message("REDIS_TARGET_UNKNOWN", "a", "-e target=cache", "(cache, single)")]),
-        ("single", False, ["sentinel"], [Message("REDIS_TARGET_UNKNOWN", "single", "-e target=cache", "(cache)")]),
-        ("", False, None, [Message("VAR_MISSING", "-e target=cache", "(cache, single)")]),
-        ("z", True, None, [Message("REDIS_TARGET_UNKNOWN", "z", "-e target=cache", "(cache, single, a, b, c, d)")]),
+        ("a", False, None, [Message("REDIS_TARGET_UNKNOWN", "a", "-e cistern_target=cache", "(cache, single)")]),
+        (
+            "single",
+            False,
+            ["sentinel"],
+            [Message("REDIS_TARGET_UNKNOWN", "single", "-e cistern_target=cache", "(cache)")],
+        ),
+        ("", False, None, [Message("VAR_MISSING", "-e cistern_target=cache", "(cache, single)")]),
+        (
+            "z",
+            True,
+            None,
+            [Message("REDIS_TARGET_UNKNOWN", "z", "-e cistern_target=cache", "(cache, single, a, b, c, d)")],
+        ),
     ],
 )
 def test_validates_the_target_of_an_operation(value, hosts, modes, found):
     single = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "single"}}
     declared = deployments({"common": SENTINEL, "hosts": {**THREE_HOSTS, "d": single}})
-    target_errors = redis_deployments.validate_target("target", value, declared, hosts=hosts, modes=modes)
+    target_errors = redis_deployments.validate_target(value, declared, hosts=hosts, modes=modes)
     assert list(target_errors) == found
-    assert list(redis_deployments.validate_target("target", "a", {})) == [
-        Message("REDIS_TARGET_UNKNOWN", "a", "-e target=cache")
+    assert list(redis_deployments.validate_target("a", {})) == [
+        Message("REDIS_TARGET_UNKNOWN", "a", "-e cistern_target=cache")
     ]
 
 
