@@ -17,6 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe i
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
 from ansible_collections.cistern.core.plugins.module_utils.host import directories
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
 
 DOCUMENTATION = r"""
@@ -187,6 +188,7 @@ def run(module, job, directory):
                 "steps": [],
                 "moving": {"message": "[CACHE_WARM_LOCKED] waiting for another warming run to finish", "follow": {}},
             }
+    mark_changed(module)
     found = (
         _finish_timed_out_job(module, directory, name) if has_timed_out else warm_worker.poll(directory, name, until)
     )

@@ -25,7 +25,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan impo
     predict_nodes,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 DOCUMENTATION = r"""
@@ -165,6 +165,7 @@ def converge_nodes(module, connection, want: Want):
             return {**result, "steps": [describe(step, hosts) for step in steps]}
         if not steps:
             return result
+        mark_changed(module)
         for step in steps:
             text = describe(step, hosts)
             result["steps"] += [] if text in result["steps"] else [text]
@@ -176,7 +177,7 @@ def converge_nodes(module, connection, want: Want):
                     cancel_drain(connection, want)
                     undone = " The moves were cancelled. Completed moves remain; rerun to continue."
                 problem = with_context(f"Failed to {text_of(text)}", citus_sql.format_coded_error(error))
-                module.fail_json(msg=f"{problem}.{undone}", changed=True, **result)
+                module.fail_json(msg=f"{problem}.{undone}", **result)
             if moving:
                 return {**result, "moving": moving}
     fail_unless_converged(module, plan(want, observe(connection, want)), lambda step: describe(step, hosts), result)

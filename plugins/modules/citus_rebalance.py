@@ -19,6 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan 
     plan,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
@@ -116,6 +117,7 @@ def run_rebalance(module, connection, want: Want):
         result["notes"] = describe_distribution(have, hosts)
         if not steps or module.check_mode:
             break
+        mark_changed(module)
         for step in steps:
             try:
                 moving = apply(connection, step, want, until)
@@ -124,7 +126,7 @@ def run_rebalance(module, connection, want: Want):
                 problem = with_context(
                     f"Failed to {text_of(describe(step, hosts))}", citus_sql.format_coded_error(error)
                 )
-                module.fail_json(msg=f"{problem}. The moves were cancelled.", changed=True, **result)
+                module.fail_json(msg=f"{problem}. The moves were cancelled.", **result)
             if moving:
                 return {**result, "moving": moving}
     return result

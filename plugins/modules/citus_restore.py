@@ -138,7 +138,8 @@ def main():
             module.fail_json(
                 msg=f"{result['problem']}. [RESTORE_INCOMPLETE] Rerun the playbook to resume", changed=True, steps=[]
             )
-    module.exit_json(changed=bool(result["steps"]), journal=journals.read(params["state"]), **result)
+    # A phase that failed may have stopped the server or moved its data.
+    module.exit_json(changed=True, journal=journals.read(params["state"]), **result)
 
 
 if __name__ == "__main__":

@@ -17,7 +17,11 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, describe, plan
 from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, make_step_runner
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
+    fail_unless_converged,
+    make_step_runner,
+    mark_changed,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
 DOCUMENTATION = r"""
@@ -127,6 +131,7 @@ def update_trust(module):
         steps.append({"do": "reload"})
     if not module.check_mode:
         for step in steps:
+            mark_changed(module)
             apply(step, want, have)
     module.exit_json(changed=bool(outdated), steps=[describe(step, want) for step in steps])
 
@@ -136,6 +141,7 @@ def revert(module):
     want, have = inspect_node(module.params)
     changed = bool(have["running"]) and not module.check_mode and rollback.restore({**want, "files": []}, have)
     if changed:
+        mark_changed(module)
         apply({"do": "reload"}, want, have)
     module.exit_json(changed=changed, steps=["[CITUS_CONFIG_REVERT] restore the previous settings"] if changed else [])
 
@@ -166,6 +172,7 @@ def converge_server(module):
         "notes": [*confirmed, *collect_notes(want, have)],
     }
     if actions and not module.check_mode:
+        mark_changed(module)
         make_step_runner(lambda step: apply(step, want, have), lambda step: describe(step, want), FAILURES)(actions)
         module.params["tls"]["rotate"] = False
         want, have = inspect_node(module.params)

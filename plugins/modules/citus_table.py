@@ -16,7 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan imp
     plan,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
@@ -89,6 +89,7 @@ def main():
             steps = plan(want, have)
             guard(steps, STEP_HAZARDS, module.params, have)
             for step in steps if not module.check_mode else []:
+                mark_changed(module)
                 done.append(describe(step))
                 apply(connection, step)
             if steps and not module.check_mode:
@@ -106,7 +107,7 @@ def main():
         problem = f"{citus_sql.format_coded_error(error)}."
         if done:
             problem = with_context(f"Failed to {text_of(done[-1])}", problem)
-        module.fail_json(msg=problem, steps=done, changed=bool(done))
+        module.fail_json(msg=problem, steps=done)
     module.exit_json(changed=bool(steps), steps=[describe(step) for step in steps], notes=collect_notes(want, have))
 
 

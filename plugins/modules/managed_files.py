@@ -5,6 +5,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, libraries
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import mark_changed
 
 DOCUMENTATION = r"""
 module: managed_files
@@ -70,6 +71,7 @@ def main():
         )
     try:
         for file in changed if not module.check_mode else []:
+            mark_changed(module)
             files.write(file)
     except (OSError, KeyError) as error:
         module.fail_json(msg=f"[FILE_WRITE_FAILED] {file['path']} cannot be written: {error}")

@@ -7,7 +7,7 @@ import typing
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
@@ -167,6 +167,7 @@ def run_phase(module, want: Want):
     if actions and persistence.needs_copy(have):
         result["steps"] = [*keep_data(module, have, link), *result["steps"]]
     if actions and not module.check_mode:
+        mark_changed(module)
         apply_steps(actions, want, have, observe_and_plan, link)
         if any(step["do"] == "start" for step in actions):
             result["notes"] = [*result["notes"], *(start_guard.read(want["unit"], "report") or "").splitlines()]

@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     with_context,
     with_default,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -124,6 +124,7 @@ def run(module):
     messages = [describe(step, hosts) for step in steps]
     primary = have["primary"] or ""
     if steps and not module.check_mode:
+        mark_changed(module)
         messages = []
         try:
             primary = apply_steps(servers, steps, have, messages.append)
@@ -146,6 +147,7 @@ def run_shard(module):
     is_forced = bool(safety.guard(takeover, redis_shard.STEP_HAZARDS, want, have))
     steps = [describe_shard({"do": "fail over", "at": endpoint, "of": primary}, nodes.hosts)] if primary else []
     if steps and not module.check_mode:
+        mark_changed(module)
         try:
             redis_shard.promote_replica(nodes, endpoint, primary, takeover[0]["how"])
         except Failed as error:

@@ -7,7 +7,11 @@ import typing
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, make_step_runner
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
+    fail_unless_converged,
+    make_step_runner,
+    mark_changed,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
@@ -154,6 +158,7 @@ def run_phase(module, want: Want):
         "steps": [describe(step) for step in actions],
     }
     if actions and not module.check_mode:
+        mark_changed(module)
         make_step_runner(lambda step: apply(step, want, have, link), describe, STEP_FAILURES)(actions)
         done = {"certificate": certificate.restrict_to_phase(want["certificate"], False)}
         have, steps = observe_and_plan(typing.cast("Want", {**want, **done}), link)

@@ -142,7 +142,7 @@ def apply_and_exit(module, want: Want, have, secret, apt):
             module, steps, make_step_runner(apply, describe), lambda: plan(loaded, observe(loaded)), describe, result
         )
     except RuntimeError as error:
-        module.fail_json(msg=with_prefix("Failed to", error), changed=True, steps=result["steps"], **apt)
+        module.fail_json(msg=with_prefix("Failed to", error), steps=result["steps"], **apt)
     module.exit_json(changed=bool(steps), **result)
 
 

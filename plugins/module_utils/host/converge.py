@@ -1,6 +1,14 @@
 """Apply the steps of a plan, then verify that the host has reached the desired state."""
 
+import functools
+
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context, with_default
+
+
+def mark_changed(module):
+    """Make every later fail_json() report `changed`. Call it before a change, because a failed step may be partial."""
+    if not module.check_mode:
+        module.fail_json = functools.partial(module.fail_json, changed=True)
 
 
 def make_step_runner(apply, describe, failures=(OSError, RuntimeError)):
@@ -23,6 +31,7 @@ def converge(module, steps, apply_all, replan, describe, result):
     `apply_all(steps)` applies them, `replan()` returns the remaining steps, and `describe(step)` returns a message.
     """
     if steps and not module.check_mode:
+        mark_changed(module)
         apply_all(steps)
         fail_unless_converged(module, replan(), describe, result)
 

@@ -138,10 +138,10 @@ def test_describes_each_phase(module, plan, steps):
 
 
 @pytest.mark.parametrize("phase", ["fetch", "close", "replace"])
-def test_phase_error_is_returned_without_failing(module, phases, phase):
+def test_phase_error_is_returned_as_a_change_without_failing(module, phases, phase):
     phases.fails[phase] = Refused("no room")
     found = module(citus_restore, phase=phase)
-    assert (found["failed"], found["changed"], found["problem"]) == (False, False, Message("RESTORE_FAILED", "no room"))
+    assert (found["failed"], found["changed"], found["problem"]) == (False, True, Message("RESTORE_FAILED", "no room"))
 
 
 def test_verification_problems_are_returned(module, phases):

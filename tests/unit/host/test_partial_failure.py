@@ -1,0 +1,30 @@
+"""A module that fails after it has started to apply changes reports `changed`."""
+
+import contextlib
+import getpass
+import grp
+import os
+from unittest import mock
+
+import pytest
+from ansible_collections.cistern.core.plugins.modules import citus_password
+from local_host import ModuleFailed, run_module
+
+
+@pytest.mark.parametrize(("failing", "changed"), [("observe", False), ("apply", True)])
+def test_failure_reports_changed_only_after_the_first_step_started(monkeypatch, failing, changed):
+    monkeypatch.setattr(citus_password.citus_sql, "connect_with_lock", lambda _module: contextlib.nullcontext())
+    monkeypatch.setattr(citus_password.citus_roles, "observe", lambda *_args: {})
+    monkeypatch.setattr(citus_password.citus_roles, failing, mock.Mock(side_effect=OSError("connection lost")))
+    arguments = {"phase": "alone", "database": "chat", "roles": ["a", "b"], "role": "a", "password": "secret"}
+    with pytest.raises(ModuleFailed, match="connection lost") as failure:
+        run_module("citus_password", arguments)
+    assert failure.value.result.get("changed", False) is changed
+
+
+def test_failed_write_reports_earlier_files_as_changed(tmp_path):
+    file = {"owner": getpass.getuser(), "group": grp.getgrgid(os.getgid()).gr_name, "mode": "0600", "content": "x"}
+    files = [{**file, "path": str(tmp_path / "a")}, {**file, "path": str(tmp_path / "a/b")}]
+    with pytest.raises(ModuleFailed, match="FILE_WRITE_FAILED") as failure:
+        run_module("managed_files", {"files": files})
+    assert (tmp_path / "a").exists() and failure.value.result.get("changed")
