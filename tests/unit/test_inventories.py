@@ -120,3 +120,17 @@ def test_rejects_invalid_inventory_before_a_host_is_contacted(play, environment,
 def test_fake_ssh_detects_that_a_host_is_contacted(play):
     done = play("dev", "playbooks/site.yml")
     assert done.returncode != 0 and done.contacted and "unreachable=1" in done.stdout
+
+
+@pytest.mark.parametrize(
+    ("playbook", "old", "new"),
+    [
+        ("redis", "monitoring_sentinels", "monitoring_scrape_sentinels"),
+        ("citus", "monitoring_node_port", "monitoring_node_exporter_port"),
+        ("monitoring_validate", "monitoring_sentinels", "monitoring_scrape_sentinels"),
+    ],
+)
+def test_roles_that_read_monitoring_variables_reject_their_old_names(play, playbook, old, new):
+    done = play("staging", f"playbooks/{playbook}.yml", "-e", f"{old}=false")
+    assert Message("VAR_REPLACED", old, new) in messages_in(done.stdout) and not done.contacted
+    assert Message("INVENTORY_INVALID", 1) in messages_in(done.stdout)

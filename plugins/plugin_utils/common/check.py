@@ -32,7 +32,7 @@ class InventoryCheck(ActionBase):
                 ]
             )
         errors, warnings, found = self.validate()
-        errors = [*self.inventory.find_shared_problems(), *errors]
+        errors = [*self.inventory.find_shared_problems(includes_monitoring=self.ROLE != "monitoring"), *errors]
         return (
             build_failure_result(errors)
             if errors

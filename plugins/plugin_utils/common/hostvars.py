@@ -16,7 +16,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host.spelling import 
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import split_by_type_validity
-from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import describe_unknown
+from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import (
+    REPLACED_VARIABLES,
+    describe_unknown,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_yaml_misreadings
 
 # The keys of cistern_groups. Each is also the default name of its inventory group.
@@ -166,11 +169,16 @@ class Inventory(Mapping):
         values, wrong_types = split_by_type_validity(values, options)
         return {"values": values, "origins": origins, "broken": {**wrong_types, **broken}}
 
-    def find_shared_problems(self):
-        """Return the errors in the cistern_* variables of the hosts that have been read so far."""
+    def find_shared_problems(self, includes_monitoring=True):
+        """Return the errors in the cistern_* variables of the hosts that have been read so far.
+
+        `includes_monitoring` adds the old names of monitoring variables, which also control other roles' users and
+        firewall rules.
+        """
         errors = []
+        renamed = [name for name in REPLACED_VARIABLES if includes_monitoring and name.startswith("monitoring_")]
         for host in self._hosts.values():
-            for variable, raw in host.select_defined(("cistern_",)).items():
+            for variable, raw in host.select_defined(("cistern_", *renamed)).items():
                 problem = None
                 if variable not in SHARED_VARIABLES:
                     problem = host.describe_unknown(variable, SHARED_VARIABLES)

@@ -5,6 +5,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.plugin_utils.model import site, summary
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import SPECS
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, instance, inventory, schema, tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import MANAGED_DIRECTIVES
 from local_role import resolve
@@ -208,3 +209,11 @@ def test_summary_does_not_report_health_for_changes_that_check_mode_has_not_made
     registers = {"a": {"__redis_observed": {"facts": facts, "instance": {}, "due": {"instance": differs}}}}
     inventory = resolve_checked({"a": {}}, registers=registers, ansible_check_mode=True).inventory
     assert summary.describe(inventory, [])[0].endswith(status)
+
+
+@pytest.mark.parametrize(("value", "users"), [(None, 1), (True, 1), (False, 0), ("false", 0)])
+def test_sentinel_has_an_exporter_user_only_if_it_is_scraped(value, users):
+    hosts, groups = replicated("abc", mode="sentinel"), {"redis": list("abc"), "monitoring": ["a"]}
+    play = {} if value is None else {"monitoring_scrape_sentinels": value}
+    variables = resolve_checked(hosts, groups=groups, cistern_monitoring=True, **play)
+    assert len(Sentinel(variables).describe_sentinel()["users"]) == users
