@@ -465,7 +465,7 @@ def kernel(container, **state):
         (
             {host: {"sentinel": UNRESPONSIVE_SENTINEL} for host in HOSTS},
             "sentinel-no-quorum",
-            {"host": "redis1", "evidence": [[0, 3]], "evidence_count": 2},
+            {"host": "redis1", "evidence": [[0, 3], list(HOSTS)], "evidence_count": 3},
         ),
         # The state of Sentinels outside --limit is unknown.
         (
@@ -580,3 +580,29 @@ def test_each_cause_has_its_own_explanation(name, variants):
         (each.message, *(text for text in each.evidence.values() if not re.search(r"\d|\(", text))) for each in found
     }
     assert len(texts) == len(variants)
+
+
+def isolate_sentinels(*hosts):
+    """Return an override in which the Sentinels on `hosts` run, but reach none of their peers."""
+    endpoints = {host: f"192.0.2.1{host[-1]} 26379" for host in HOSTS}
+    views = {
+        host: {
+            "ckquorum": False,
+            "sentinels": {endpoints[peer]: ["sentinel", "s_down"] for peer in HOSTS if peer != host},
+        }
+        for host in hosts
+    }
+    return {host: {"sentinel": {"monitors": {"cache": view}}} for host, view in views.items()}
+
+
+@pytest.mark.parametrize("stopped", [[], ["redis2"], ["redis2", "redis3"]])
+def test_lost_quorum_distinguishes_stopped_from_unreachable_sentinels(stopped):
+    running = [host for host in HOSTS if host not in stopped]
+    have = isolate_sentinels(*running) | {host: {"sentinel": UNRESPONSIVE_SENTINEL} for host in stopped}
+    [finding] = [each for each in evaluate_changes({"have": have})[0] if each.id == "sentinel-no-quorum"]
+    addresses = [f"192.0.2.1{host[-1]}" for host in running[1:]]
+    assert finding.host == "redis1" and finding.evidence.get("stopped or unresponsive", []) == stopped
+    assert finding.evidence.get("running but unreachable", []) == [
+        f"{host} at {address} port 26379" for host, address in zip(running[1:], addresses)
+    ]
+    assert finding.fix == f"nc -vz {addresses[0]} 26379" if addresses else "playbooks/redis.yml" in finding.fix

@@ -4,9 +4,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host.formatting impor
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import get_monitor_name
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
+    format_port_test,
     format_redis_cli,
     join_names,
     quote_word,
+    split_endpoint,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.replication import collect_info
 
@@ -69,13 +71,49 @@ def _check_quorum(case, name, deployment, sentinels, monitors, with_quorum):
             "reply": monitors[first]["ckquorum_says"] if first in monitors else "",
         }
         message = f"The Sentinels of {name} have no quorum, so failover is impossible."
-        fix = case.format_playbook("redis", "--tags redis_sentinel")
-        yield case.make_finding("sentinel-no-quorum", first, message, evidence, fix)
+        causes, port_test = _explain_lost_peers(case, deployment, first, monitors.get(first))
+        fix = port_test or case.format_playbook("redis", "--tags redis_sentinel")
+        yield case.make_finding("sentinel-no-quorum", first, message, evidence | causes, fix)
         return
     for host in [each for each in monitors if each not in with_quorum]:
-        fix = format_redis_cli(_get_sentinel(case, host), f"sentinel sentinels {quote_word(name)}")
+        causes, port_test = _explain_lost_peers(case, deployment, host, monitors[host])
+        fix = port_test or format_redis_cli(_get_sentinel(case, host), f"sentinel sentinels {quote_word(name)}")
         message = f"This Sentinel of {name} cannot reach enough of its peers. They have a quorum without it."
-        yield case.make_finding("sentinel-cut-off", host, message, {"reply": monitors[host]["ckquorum_says"]}, fix)
+        evidence = {"reply": monitors[host]["ckquorum_says"], **causes}
+        yield case.make_finding("sentinel-cut-off", host, message, evidence, fix)
+
+
+def _explain_lost_peers(case, deployment, host, monitor):
+    """Return (evidence, port test) for the peers that the Sentinel on `host` lacks. `monitor` is its view, or None.
+
+    The port test is "" unless the network may be the cause.
+    """
+    flags = monitor["sentinels"] if monitor else {}
+    stopped, running, unknown, tests = [], [], [], []
+    for peer in deployment["sentinels"]:
+        name, endpoint = peer["host"], peer["endpoint"]
+        state = case.get_observed(name, "sentinel") if case.is_inspected(name, "sentinel") else None
+        if state and not state.get("answers"):
+            stopped.append(name)
+        elif {"s_down", "disconnected"} & set(flags.get(endpoint, ())):
+            address, port = split_endpoint(endpoint)
+            (running if state else unknown).append(f"{name} at {address} port {port}")
+            # The playbook fixes a wrong password or listening address.
+            if not state or not _has_login_or_listen_problem(case, name, "sentinel"):
+                tests.append(format_port_test(endpoint))
+    evidence = {
+        "stopped or unresponsive": stopped,
+        "running but unreachable": running,
+        "unreachable, not inspected": unknown,
+    }
+    if not tests:
+        return evidence, ""
+    advice = (
+        f"Test each unreachable address and port from {host}, and check the firewalls and routes between the hosts."
+    )
+    if stopped:
+        advice += f" Start the Sentinel on {join_names(stopped)} with playbooks/redis.yml."
+    return {**evidence, "recovery": advice}, tests[0]
 
 
 def _check_primary(case, name, deployment, sentinels, trusted, hosts):

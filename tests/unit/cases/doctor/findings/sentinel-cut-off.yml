@@ -21,7 +21,7 @@ fires:
   finding:
     message: [cache]
     evidence: [NOQUORUM 1 usable Sentinels.]
-    fix: redis-cli -p 26379 sentinel sentinels cache
+    fix: nc -vz 192.0.2.11 26379
 quiet:
   have:
     redis3:
