@@ -12,6 +12,7 @@ changed:
   - >-
     **Breaking:** Redis and PostgreSQL settings that would evict keys, block writes or reduce the durability of existing data require
     ``cistern_confirm``, as does restoring a Redis backup taken after a sharp drop in data size.
+  - "**Breaking:** Data-safety refusals are listed under the heading ``DATA_AT_RISK`` instead of ``INVENTORY_INVALID``."
   - "**Breaking:** ``cistern_confirm=<lost primary>`` replaces ``redis_failover_force``."
   - >-
     **Breaking:** ``redis_ca_dir`` and ``citus_ca_dir`` default to ``.cistern-pki/`` in the inventory directory. An existing CA in ``pki/``

@@ -1,11 +1,53 @@
 """The base of the actions that validate an inventory. They contact no host and report all errors together."""
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars
 
 # Every role starts with a check, and Ansible imports its action before it forks the workers of later tasks.
 ansible_compat.preload_jinja_plugins()
+
+# Refusals that result from the data on the servers. The inventory may be valid.
+DATA_SAFETY_CODES = {
+    "CITUS_COORDINATOR_DATA_LOST",
+    "CITUS_DATA_DIR_MISSING",
+    "CITUS_DATA_DIR_NOT_EMPTY",
+    "CITUS_MEMBERSHIP_UNKNOWN",
+    "CITUS_NODE_ADDRESS_CHANGED",
+    "CITUS_NODE_DATA_LOST",
+    "CITUS_NODE_FOREIGN",
+    "CITUS_NODE_IDENTITY_MISMATCH",
+    "CITUS_SETTING_BLOCKS_WRITES",
+    "CITUS_SETTING_REDUCES_DURABILITY",
+    "CITUS_SHARDS_MISSING",
+    "CLUSTER_FUNCTIONS_UNREADABLE",
+    "CLUSTER_FUNCTION_CONFLICT",
+    "CLUSTER_INSUFFICIENT_MEMORY",
+    "CLUSTER_JOINING_NODE_HAS_KEYS",
+    "CLUSTER_ORPHANED_KEYS",
+    "CLUSTER_SHARD_LOST",
+    "CLUSTER_SLOT_OWNERSHIP_CONFLICT",
+    "CLUSTER_USERS_MISSING",
+    "REDIS_CLUSTER_MODE_CHANGED",
+    "REDIS_DATABASE_HAS_KEYS",
+    "REDIS_DATA_PATH_CHANGED",
+    "REDIS_DATA_PATH_IN_USE",
+    "REDIS_DISK_SPACE_LOW",
+    "REDIS_PRIMARY_HIDDEN",
+    "REDIS_PRIMARY_MAY_BE_STALE",
+    "REDIS_REPLICA_HAS_KEYS",
+    "REDIS_REPLICA_KEYS_UNVERIFIED",
+    "REDIS_RESTART_UNSAFE",
+    "REDIS_SETTING_BLOCKS_WRITES",
+    "REDIS_SETTING_EVICTS_KEYS",
+    "REDIS_SETTING_REDUCES_DURABILITY",
+    "REDIS_SETTING_UNVERIFIED",
+    "REDIS_STOPPED_PRIMARIES",
+    "REDIS_STOPPED_REPLICA_NEWER",
+    "SENTINEL_MONITOR_NAME_CONFLICT",
+}
 
 
 class InventoryCheck(ActionBase):
@@ -72,7 +114,14 @@ class InventoryCheck(ActionBase):
 
 
 def build_failure_result(errors):
-    """Return the result of a check that found errors."""
-    count = f"{len(errors)} error{'s' if len(errors) > 1 else ''}"
-    lines = [f"[INVENTORY_INVALID] The inventory has {count}. No host was touched.", *[f"- {text}" for text in errors]]
+    """Return the result of a check that found errors, with data-safety refusals under their own heading."""
+    risks = [text for text in errors if code_of(text) in DATA_SAFETY_CODES]
+    mistakes = [text for text in errors if text not in risks]
+    sections = {
+        f"[INVENTORY_INVALID] The inventory has {format_count(len(mistakes), 'error')}.": mistakes,
+        f"[DATA_AT_RISK] The run was refused due to {format_count(len(risks), 'risk')} to the servers' data.": risks,
+    }
+    lines = []
+    for heading, texts in sections.items():
+        lines += [f"{heading} No host was touched.", *(f"- {text}" for text in texts)] if texts else []
     return {"failed": True, "msg": "\n".join(lines)}

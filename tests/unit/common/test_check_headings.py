@@ -1,0 +1,38 @@
+"""A failed check lists data-safety refusals and inventory errors under separate headings."""
+
+import ast
+from pathlib import Path
+
+import pytest
+from ansible_collections.cistern.core.plugins.plugin_utils.common import check
+from messages import codes_in
+
+PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
+RISK, MISTAKE = "[REDIS_SETTING_EVICTS_KEYS] text", "[VAR_UNKNOWN] text"
+# These refusals fail their operation's own module, which prints no heading.
+OPERATIONS = {"restore", "removal", "switchover", "failover.py"}
+
+
+@pytest.mark.parametrize(
+    ("errors", "codes"),
+    [
+        ([MISTAKE], ["INVENTORY_INVALID", "VAR_UNKNOWN"]),
+        ([RISK], ["DATA_AT_RISK", "REDIS_SETTING_EVICTS_KEYS"]),
+        ([RISK, MISTAKE], ["INVENTORY_INVALID", "VAR_UNKNOWN", "DATA_AT_RISK", "REDIS_SETTING_EVICTS_KEYS"]),
+    ],
+)
+def test_heading_matches_the_kind_of_error(errors, codes):
+    result = check.build_failure_result(errors)
+    assert result["failed"] and codes_in(result["msg"]) == codes
+
+
+def test_every_data_safety_refusal_is_listed():
+    codes = {
+        code
+        for path in PLUGINS.glob("**/*.py")
+        if OPERATIONS.isdisjoint(path.relative_to(PLUGINS).parts)
+        for node in ast.walk(ast.parse(path.read_text()))
+        if isinstance(node, ast.Call) and getattr(node.func, "id", None) in ("Risk", "LosesData")
+        for code in codes_in(ast.unparse(node))
+    }
+    assert len(codes) > 20 and codes - check.DATA_SAFETY_CODES == set()
