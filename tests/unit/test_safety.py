@@ -5,12 +5,15 @@ import importlib
 from pathlib import Path
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 
 ROOT = Path(__file__).resolve().parents[2]
-SOURCES = sorted(ROOT.glob("plugins/module*/**/*.py"))
+# In the cache report, "do" is advice for the operator.
+SOURCES = sorted({*ROOT.glob("plugins/**/*.py")} - {*ROOT.glob("plugins/plugin_utils/cache/advice*.py")})
+OPEN_SLOTS = "plugins/module_utils/redis/cluster/open_slots.py"
 TABLES = [path for path in SOURCES if "\nSTEP_HAZARDS" in path.read_text()]
 # Files that create steps for a planner in another directory.
 FOREIGN_TABLES = {
@@ -18,6 +21,7 @@ FOREIGN_TABLES = {
     "plugins/modules/citus_server.py": "plugins/module_utils/citus/server/hazards.py",
     "plugins/modules/redis_cluster.py": "plugins/module_utils/redis/cluster/hazards.py",
     "plugins/modules/redis_failover.py": "plugins/module_utils/redis/cluster/hazards.py",
+    "plugins/plugin_utils/citus/restore.py": "plugins/module_utils/citus/restore/hazards.py",
 }
 HAZARDS = {
     "read": safety.HARMLESS,
@@ -32,30 +36,88 @@ def load_table(path):
     return importlib.import_module(f"ansible_collections.cistern.core.{name}").STEP_HAZARDS
 
 
-def find_step_types(path):
-    """Return the literal types in `{"do": ...}` and `_step(...)`. The guard rejects computed types at run time."""
-    values = []
-    for node in ast.walk(ast.parse(path.read_text())):
-        if isinstance(node, ast.Dict):
-            values += [value for key, value in zip(node.keys, node.values) if getattr(key, "value", None) == "do"]
-        elif isinstance(node, ast.Call) and getattr(node.func, "id", None) == "_step":
-            values += node.args[:1]
+def list_type_expressions(node):
+    """Return the expressions that a node stores as "do": in a dict, as a keyword argument or by item assignment."""
+    if isinstance(node, ast.Dict):
+        return [value for key, value in zip(node.keys, node.values) if getattr(key, "value", None) == "do"]
+    if isinstance(node, ast.Assign):
+        return [node.value for each in node.targets if ast.unparse(each).endswith("['do']")]
+    return [node.value] if isinstance(node, ast.keyword) and node.arg == "do" else []
+
+
+def find_step_types(source):
+    """Return the step types in a planner's source. A computed type is returned as "<expression>", which no table has.
+
+    A function that stores one of its parameters as "do" is a step builder, whatever its name. Its calls are searched.
+    """
+    nodes = list(ast.walk(ast.parse(source)))
+    values = [value for node in nodes for value in list_type_expressions(node)]
+    for function in (node for node in nodes if isinstance(node, ast.FunctionDef)):
+        parameters = [each.arg for each in function.args.args]
+        calls = [node for node in nodes if isinstance(node, ast.Call) and ast.unparse(node.func) == function.name]
+        for value in (value for node in ast.walk(function) for value in list_type_expressions(node)):
+            if calls and getattr(value, "id", None) in parameters:
+                values.remove(value)
+                position = parameters.index(value.id)
+                for call in calls:
+                    named = [each.value for each in call.keywords if each.arg == value.id]
+                    values.append([*call.args[position:], *named, call][0])
     for value in values:
         if isinstance(value, ast.IfExp):
             values += [value.body, value.orelse]
-    return {value.value for value in values if isinstance(value, ast.Constant)}
+    return {
+        value.value if isinstance(value, ast.Constant) else f"<{ast.unparse(value)}>"
+        for value in values
+        if not isinstance(value, ast.IfExp)
+    }
+
+
+def find_open_slot_types():
+    """Return the types in the keys (order, type, source, target) by which open_slots.py groups its steps."""
+    nodes = ast.walk(ast.parse((ROOT / OPEN_SLOTS).read_text()))
+    keys = [
+        node.args[0] for node in nodes if isinstance(node, ast.Call) and ast.unparse(node.func) == "found.setdefault"
+    ]
+    assert keys
+    return {ast.literal_eval(key.elts[1]) for key in keys}
+
+
+# {(file, computed type): a function that returns its possible values}
+COMPUTED_TYPES = {
+    (OPEN_SLOTS, "<do>"): find_open_slot_types,
+    ("plugins/module_utils/redis/sentinel/plan.py", "<_build_step(**step)>"): lambda: find_step_types(
+        (ROOT / "plugins/module_utils/redis/users.py").read_text()
+    ),
+    ("plugins/plugin_utils/citus/restore.py", "<phase>"): lambda: PHASES,
+    ("plugins/plugin_utils/citus/data_safety.py", "<operation>"): lambda: ("converge", "maintenance"),
+}
+
+
+@pytest.mark.parametrize(
+    ("source", "types"),
+    [
+        ('[{"do": "a" if x else "b"}, dict(do="c")]; step["do"] = "d"', {"a", "b", "c", "d"}),
+        ('def make(at, kind): return {"do": kind}\nmake(1, "a"), make(1, kind="b")', {"a", "b"}),
+        ('def make(at): return {"do": "a"}\nmake("host")', {"a"}),
+        ('def make(do): return {"do": do}\nmake(name), {"do": other}', {"<name>", "<other>"}),
+    ],
+)
+def test_search_finds_step_types_in_every_form(source, types):
+    assert find_step_types(source) == types
 
 
 def test_every_step_type_is_classified():
     unclassified, count = {}, 0
     for path in SOURCES:
-        name, types = str(path.relative_to(ROOT)), find_step_types(path)
+        name, types = str(path.relative_to(ROOT)), set()
+        for found in find_step_types(path.read_text()):
+            types.update(COMPUTED_TYPES[name, found]() if (name, found) in COMPUTED_TYPES else [found])
         candidates = [ROOT / FOREIGN_TABLES.get(name, name), path.with_name("hazards.py"), path.with_name("plan.py")]
         table = next((load_table(each) for each in candidates if each in TABLES), {})
         count += len(types)
         if missing := types - table.keys():
             unclassified[name] = missing
-    assert count > 50, "the search no longer finds the planners' steps"
+    assert count > 100, "the search no longer finds the planners' steps"
     assert not unclassified
 
 

@@ -58,8 +58,10 @@ def _plan_steps(want: Want, have: Have) -> list[Step]:
     text = want["conf"]["content"]
     wanted = conf.parse_config(conf.adapt_to_version(text, have["running_version"] or have["version"]))
     steps = [_build_step("make password", name=name) for name in have["no_password"]] + _plan_files(want, have)
-    renewals = {"certificate": have["certificate"], "client certificate": have["client_certificate"]}
-    steps += [_build_step(do, why=[{"name": reason}]) for do, reason in renewals.items() if reason]
+    if have["certificate"]:
+        steps.append(_build_step("certificate", why=[{"name": have["certificate"]}]))
+    if have["client_certificate"]:
+        steps.append(_build_step("client certificate", why=[{"name": have["client_certificate"]}]))
     why = _find_restart_reasons(want, have, wanted)
     at_start = [reason["name"] for reason in why]
     changes = _plan_live_changes(want, have, wanted, at_start)
