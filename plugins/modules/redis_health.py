@@ -2,10 +2,11 @@
 """Check whether a Redis deployment accepts writes and can fail over."""
 
 import os
+import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_for_recovery
-from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems
+from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems, is_synchronizing
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 
 DOCUMENTATION = r"""
@@ -24,6 +25,10 @@ options:
   sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
   deployment: {description: "The deployment's C(name), C(mode), C(nodes) and C(sentinels).", type: dict, default: {}}
   timeout: {description: Seconds to wait for problems to clear., type: int, default: 30}
+  wait_for_replicas:
+    description: Also wait for replicas that are connecting or synchronizing, for at most 15 seconds of O(timeout).
+    type: bool
+    default: false
 """
 EXAMPLES = r"""
 - name: Check a standalone server
@@ -33,6 +38,7 @@ RETURN = r"""
 health: {description: Critical problems as coded messages., type: list, elements: str, returned: always}
 members: {description: "C(role) and C(version) by host, or null if it is down.", type: dict, returned: always}
 scope: {description: The deployment or standalone host that was checked., type: str, returned: always}
+synchronized: {description: The primaries and the connected replicas., type: list, elements: str, returned: always}
 """
 
 SPEC = {
@@ -43,21 +49,38 @@ SPEC = {
     "sentinel_password": {"type": "str", "default": "", "no_log": True},
     "deployment": {"type": "dict", "default": {}},
     "timeout": {"type": "int", "default": 30},
+    "wait_for_replicas": {"type": "bool", "default": False},
 }
+# A replica reconnects once per second, and a full synchronization starts after repl-diskless-sync-delay (5 s).
+REPLICA_TIMEOUT_SECONDS = 15
+
+
+def check_deployment(params):
+    """Return (critical problems, {host: state}) once the deployment has settled or the time is up."""
+    states: dict = {}
+    problems: list = []
+    replica_deadline = time.monotonic() + (REPLICA_TIMEOUT_SECONDS if params["wait_for_replicas"] else 0)
+
+    def is_unsettled():
+        problems[:] = find_problems(params, states)
+        return problems or (time.monotonic() < replica_deadline and any(map(is_synchronizing, states.values())))
+
+    wait_for_recovery(is_unsettled, params["timeout"])
+    return problems, states
 
 
 def main():
     os.umask(0o022)
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
-    states: dict = {}
     try:
-        problems = wait_for_recovery(lambda: find_problems(params, states), params["timeout"])
+        problems, states = check_deployment(params)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     scope = f"deployment {params['deployment']['name']}" if params["deployment"] else params["host"]
     members = {host: {key: state.get(key) for key in ("role", "version")} for host, state in states.items()}
-    module.exit_json(changed=False, health=problems, scope=scope, members=members)
+    synchronized = [host for host, state in states.items() if state["answers"] and not is_synchronizing(state)]
+    module.exit_json(changed=False, health=problems, scope=scope, members=members, synchronized=synchronized)
 
 
 if __name__ == "__main__":

@@ -52,6 +52,11 @@ def find_problems(params, states=None) -> list[str]:
     return problems + (_check_sentinels(deployment, members, sentinels) if sentinels else [])
 
 
+def is_synchronizing(state) -> bool:
+    """Whether an instance is loading its data, or is a replica whose link to its primary is not up yet."""
+    return bool(state.get("loading")) or (state.get("role") == "replica" and not state["link"])
+
+
 def _query_instance(node, password, has_slots) -> Member:
     try:
         client = redis_server.connect_remote(node["address"], node["port"], [password], topology.TIMEOUT)
@@ -59,7 +64,7 @@ def _query_instance(node, password, has_slots) -> Member:
             info = client.info()
             state = topology.parse_node_state(info)
             if state["loading"]:
-                return Member(node["host"], {"answers": False, "why": "loading its data"})
+                return Member(node["host"], {"answers": False, "why": "loading its data", "loading": True})
             errors = tuple(_find_write_errors(node["host"], client, info)) if state["role"] == "primary" else ()
             return Member(
                 node["host"], state, cluster_observe.observe_view(client, info) if has_slots else None, errors

@@ -12,6 +12,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.severity impor
 VERIFIED = ("__redis_verified", "__citus_verified")
 # Problems that a failed connection to the inventory's address and port can cause.
 UNREACHABLE = {"REDIS_PRIMARY_UNAVAILABLE", "SENTINEL_NO_QUORUM", "SENTINEL_NO_PRIMARY", "CLUSTER_SLOTS_UNCOVERED"}
+# Problems that end when a replica has synchronized. The text of each message starts with the replica's host.
+SYNCHRONIZING = {
+    "REDIS_REPLICA_LINK_DOWN",
+    "REDIS_REPLICA_LOADING",
+    "CLUSTER_REPLICA_LINK_DOWN",
+    "CLUSTER_NODE_LOADING",
+}
 # Pairs of (register, key of the part that contains "health"), most recent first.
 INSTANCE = (
     ("__redis_connections_verified", None),
@@ -56,7 +63,11 @@ def compute_verdict(hosts, strict):
     failures = [with_context(scope, text) for scope, texts in verified.items() for text in texts if is_critical(text)]
     failures += _find_sentinel_only_failures(hosts)
     warnings = []
+    results = [registers.get("__redis_verified") or {} for registers in hosts.values()]
+    synchronized = {host for result in results for host in result.get("synchronized", [])}
     for scope, message in _collect_reports(hosts):
+        if code_of(message) in SYNCHRONIZING and text_of(message).split()[0] in synchronized:
+            continue
         if code_of(message) == "SENTINEL_NO_QUORUM":
             warnings.append(with_context(scope, f"[SENTINEL_ISOLATED] {text_of(message)}"))
         elif scope not in verified or not is_critical(message):

@@ -17,12 +17,14 @@
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ __redis_switchover.password }}"
     sentinel_password: "{{ __redis_switchover.sentinel_password }}"
+  register: __redis_switched
   run_once: true
   delegate_to: "{{ __redis_switchover.host }}"
 
 - name: Check the health of the deployment
   ansible.builtin.import_tasks: health.yml
   vars:
+    __redis_has_changes: "{{ __redis_switched is changed }}"
     __redis_verifies: >-
       {{ redis_deployment == redis_failover
          and (inventory_hostname == redis_failover_to if redis_failover_to | default('') else __redis_server.is_leader) }}

@@ -19,11 +19,13 @@
     password: "{{ redis_password }}"
     balance: "{{ redis_rebalance_by | default('slots') }}"
     stop: "{{ redis_rebalance_stop | default(false) }}"
+  register: __redis_rebalanced
   when: redis_deployment == redis_rebalance and __redis_server.is_leader
   tags: [redis, redis_rebalance]
 
 - name: Check the health of the deployment
   ansible.builtin.import_tasks: health.yml
   vars:
+    __redis_has_changes: "{{ __redis_rebalanced is changed }}"
     __redis_verifies: >-
       {{ redis_deployment == redis_rebalance and __redis_server.is_leader and not redis_rebalance_stop | default(false) | bool }}

@@ -1,5 +1,6 @@
 ---
 # An operation selects the hosts in __redis_verifies. Otherwise redis_check has selected them.
+# An operation that may change nothing also sets __redis_has_changes.
 
 - name: Check that the deployment is available
   cistern.core.redis_health:
@@ -10,6 +11,7 @@
     sentinel_password: "{{ __redis_server.sentinel_password }}"
     deployment: "{{ __redis_server.deployment if __redis_server.is_linked else {} }}"
     timeout: "{{ __redis_plan.due.verify[inventory_hostname] | default(omit) }}"
+    wait_for_replicas: "{{ __redis_has_changes | default(__redis_verifies is defined or inventory_hostname in __redis_plan.due.hosts) }}"
   register: __redis_verified
   when: (__redis_verifies and not ansible_check_mode) if __redis_verifies is defined else inventory_hostname in __redis_plan.due.verify
   tags: [always, health]

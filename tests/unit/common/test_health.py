@@ -250,3 +250,15 @@ def test_selects_hosts_for_the_final_check(instances, applies, verifiers):
 def test_check_mode_ignores_citus_problems_that_the_run_repairs(code, differs, lasts):
     node = {"differs": differs, "tls": {"why": ""}, "database": {"extensions": {"citus": {"has": "13.0-1"}}}}
     assert has_lasting_problem([{"cluster": {"health": [f"[{code}] x"]}}, {"node": node}]) is lasts
+
+
+@pytest.mark.parametrize(
+    "code", ["REDIS_REPLICA_LINK_DOWN", "REDIS_REPLICA_LOADING", "CLUSTER_REPLICA_LINK_DOWN", "CLUSTER_NODE_LOADING"]
+)
+def test_does_not_warn_of_replicas_that_have_synchronized_by_the_final_check(code):
+    earlier = {"instance": [], "deployment": [f"[{code}] b is not ready", f"[{code}] c is not ready"]}
+    hosts = {
+        "a": {"redis_deployment": "cache", "__redis_connections_verified": {"health": earlier}},
+        "c": {"__redis_verified": {"scope": "deployment cache", "health": [], "synchronized": ["a", "b"]}},
+    }
+    assert health.compute_verdict(hosts, strict=False)["warnings"] == [Message(code, "c")]
