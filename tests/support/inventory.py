@@ -8,6 +8,7 @@ from pathlib import Path
 
 import testinfra
 import yaml
+from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import FileVaultSecret
@@ -65,8 +66,17 @@ def host_vars_of(inventory, group, role, prefixes):
         wanted = [name for name in host_vars if name.startswith((*prefixes, *CONNECTION_PREFIXES))]
         if "redis_deployment" not in host_vars:  # The default depends on it, and spare hosts have none.
             wanted = [name for name in wanted if name != "redis_ca_dir"]
-        result[host.name] = {name: templar.template(host_vars[name]) for name in wanted}
+        # Defaults come last, so that an error names the inventory's variable and not a default that refers to it.
+        wanted.sort(key=lambda name: host_vars[name] is defaults.get(name))
+        result[host.name] = {name: _evaluate(templar, host_vars[name], f"{name} of {host.name}") for name in wanted}
     return result
+
+
+def _evaluate(templar, value, label):
+    try:
+        return templar.template(value)
+    except AnsibleError as error:
+        raise AnsibleError(f"{label} cannot be evaluated") from error
 
 
 def ssh(host_vars, address):

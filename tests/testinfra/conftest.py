@@ -3,10 +3,19 @@
 import instances
 import nodes
 import pytest
+from ansible.errors import AnsibleError
 
 
 def pytest_sessionstart(session):
-    if not _read_instances(session.config) and not _read_citus_nodes(session.config):
+    try:
+        found = [_read_instances(session.config), _read_citus_nodes(session.config)]
+    except AnsibleError as error:
+        reason = " ".join(str(error).split()).rstrip(".")
+        hint = " Set ANSIBLE_VAULT_PASSWORD_FILE to the file with the vault password." if "crypt" in reason else ""
+        raise pytest.UsageError(
+            f"Cannot read the inventory {_get_inventory(session.config)}: {reason}.{hint}"
+        ) from None
+    if not any(found):
         raise pytest.UsageError(f"{_get_inventory(session.config)} is missing or has no hosts in group redis or citus.")
 
 
