@@ -3,6 +3,16 @@
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
+# The registers that contain a host's result of the observe module.
+OBSERVATIONS = ("__observed", "__redis_observed", "__redis_sentinel_observed", "__citus_observed")
+
+
+def select_new_notes(notes, task_vars):
+    """Return the notes that no earlier inspection of this host has reported for one of its components."""
+    parts = [part for name in OBSERVATIONS for part in task_vars.get(name, {}).values() if isinstance(part, dict)]
+    reported = {note for part in parts for note in part.get("notes", [])}
+    return [note for note in notes if note not in reported]
+
 
 def format_lines(host, result):
     """Return the steps, pending restarts, notes and report of a result, one line each."""
@@ -20,6 +30,8 @@ class ReportingAction(ActionBase):
     def run(self, tmp=None, task_vars=None):
         super().run(tmp, task_vars)
         result = self.execute(dict(self._task.args), task_vars)
+        if result.get("notes"):
+            result["notes"] = select_new_notes(result["notes"], task_vars)
         callback = constants.DEFAULT_STDOUT_CALLBACK
         # Our callback prints the lines below the host's status. Lines would corrupt the output of a JSON callback.
         if callback != "cistern.core.steps" and "json" not in callback and not self._task.no_log:
