@@ -12,6 +12,11 @@ def format_size(number, narrow=False):
     return f"{value:.0f} {unit}" if is_integer else f"{value:.1f} {unit}"
 
 
+def format_redis_size(number):
+    """Format bytes in the unit `mb` of redis.conf, which is 1 MiB, for messages that also suggest a setting."""
+    return f"{number / (1 << 20):.1f}".removesuffix(".0") + "mb"
+
+
 def format_pg_size(number):
     """Format bytes like pg_size_pretty()."""
     value, unit = _scale_to_unit(number, PG_UNITS, PG_FULL)

@@ -28,7 +28,7 @@ def test_lower_limit_requires_confirmation_and_keeps_a_copy(instance, network, s
     for policy, code in (("noeviction", "REDIS_SETTING_BLOCKS_WRITES"), ("allkeys-lru", "REDIS_SETTING_EVICTS_KEYS")):
         deployment.variables["redis_config"] = {"maxmemory": "4mb", "maxmemory-policy": policy}
         for run in (deployment.validate, deployment.configure, lambda: deployment.configure(check=True)):
-            with raises(ModuleFailed, code, "4.0 MiB", KEYS, "cistern_confirm=cache"):
+            with raises(ModuleFailed, code, "4mb", KEYS, "cistern_confirm=cache"):
                 run()
     assert instance.config_file.read_text() == original
 

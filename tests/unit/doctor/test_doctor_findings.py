@@ -606,3 +606,10 @@ def test_lost_quorum_distinguishes_stopped_from_unreachable_sentinels(stopped):
         f"{host} at {address} port 26379" for host, address in zip(running[1:], addresses)
     ]
     assert finding.fix == f"nc -vz {addresses[0]} 26379" if addresses else "playbooks/redis.yml" in finding.fix
+
+
+def test_memory_finding_reports_usage_in_the_unit_of_its_remedy():
+    have = override_redis_info(used_memory=1024 << 20, maxmemory=1024 << 20)
+    [finding] = [each for each in evaluate_changes({"have": have})[0] if each.id == "memory-at-limit"]
+    assert_finding(finding, evidence=["1024mb", "1024mb", ["2048mb", "redis_config"]])
+    assert finding.fix == "redis-cli config set maxmemory 2048mb"

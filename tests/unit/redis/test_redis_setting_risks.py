@@ -1,5 +1,7 @@
 """Which setting changes the guard refuses, given the data of a running or stopped server."""
 
+import re
+
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
@@ -20,7 +22,11 @@ def limit(megabytes):
     return {"maxmemory": str(megabytes << 20)}
 
 
-def find_refusals(old, change, running=True, keys=5, confirm=(), **observed):
+def find_refusals(*arguments, **options):
+    return codes_in(describe_refusals(*arguments, **options))
+
+
+def describe_refusals(old, change, running=True, keys=5, confirm=(), **observed):
     want, have = make_converged_instance()
     old = SETTINGS | old
     have |= {"current": old, "on_disk": old, "wanted": old | change, "running": None, "online_replicas": None}
@@ -32,8 +38,8 @@ def find_refusals(old, change, running=True, keys=5, confirm=(), **observed):
     try:
         safety.guard(plan(want, have), STEP_HAZARDS, want, have)
     except LosesData as error:
-        return codes_in(error)
-    return []
+        return str(error)
+    return ""
 
 
 @pytest.mark.parametrize("running", [True, False], ids=["running", "stopped"])
@@ -91,3 +97,12 @@ def test_only_unconfirmed_risks_to_existing_keys_are_refused(old, change, codes,
 )
 def test_setting_change_risk_depends_on_the_observed_state(old, change, observed, codes):
     assert find_refusals(old, change, **observed) == codes
+
+
+@pytest.mark.parametrize("previous", [4 << 30, 5_000_000_000])
+def test_maxmemory_refusal_uses_one_unit_and_its_suggestions_are_accepted(previous):
+    old, used = {"maxmemory": str(previous)}, {"memory_bytes": 3 << 30}
+    text = describe_refusals(old, limit(2048), **used)
+    assert set(re.findall(r"\d(?: ?([KMG]i?B|mb)|\d{6})", text)) == {"mb"} and "3072mb" in text
+    minimum, kept = re.findall(r"(\d+)mb", text)[-2:]
+    assert find_refusals(old, limit(int(minimum)), **used) == find_refusals(old, limit(int(kept)), **used) == []

@@ -1,6 +1,8 @@
 """Find the setting changes and restarts that endanger an instance's current data. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
+import math
+
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_redis_size, format_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
@@ -97,7 +99,7 @@ def _assess_memory(subject, old, new, want, have):
         or scope != _get_eviction_scope(old)
         or _is_setting_changing_to(old, new, "replica-ignore-maxmemory", "no")
     )
-    setting = f"maxmemory {format_size(limit)} with maxmemory-policy {new['maxmemory-policy']}"
+    setting = f"maxmemory {format_redis_size(limit)} with maxmemory-policy {new['maxmemory-policy']}"
     if have["running"]:
         used, is_oversized = have["memory_bytes"], False
     else:
@@ -105,8 +107,12 @@ def _assess_memory(subject, old, new, want, have):
         # The limit may have been raised with CONFIG SET, or the files may come from another server.
         is_oversized = scope > 0 and used > limit * STORED_MEMORY_TOLERANCE + int(old["repl-backlog-size"])
     if is_oversized or (is_stricter and used >= limit * FULL_RATIO):
-        excess = f"{format_size(used - limit)} above" if used > limit else f"only {format_size(limit - used)} below"
-        usage = f"{subject} uses {format_size(used)}, which is {excess} {setting}."
+        excess = (
+            f"{format_redis_size(used - limit)} above"
+            if used > limit
+            else f"only {format_redis_size(limit - used)} below"
+        )
+        usage = f"{subject} uses {format_redis_size(used)}, which is {excess} {setting}."
         loss = (
             f"[REDIS_SETTING_BLOCKS_WRITES] {usage} Writes would fail.",
             f"[REDIS_SETTING_EVICTS_KEYS] {usage} Keys with a TTL would be evicted, and then writes would fail.",
@@ -114,7 +120,9 @@ def _assess_memory(subject, old, new, want, have):
         )[scope]
         remedy = f"Set maxmemory to at least {(int(used / FULL_RATIO) >> 20) + 2}mb in redis_config"
         if not is_oversized:
-            remedy += f", or keep maxmemory {old['maxmemory']} and maxmemory-policy {old['maxmemory-policy']}"
+            # Redis accepts only whole numbers, and rounding down would lower the limit.
+            previous = math.ceil(int(old["maxmemory"]) / (1 << 20))
+            remedy += f", or keep maxmemory {previous}mb and maxmemory-policy {old['maxmemory-policy']}"
         yield Risk(loss, f"{remedy}.", want["deployment_name"])
     elif is_stricter and not have["running"] and not data["exact"] and (data["loads"] == "aof" or not used):
         yield _build_unverified_risk(subject, setting, want)

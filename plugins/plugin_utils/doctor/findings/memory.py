@@ -1,6 +1,6 @@
 """Check a Redis server's memory: maxmemory, eviction, fragmentation and swap. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_redis_size, format_size
 from ansible_collections.cistern.core.plugins.module_utils.redis import writes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import FULL_RATIO
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import format_percent, format_redis_cli
@@ -44,7 +44,7 @@ def suggest_limit(case, host, may_lower=False):
     if not used or megabytes << 20 <= max(limit, used / FULL_RATIO):
         advice = "The machine has too little memory for a suitable maxmemory. Delete keys or add memory."
         return {"recovery": advice}, format_redis_cli(want["redis"], "--bigkeys")
-    advice = f"The command is temporary. Also set maxmemory: {megabytes}mb in the inventory and run the playbook."
+    advice = f"The command is temporary. Also set maxmemory: {megabytes}mb in redis_config and run the playbook."
     return {"recovery": advice}, format_redis_cli(want["redis"], f"config set maxmemory {megabytes}mb")
 
 
@@ -63,8 +63,8 @@ def _check_limit(case, host, want, state):
     used, limit, policy = info["used_memory"], info["maxmemory"], info["maxmemory_policy"]
     keys, expires = count_keys(info)
     evidence = {
-        "used_memory": format_size(used),
-        "maxmemory": f"{format_size(limit)} ({format_percent(used, limit)} used)" if limit else "0, no limit",
+        "used_memory": format_redis_size(used),
+        "maxmemory": f"{format_redis_size(limit)} ({format_percent(used, limit)} used)" if limit else "0, no limit",
         "maxmemory-policy": policy,
         "keys": f"{keys}, {expires} with a TTL",
     }
@@ -136,8 +136,8 @@ def _check_machine_totals(case):
             largest = max(limits, key=limits.__getitem__)
             advice, fix = suggest_limit(case, largest, may_lower=True)
             evidence = {
-                "maxmemory": format_size(sum(limits.values())),
-                "memory": format_size(machine["memory"]["total"]),
+                "maxmemory": format_redis_size(sum(limits.values())),
+                "memory": format_redis_size(machine["memory"]["total"]),
                 **advice,
             }
             yield case.make_finding(

@@ -10,8 +10,8 @@ fires:
     - redis1 memory-at-limit
   finding:
     evidence:
-      - [used_memory, 240.0 MiB]
-      - [maxmemory, 256.0 MiB, 93.8 %]
+      - [used_memory, 240mb]
+      - [maxmemory, 256mb, 93.8 %]
       - [maxmemory-policy, allkeys-lru]
       - [1000, 1000]
     fix: redis-cli config set maxmemory 512mb

@@ -10,8 +10,8 @@ fires:
     - redis1 memory-evicting
   finding:
     evidence:
-      - [used_memory, 64.0 MiB]
-      - [maxmemory, 256.0 MiB, 25.0 %]
+      - [used_memory, 64mb]
+      - [maxmemory, 256mb, 25.0 %]
       - [maxmemory-policy, allkeys-lru]
       - [1000, 1000]
       - [40, 1.0 s, 5040]

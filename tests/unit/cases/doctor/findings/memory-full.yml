@@ -12,8 +12,8 @@ fires:
     - redis1 memory-full
   finding:
     evidence:
-      - [used_memory, 255.0 MiB]
-      - [maxmemory, 256.0 MiB, 99.6 %]
+      - [used_memory, 255mb]
+      - [maxmemory, 256mb, 99.6 %]
       - [maxmemory-policy, noeviction]
       - [1000, 1000]
     fix: redis-cli config set maxmemory 512mb

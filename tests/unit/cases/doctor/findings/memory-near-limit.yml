@@ -15,8 +15,8 @@ fires:
     - redis1 keys-without-ttl
   finding:
     evidence:
-      - [used_memory, 240.0 MiB]
-      - [maxmemory, 256.0 MiB, 93.8 %]
+      - [used_memory, 240mb]
+      - [maxmemory, 256mb, 93.8 %]
       - [maxmemory-policy, volatile-lru]
       - [1000, 0]
     fix: redis-cli config set maxmemory 512mb

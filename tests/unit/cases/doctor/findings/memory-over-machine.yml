@@ -9,7 +9,7 @@ fires:
   findings:
     - redis1 memory-over-machine
   finding:
-    evidence: [[maxmemory, 5.0 GiB], 4.0 GiB]
+    evidence: [[maxmemory, 5120mb], 4096mb]
     fix: redis-cli config set maxmemory 3072mb
 quiet:
   have:

@@ -10,7 +10,7 @@ fires:
     - redis1 memory-unlimited
   finding:
     message: [0]
-    evidence: [[used_memory, 64.0 MiB], [maxmemory, 0], [maxmemory-policy, allkeys-lru], [1000, 1000]]
+    evidence: [[used_memory, 64mb], [maxmemory, 0], [maxmemory-policy, allkeys-lru], [1000, 1000]]
     fix: redis-cli config set maxmemory 128mb
 quiet:
   have:
