@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
 from ansible_collections.cistern.core.plugins.plugin_utils.model import redis  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidates as redis_candidates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
@@ -89,6 +90,7 @@ class ActionModule(InventoryCheck):
             members = [node["host"] for each in reached[2].values() for node in each["nodes"]]
             errors += self.find_bystanders(members, self._get_register_name())
             errors += stopped_members.find_refusals(staying["deployments"], self._collect_observations())
+            errors += redis_candidates.find_refusals(staying["deployments"], self._collect_observations())
             steps = redis_tls.describe_pending_steps(
                 redis_deployments.group_by_deployment(staying["instances"]), staying["deployments"]
             )

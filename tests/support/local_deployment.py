@@ -22,6 +22,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import SPECS
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
+    candidates,
     deployments,
     inventory,
     module_args,
@@ -196,6 +197,7 @@ class Deployment:
         errors = [error for instance in self.instances for error in observed[instance.name]["instance"]["wrong"]]
         errors += rollout.find_obstacles(self.inventory_hosts(self.instances), {self.name: self.describe()}, observed)
         errors += stopped_members.find_refusals({self.name: self.describe()}, observed)
+        errors += candidates.find_refusals({self.name: self.describe()}, observed)
         if errors:
             raise ModuleFailed({"msg": "\n".join(errors), "errors": errors})
         return observed

@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages, tls
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidates, packages, tls
 
 
 def find_obstacles(instances, deployments, observed, left_out=()) -> list[str]:
@@ -33,10 +33,16 @@ def find_obstacles(instances, deployments, observed, left_out=()) -> list[str]:
 def find_moved_primaries(deployments, observed) -> dict[str, str]:
     """Return {deployment: host} for the primaries whose address or port changes in this run.
 
-    These must be reconfigured before their replicas.
+    These must be reconfigured before their replicas. So must a primary with data that the other members cannot query
+    yet, because they would elect another one.
     """
-    rollouts = {name: _Rollout(deployment, observed) for name, deployment in deployments.items()}
-    return {name: each.primary for name, each in rollouts.items() if each.primary in each.moved}
+    found = {}
+    for name, deployment in deployments.items():
+        rollout = _Rollout(deployment, observed)
+        moved = rollout.primary if rollout.primary in rollout.moved else ""
+        if host := candidates.select_primary(deployment, observed) or moved:
+            found[name] = host
+    return found
 
 
 def _list_endpoints(*members) -> set[str]:

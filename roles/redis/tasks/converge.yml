@@ -19,7 +19,7 @@
   when: __redis_certificates.is_needed
   tags: [redis, redis_configure]
 
-- name: Move the primary to its new address before its replicas follow
+- name: Make the primary reachable at its address before its replicas follow
   cistern.core.redis_config:
     phase: change
     instance: "{{ __redis_instance }}"

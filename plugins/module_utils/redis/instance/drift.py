@@ -50,11 +50,10 @@ def detect_instance_drift(want: Want) -> dict:
         found["baseline_overrides"] = overrides
     try:
         have = observe(want, redis_server.Link())
-        found |= replication_risks.describe_stopped(want, have)
+        found |= replication_risks.describe_stopped(want, have) | replication_risks.describe_candidate(want, have)
         steps = _plan_and_check_data_safety(want, have)
         client_renewal = "" if have["unread"] else certificate.find_client_ca_change(want["certificate"])
         errors += check_tls_ports(want, have) + cluster_node.check_bus(want, have)
-        errors += replication_risks.check_primary_is_visible(want, have)
         health = redis_health.check_instance(want, have)
         # If there are steps, the connections are tested after the change instead.
         health["instance"] += [] if steps else redis_prove.check_new_connections(want, have)

@@ -105,22 +105,30 @@ def _build_unverified_risk(want: Want, have: Have, primary) -> Risk:
     )
 
 
-def check_primary_is_visible(want: Want, have: Have) -> list[str]:
-    """Return an error if this instance alone has keys but is unreachable, so that another would become the primary."""
-    deployment, decision = want["deployment"], have["decision"]
-    if not decision or decision.why != topology.ONLY_ONE_WITH_KEYS:
-        return []
-    if decision.primary != deployment["me"] or decision.primary == deployment["initial"]:
-        return []
+def describe_candidate(want: Want, have: Have) -> dict:
+    """Summarize an instance that has data and is not a replica, while its deployment has no established primary.
+
+    The result is {"candidate": {data, running, is_elected, is_hidden, confirmed}}, or {} for any other instance.
+    `is_elected` means that the instance is running and found no other with keys. `is_hidden` means that it is also
+    unreachable with the inventory's address and password. plugin_utils/redis/candidates.py evaluates the result.
+    """
+    deployment, decision, data = want["deployment"], have["decision"], _get_local_data(have)
+    if not decision or decision.why not in (topology.ONLY_ONE_WITH_KEYS, topology.NEW_DEPLOYMENT):
+        return {}
+    is_discarded = _is_confirmed(want) and _find_primary(want, have) != deployment["me"]
+    if not data.has_data or is_discarded or (have["replicaof"] and not have["state"]):
+        return {}
     [node] = [node for node in deployment["nodes"] if node["host"] == want["host"]]
-    state = topology.observe_node(node, [want["password"]])
-    if state["answers"]:
-        return []
-    return [
-        f"[REDIS_PRIMARY_HIDDEN] {want['host']} has {_get_local_data(have)}, but the other members cannot query it yet "
-        f"({state['why']}), so {_get_host(want, deployment['initial'])} would become a second primary. "
-        f"Set redis_initial_primary: {want['host']} for {deployment['name']} and rerun."
-    ]
+    is_elected = decision.why == topology.ONLY_ONE_WITH_KEYS and decision.primary == deployment["me"]
+    return {
+        "candidate": {
+            "data": str(data),
+            "running": bool(have["state"]),
+            "is_elected": is_elected,
+            "is_hidden": is_elected and not topology.observe_node(node, [want["password"]])["answers"],
+            "confirmed": _is_confirmed(want),
+        }
+    }
 
 
 def describe_stopped(want: Want, have: Have) -> dict:
