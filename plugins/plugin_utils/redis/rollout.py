@@ -68,10 +68,14 @@ class _Rollout:
         self.instances = {host: state for host, state in instances.items() if state}
         self.sentinels = {host: state for host, state in sentinels.items() if "monitors" in state}
         self.moved = [host for host, state in self.instances.items() if _has_moved(self.nodes[host], state)]
+        stopped = [result.get("instance", {}).get("stopped") for result in self.results.values()]
+        has_stopped_data = any(each["data"]["has_data"] and not each["confirmed"] for each in stopped if each)
         primaries = {
             host: (len(state["replicas"]), state["running"])
             for host, state in self.instances.items()
             if state["is_primary"]
+            # A newly installed server reports the primary role, but does not replace a stopped member with data.
+            and not (has_stopped_data and state["is_unused"] and not state["elected"])
             and not self.endpoints.intersection(state["elected"]) - _list_endpoints(self.nodes[host])
         }
         self.primary = max(primaries, key=lambda host: primaries[host], default="")

@@ -55,9 +55,11 @@ def summarize(have: Have, steps: list[Step], immutable) -> dict:
     state, seen, settings = have["state"], have["seen"], have["running"] or have["on_disk"] or {}
     if not seen:
         return {}
+    becomes_replica = any(step["do"] == "replicate" for step in steps)
     return {
         "running": bool(state),
-        "is_primary": state["role"] == "primary" if state else have["replicaof"] == "",
+        "is_primary": state["role"] == "primary" and not becomes_replica if state else have["replicaof"] == "",
+        "is_unused": bool(state and not state["keys"] and not state["replicas"]),
         "announced": [settings.get("replica-announce-ip"), settings.get("replica-announce-port")],
         "restarts": any(step["do"] == "report" for step in steps),
         "listens_after_restart": _needs_restart_to_rebind(immutable, have),
