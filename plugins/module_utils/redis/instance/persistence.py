@@ -129,8 +129,11 @@ def needs_copy(have: Have) -> bool:
 def keep_copy(have: Have, client) -> str:
     """Make a safety copy of the instance's data and return recovery instructions, or "" if there is no data."""
     settings = have["current"]
+    # Without a confirmation, the reason is that the files do not match appendonly in redis.conf; see needs_copy().
+    mismatch = "unexpected-aof" if settings.get("appendonly") == "yes" else "missing-aof"
+    label = "confirmed" if have["confirmed"] else mismatch
     if not client or not have["keys"]:
-        return data_files.keep_copy(settings)
+        return data_files.keep_copy(settings, label)
     with discarding_snapshot(settings):
         redis_server.save(client)
-        return data_files.keep_copy({**settings, "appendonly": "no"})
+        return data_files.keep_copy({**settings, "appendonly": "no"}, label)
