@@ -14,11 +14,14 @@ def find_refusals(deployments, observed) -> list[str]:
 
 
 def select_primary(deployment, observed) -> str:
-    """Return the host whose data the other members will replicate, or "" if no choice is pending or possible."""
+    """Return the host that must be reachable before the other members elect their primary, or "" if there is none."""
     candidates = _list_candidates(deployment, observed)
-    if len(candidates) == 1:
-        return next(iter(candidates))
-    return _get_initial_primary(deployment) if candidates and _get_initial_primary(deployment) in candidates else ""
+    if len(candidates) > 1:
+        initial = _get_initial_primary(deployment)
+        return initial if initial in candidates else ""
+    if sum(node["host"] in observed for node in deployment["nodes"]) < 2:
+        return ""
+    return next((host for host, each in candidates.items() if each["is_hidden"] or not each["running"]), "")
 
 
 def _list_candidates(deployment, observed):
