@@ -14,6 +14,9 @@ changed:
     ``cistern_confirm``, as does restoring a Redis backup taken after a sharp drop in data size.
   - "**Breaking:** ``cistern_confirm=<lost primary>`` replaces ``redis_failover_force``."
   - >-
+    **Breaking:** A copy that a run keeps because the data files do not match ``appendonly`` is named ``cistern-kept-missing-aof-*`` or
+    ``cistern-kept-unexpected-aof-*`` instead of ``cistern-kept-confirmed-*``.
+  - >-
     **Breaking:** ``redis_ca_dir`` and ``citus_ca_dir`` default to ``.cistern-pki/`` in the inventory directory. An existing CA in ``pki/``
     stays in use, with a warning that explains how to move it.
   - >-

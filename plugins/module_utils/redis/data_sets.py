@@ -46,7 +46,7 @@ class DataSet(typing.NamedTuple):
 class Newest(enum.Enum):
     PRIMARY = enum.auto()
     REPLICA = enum.auto()
-    # The order is unknown, and the replica has more keys or the primary's files were replaced.
+    # The order is unknown, and the key counts differ or the primary's files were replaced.
     UNCLEAR = enum.auto()
 
 
@@ -135,7 +135,9 @@ def find_newest(primary: DataSet, replica: DataSet) -> Newest:
         # After deletions or expiry, older files can have more keys.
         if primary.origin == "replaced":
             return Newest.REPLICA if has_fewer_keys(primary, replica) else Newest.UNCLEAR
-        return Newest.UNCLEAR if has_fewer_keys(primary, replica) else Newest.PRIMARY
+        # Without a stop record, a power failure looks the same as a disk that was restored from a snapshot.
+        may_be_restored = primary.origin == "unknown" and has_fewer_keys(replica, primary)
+        return Newest.UNCLEAR if may_be_restored or has_fewer_keys(primary, replica) else Newest.PRIMARY
     was_linked_at_last_write = replica.age <= (primary.age or 0) + 1
     # After a process crash, the AOF also contains the acknowledged writes that had not reached the replica.
     has_shrunk = is_much_smaller(primary, replica) and replica.keys >= SIGNIFICANT_KEYS
@@ -143,6 +145,11 @@ def find_newest(primary: DataSet, replica: DataSet) -> Newest:
     if primary.origin == "replaced" or (was_linked_at_last_write and not is_trusted):
         return Newest.REPLICA
     return Newest.UNCLEAR if has_shrunk else Newest.PRIMARY
+
+
+def select_replicas(primary: DataSet, replicas: typing.Mapping[str, DataSet], verdict: Newest) -> dict[str, DataSet]:
+    """Return the replicas for which find_newest() returns `verdict`."""
+    return {name: data for name, data in replicas.items() if find_newest(primary, data) is verdict}
 
 
 def select_newest(replicas: typing.Mapping[str, DataSet]) -> typing.Optional[str]:

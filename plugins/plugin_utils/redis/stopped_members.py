@@ -36,7 +36,16 @@ def _assess(name, stopped):
         primary = member["primary"]
         if primary == host or primary not in stopped:
             continue
-        if data_sets.find_newest(data[primary], data[host]._replace(age=None)) is not Newest.PRIMARY:
+        newest = data_sets.find_newest(data[primary], data[host]._replace(age=None))
+        if newest is Newest.UNCLEAR:
+            yield Risk(
+                f"[REDIS_STOPPED_REPLICA_NEWER] The files on {host} contain {data[host]} and may be newer than those "
+                f"on {primary}, the stopped primary of {name} ({data[primary]}), which would overwrite them.",
+                f"To keep the data of {host}, run `systemctl start {member['unit']}` there and rerun with "
+                f"`-e cistern_confirm={primary}`. {primary} then keeps a copy of its files.",
+                host,
+            )
+        elif newest is Newest.REPLICA:
             yield Risk(
                 f"[REDIS_STOPPED_REPLICA_NEWER] The files on {host} contain {data[host]}, including writes that are "
                 f"missing on {primary}, the stopped primary of {name} ({data[primary]}).",

@@ -4,10 +4,11 @@ import shutil
 
 import pytest
 import redis
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_keys import wait_for_keys, write_keys
-from messages import Message, messages_in, raises
+from messages import Message, codes_in, messages_in, raises
 from waiting import wait_for
 
 RDB, AOF, NO_PERSISTENCE = {}, {"appendonly": True}, {"save": []}
@@ -107,21 +108,97 @@ def test_stopped_deployment_recovers_from_the_replica_with_the_newest_files(netw
     assert_replicated(deployment, 600)
 
 
-def test_stale_aof_with_more_keys_does_not_overwrite_a_stopped_replica(network):
-    deployment, primary, replica = create(network, AOF)
+def stop_all_with_larger_stale_aof(deployment, has_stop_record=True):
+    """Leave 500 old keys in the primary's AOF and 400 current ones in the replicas' AOFs."""
+    primary = deployment.instances[0]
     fill(deployment, 500)
     old = shutil.copytree(primary.data_directory, primary.host.path("/old"))
     primary.call("FLUSHALL")
     fill(deployment, 400)
-    primary.service.stop()
-    replica.service.stop()
+    for server in deployment.sentinels + deployment.instances:
+        server.service.stop()
     shutil.copytree(old, primary.data_directory, dirs_exist_ok=True)
-    with raises(ModuleFailed, "REDIS_STOPPED_REPLICA_NEWER", [replica.name, 400], [primary.name, 500]):
+    if not has_stop_record:
+        primary.host.path(f"/var/lib/cistern-start-guard/{primary.unit}.stopped").unlink()
+
+
+def count_kept_keys(server, reason):
+    """Return the key count of the server's largest copy that was kept for this reason."""
+    counts = []
+    for copy in server.data_directory.glob(f"cistern-kept-{reason}-*"):
+        settings = {"dir": str(copy), "appendonly": "yes" if any(copy.glob("appendonly*")) else "no"}
+        with server.host.activated():
+            counts.append(data_files.observe(settings, count_keys=True)["keys"])
+    return max(counts, default=0)
+
+
+@pytest.mark.parametrize(
+    ("mode", "size", "has_stop_record"), [("replication", 2, True), ("replication", 2, False), ("sentinel", 3, True)]
+)
+def test_stale_aof_with_more_keys_does_not_overwrite_a_stopped_replica(network, mode, size, has_stop_record):
+    deployment = Deployment(network, size, redis_mode=mode, redis_config=AOF).converge()
+    primary, replica = deployment.instances[:2]
+    stop_all_with_larger_stale_aof(deployment, has_stop_record)
+    remedy = f"cistern_confirm={primary.name}"
+    with raises(ModuleFailed, "REDIS_STOPPED_REPLICA_NEWER", [replica.name, 400], [primary.name, 500], remedy):
         deployment.converge()
     replica.service.start()
-    with raises(ModuleFailed, "REDIS_PRIMARY_MAY_BE_STALE", 400, 500):
-        deployment.converge()
-    assert replica.call("DBSIZE") == 400
+    with raises(ModuleFailed, "REDIS_PRIMARY_MAY_BE_STALE", 400, 500, remedy):
+        primary.configure(check=True)
+
+    deployment.variables["cistern_confirm"] = primary.name
+    deployment.validate()
+    assert Message("REDIS_PRIMARY_STALE", replica.name) in messages_in(primary.configure(check=True))
+    assert not primary.service.pid
+    assert not count_kept_keys(primary, "confirmed")
+    deployment.converge()
+    assert_replicated(deployment, 400)
+    assert count_kept_keys(primary, "confirmed") == 500
+
+
+def test_stale_aof_with_more_keys_is_discarded_while_the_sentinels_run(network):
+    deployment = Deployment(network, 3, redis_mode="sentinel", redis_config=AOF).converge()
+    primary, replica, _other = deployment.instances
+    stop_all_with_larger_stale_aof(deployment)
+    for server in [*deployment.sentinels, replica]:
+        server.service.start()
+    deployment.variables["cistern_confirm"] = primary.name
+    deployment.converge()
+    wait_for_keys(deployment.instances, 400)
+    assert count_kept_keys(primary, "confirmed") == 500
+
+
+def test_stale_aof_with_more_keys_blocks_an_unattended_start(network):
+    deployment, primary, replica = create(network, AOF)
+    stop_all_with_larger_stale_aof(deployment)
+    replica.service.start()
+    with raises(RuntimeError, "REDIS_START_BLOCKED", replica.name):
+        primary.service.start()
+    deployment.variables["cistern_confirm"] = replica.name
+    deployment.converge()
+    assert_replicated(deployment, 500)
+    assert count_kept_keys(replica, "automatic") == 400
+
+
+def test_stale_aof_with_more_keys_and_no_stop_record_starts_unattended_and_the_replica_keeps_a_copy(network):
+    deployment, primary, replica = create(network, AOF)
+    stop_all_with_larger_stale_aof(deployment, has_stop_record=False)
+    for server in (primary, replica):
+        server.service.start()
+    assert_replicated(deployment, 500)
+    assert count_kept_keys(replica, "automatic") == 400
+
+
+def test_copy_is_named_after_the_missing_aof(network):
+    deployment = Deployment(network, redis_config=AOF).converge()
+    [server] = deployment.instances
+    fill(deployment, 500)
+    server.call("SAVE")
+    server.service.stop()
+    shutil.rmtree(server.data_directory / "appendonlydir")
+    deployment.converge()
+    assert server.call("DBSIZE") == count_kept_keys(server, "missing-aof") == 500
+    assert not count_kept_keys(server, "confirmed")
 
 
 @both_formats
@@ -163,17 +240,25 @@ def test_replaced_primary_starts_as_a_replica(network):
     wait_for_keys(deployment.instances, 500)
 
 
+def start_unmanaged(server, count, obstacle=None):
+    """Start a server with `count` keys on a hand-written redis.conf. `obstacle` hides it from the other members."""
+    directives = {"bind": server.address, "port": server.port, "dir": server.data_directory}
+    directives |= {"requirepass": server.password}
+    if obstacle:
+        prefix, _dot, number = server.address.rpartition(".")
+        directives[obstacle] = {"bind": f"{prefix}.{100 + int(number)}", "requirepass": f"old-{number}"}[obstacle]
+    server.config_file.write_text("".join(f"{name} {value}\n" for name, value in directives.items()))
+    server.service.start()
+    with redis.Redis(directives["bind"], server.port, password=directives["requirepass"]) as client:
+        for number in range(count):
+            client.set(f"{server.name}:{number}", 1)
+
+
 @pytest.mark.parametrize("obstacle", ["bind", "requirepass"])
 def test_refuses_second_primary_if_new_members_cannot_query_the_server_with_the_data(network, obstacle):
     deployment = Deployment(network, 2, redis_mode="replication")
     new, existing = deployment.instances
-    directives = {"bind": existing.address, "port": existing.port, "dir": existing.data_directory}
-    directives |= {"requirepass": existing.password}
-    directives[obstacle] = {"bind": f"{network.prefix}.99", "requirepass": "the-previous-password"}[obstacle]
-    existing.config_file.write_text("".join(f"{name} {value}\n" for name, value in directives.items()))
-    existing.service.start()
-    with redis.Redis(directives["bind"], existing.port, password=directives["requirepass"]) as client:
-        client.set("key", 1)
+    start_unmanaged(existing, 1, obstacle)
 
     with raises(ModuleFailed, "REDIS_PRIMARY_HIDDEN", existing.name, "redis_initial_primary"):
         deployment.converge()
@@ -183,3 +268,52 @@ def test_refuses_second_primary_if_new_members_cannot_query_the_server_with_the_
     deployment.converge()
     assert new.is_replica_of(existing)
     wait_for_keys(deployment.instances, 1)
+
+
+@pytest.mark.parametrize(
+    ("chosen", "obstacles"), [(0, ["bind", "bind"]), (1, ["requirepass", "bind"]), (0, ["bind", None])]
+)
+def test_one_refusal_resolves_two_primaries_with_data_that_cannot_query_each_other(network, chosen, obstacles):
+    deployment = Deployment(network, 3, redis_mode="replication")
+    servers, counts = deployment.instances[:2], (30, 20)
+    for server, count, obstacle in zip(servers, counts, obstacles, strict=True):
+        start_unmanaged(server, count, obstacle)
+    winner, loser = servers[chosen], servers[1 - chosen]
+    listed = [[server.name, count] for server, count in zip(servers, counts, strict=True)]
+    with raises(ModuleFailed, "REDIS_PRIMARY_HIDDEN", *listed, f"cistern_confirm={loser.name}"):
+        deployment.converge()
+
+    deployment.variables |= {"redis_initial_primary": winner.name, "cistern_confirm": winner.name}
+    with raises(ModuleFailed, "REDIS_PRIMARY_HIDDEN"):
+        deployment.converge()
+    deployment.variables["cistern_confirm"] = loser.name
+    deployment.converge()
+    assert all(server.is_replica_of(winner) for server in deployment.instances if server is not winner)
+    wait_for_keys(deployment.instances, counts[chosen])
+    assert count_kept_keys(loser, "confirmed") == counts[1 - chosen]
+
+
+@pytest.mark.parametrize(
+    ("is_initial", "obstacle"), [(False, "bind"), (True, "bind"), (True, None)], ids=["replica", "hidden", "visible"]
+)
+def test_empty_new_host_does_not_replace_the_stopped_member_with_the_data(network, is_initial, obstacle):
+    deployment = Deployment(network, 2, redis_mode="sentinel").converge()
+    existing = deployment.instances[0]
+    fill(deployment, 500)
+    for server in deployment.sentinels + deployment.instances:
+        server.service.stop()
+    new = deployment.add_instance()
+    start_unmanaged(new, 0, obstacle)
+    if is_initial:
+        deployment.variables["redis_initial_primary"] = new.name
+        deployment.instances.reverse()
+    if not obstacle:
+        with pytest.raises(ModuleFailed) as refusal:
+            deployment.converge()
+        assert codes_in(str(refusal.value).splitlines()) == ["REDIS_REPLICA_HAS_KEYS"]
+        assert str(refusal.value) == Message("REDIS_REPLICA_HAS_KEYS", [existing.name, 500])
+        new.service.stop()
+        existing.service.start()
+    deployment.converge()
+    assert new.is_replica_of(existing)
+    wait_for_keys(deployment.instances, 500)

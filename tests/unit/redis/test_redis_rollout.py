@@ -22,6 +22,7 @@ def observe(host, instance, sentinel):
     instance = {
         "running": True,
         "is_primary": host == "a",
+        "is_unused": False,
         "announced": [ADDRESSES[host], "6379"],
         "restarts": False,
         "listens_after_restart": False,

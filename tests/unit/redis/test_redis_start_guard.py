@@ -12,6 +12,7 @@ EMPTY = DataSet(age=0)
 RDB = DataSet(500, True, replication_id="x", offset=100, age=60)
 AOF = DataSet(500, True, age=60, is_aof=True)
 NEWER = RDB._replace(offset=200, age=1)
+RESTARTED = DataSet(400, True, replication_id="y", offset=900)
 
 
 def follower(data, host="b", **flags):
@@ -33,6 +34,9 @@ CASES = {
     "Redis 6 forgot its ID": (case(RDB, follower(NEWER._replace(replication_id="y", offset=5))), "RECOVER b"),
     "AOF after a crash": (case(AOF._replace(origin="complete"), follower(NEWER)), "START"),
     "AOF after a power loss": (case(AOF, follower(NEWER)), "RECOVER b"),
+    "all members after a power loss": (case(AOF, follower(RESTARTED)), "START"),
+    "replaced files": (case(AOF._replace(origin="replaced"), follower(AOF._replace(age=None))), "BLOCK"),
+    "loss of the files confirmed": (case(AOF, follower(RESTARTED), request=state.RECOVER), "RECOVER b"),
     "replica disconnected long ago": (case(AOF, follower(NEWER._replace(age=900, keys=600))), "START"),
     "loading replica": (case(RDB, follower(EMPTY, is_loading=True), is_overdue=True), "WAIT_FOR_LOAD"),
     "missing replica": (case(RDB, missing="b"), "WAIT"),
@@ -69,6 +73,9 @@ def test_start_guard_decides_from_local_data_and_peers(situation, expected):
         (AOF, AOF, "a", False, []),
         (RDB, NEWER, "a", False, ["REDIS_STOPPED_REPLICA_NEWER"]),
         (RDB, NEWER, "a", True, []),
+        (AOF, AOF._replace(keys=400), "a", False, ["REDIS_STOPPED_REPLICA_NEWER"]),
+        (AOF, AOF._replace(keys=400, expired=100), "a", False, []),
+        (AOF._replace(origin="complete"), AOF._replace(keys=400), "a", False, []),
         (EMPTY, EMPTY, "b", False, []),
         (EMPTY, RDB, "b", True, ["REDIS_STOPPED_PRIMARIES"]),
     ],

@@ -52,18 +52,26 @@ def assess_reconnect(_step: Step, want: Want, have: Have):
 def _assess_primary_start(want: Want, have: Have):
     """Yield a risk for each replica that may have newer data than the stopped primary that is about to start.
 
-    A replica that is clearly newer is no risk, because the start guard copies its data.
+    A replica that is clearly newer is no risk, because the start guard copies its data. Confirming the primary makes
+    the guard also copy the data of a replica that only may be newer.
     """
-    own = _find_recovery_source(want, have)[1]
-    for host, data in _find_replica_data_sets(want, have).items():
-        if data_sets.find_newest(own, data) is Newest.UNCLEAR:
-            yield Risk(
-                f"[REDIS_PRIMARY_MAY_BE_STALE] The primary {want['host']} would start with {own} and overwrite the "
-                f"{data} on {host}. Their replication histories do not show which data is newer.",
-                f"To keep the data of {host}, run REPLICAOF NO ONE there and rerun. Otherwise stop {host} first.",
-                # A replica that started without its primary has already kept a copy of its files.
-                host if data.age is None else None,
-            )
+    files, (source, own) = _get_local_data(have), _find_recovery_source(want, have)
+    replicas, me = _find_replica_data_sets(want, have), want["host"]
+    if source and data_sets.find_newest(files, replicas[source]) is Newest.UNCLEAR:
+        yield Risk(
+            f"[REDIS_PRIMARY_MAY_BE_STALE] The {own} on {source} would replace the {files} on the primary {me}.",
+            f"To keep the data of {me}, stop {source} first.",
+            me,
+        )
+    for host, data in data_sets.select_replicas(own, replicas, Newest.UNCLEAR).items():
+        remedy = "run REPLICAOF NO ONE there and rerun" if source else f"rerun with `-e cistern_confirm={me}`"
+        yield Risk(
+            f"[REDIS_PRIMARY_MAY_BE_STALE] The primary {me} would start with {own} and overwrite the "
+            f"{data} on {host}. Their replication histories do not show which data is newer.",
+            f"To keep the data of {host}, {remedy}." + ("" if data.age is None else f" Otherwise stop {host} first."),
+            # A replica that started without its primary has already kept a copy of its files.
+            host if data.age is None else None,
+        )
 
 
 def _assess_replica_start(want: Want, have: Have, primary):
@@ -154,8 +162,8 @@ def describe_recovery(want: Want, have: Have) -> list[str]:
     if not host:
         return []
     return [
-        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_get_local_data(have)}) are older than the data of the "
-        f"replica {host} ({data}). The primary copies that data before it starts."
+        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_get_local_data(have)}) are superseded by the data of "
+        f"the replica {host} ({data}). The primary copies that data before it starts."
     ]
 
 
@@ -178,9 +186,11 @@ def _find_recovery_source(want: Want, have: Have) -> tuple[str | None, DataSet]:
     if have["running"] is not None or not have["decision"] or _find_primary(want, have) != want["deployment"]["me"]:
         return None, own
     followers = _find_replica_data_sets(want, have)
-    newer = {host: data for host, data in followers.items() if data_sets.find_newest(own, data) is Newest.REPLICA}
+    newer = data_sets.select_replicas(own, followers, Newest.REPLICA)
+    if not newer and _is_confirmed(want):
+        newer = data_sets.select_replicas(own, followers, Newest.UNCLEAR)
     host = data_sets.select_newest(newer)
-    return host, newer[host] if host else own
+    return host, newer[host]._replace(origin="complete") if host else own
 
 
 def _find_primary(want: Want, have: Have):

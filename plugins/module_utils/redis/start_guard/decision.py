@@ -97,6 +97,14 @@ def _decide_for_primary(situation: Situation) -> Decision:
     newest = data_sets.select_newest(
         {host: data for host, data in followers.items() if _is_replica_newer(situation, data)}
     )
+    unclear = {} if situation.is_cluster else data_sets.select_replicas(situation.data, followers, Newest.UNCLEAR)
+    if not newest and situation.request == state.RECOVER:
+        # The operator has confirmed the loss of the local files.
+        newest = data_sets.select_newest(unclear)
+    if not newest and unclear and situation.data.origin == "replaced" and not situation.request:
+        replicas = ", ".join(f"{host} ({data})" for host, data in unclear.items())
+        reason = f"The files on this host ({situation.data}) changed after Redis stopped, and {replicas} may be newer."
+        return Decision(Action.BLOCK, reason=reason)
     if not newest:
         return _decide_start_as_primary(situation, followers)
     reason = (
@@ -168,5 +176,8 @@ def _is_replica_newer(situation: Situation, replica: DataSet) -> bool:
     newest = data_sets.find_newest(own, replica)
     if newest is not Newest.UNCLEAR or own.origin == "complete" or (situation.request and not situation.is_cluster):
         return newest is Newest.REPLICA
+    if own.origin == "unknown" and not data_sets.has_fewer_keys(own, replica):
+        # This is the usual state after a power failure.
+        return False
     # Offsets continue across restarts from Redis 7.0. A replica that loaded an AOF reports 0 or 1.
     return data_sets.is_much_smaller(own, replica) or replica.offset > max(own.offset, 1)
