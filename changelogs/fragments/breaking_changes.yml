@@ -25,6 +25,9 @@ changed:
     ``cache_flush=true``, ``citus_rebalance`` -> ``citus_auto_rebalance``. Flushing a cache, and removing a whole Redis deployment or Citus
     cluster, require its name in ``cistern_confirm``.
   - >-
+    **Breaking:** A copy that a run keeps because the data files do not match ``appendonly`` is named ``cistern-kept-missing-aof-*`` or
+    ``cistern-kept-unexpected-aof-*`` instead of ``cistern-kept-confirmed-*``.
+  - >-
     **Breaking:** ``redis_ca_dir`` and ``citus_ca_dir`` default to ``.cistern-pki/`` in the inventory directory. An existing CA in ``pki/``
     stays in use, with a warning that explains how to move it.
   - >-

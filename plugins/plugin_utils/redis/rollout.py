@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages, tls
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidates, packages, tls
 
 
 def find_obstacles(instances, deployments, observed, left_out=(), restarted="") -> list[str]:
@@ -34,10 +34,16 @@ def find_obstacles(instances, deployments, observed, left_out=(), restarted="") 
 def find_moved_primaries(deployments, observed) -> dict[str, str]:
     """Return {deployment: host} for the primaries whose address or port changes in this run.
 
-    These must be reconfigured before their replicas.
+    These must be reconfigured before their replicas. So must a primary with data that the other members cannot query
+    yet, because they would elect another one.
     """
-    rollouts = {name: _Rollout(deployment, observed) for name, deployment in deployments.items()}
-    return {name: each.primary for name, each in rollouts.items() if each.primary in each.moved}
+    found = {}
+    for name, deployment in deployments.items():
+        rollout = _Rollout(deployment, observed)
+        moved = rollout.primary if rollout.primary in rollout.moved else ""
+        if host := candidates.select_primary(deployment, observed) or moved:
+            found[name] = host
+    return found
 
 
 def _list_endpoints(*members) -> set[str]:
@@ -63,10 +69,14 @@ class _Rollout:
         self.instances = {host: state for host, state in instances.items() if state}
         self.sentinels = {host: state for host, state in sentinels.items() if "monitors" in state}
         self.moved = [host for host, state in self.instances.items() if _has_moved(self.nodes[host], state)]
+        stopped = [result.get("instance", {}).get("stopped") for result in self.results.values()]
+        has_stopped_data = any(each["data"]["has_data"] and not each["confirmed"] for each in stopped if each)
         primaries = {
             host: (len(state["replicas"]), state["running"])
             for host, state in self.instances.items()
             if state["is_primary"]
+            # A newly installed server reports the primary role, but does not replace a stopped member with data.
+            and not (has_stopped_data and state["is_unused"] and not state["elected"])
             and not self.endpoints.intersection(state["elected"]) - _list_endpoints(self.nodes[host])
         }
         self.primary = max(primaries, key=lambda host: primaries[host], default="")

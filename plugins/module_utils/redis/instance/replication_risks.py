@@ -52,18 +52,26 @@ def assess_reconnect(_step: Step, want: Want, have: Have):
 def _assess_primary_start(want: Want, have: Have):
     """Yield a risk for each replica that may have newer data than the stopped primary that is about to start.
 
-    A replica that is clearly newer is no risk, because the start guard copies its data.
+    A replica that is clearly newer is no risk, because the start guard copies its data. Confirming the primary makes
+    the guard also copy the data of a replica that only may be newer.
     """
-    own = _find_recovery_source(want, have)[1]
-    for host, data in _find_replica_data_sets(want, have).items():
-        if data_sets.find_newest(own, data) is Newest.UNCLEAR:
-            yield Risk(
-                f"[REDIS_PRIMARY_MAY_BE_STALE] The primary {want['host']} would start with {own} and overwrite the "
-                f"{data} on {host}. Their replication histories do not show which data is newer.",
-                f"To keep the data of {host}, run REPLICAOF NO ONE there and rerun. Otherwise stop {host} first.",
-                # A replica that started without its primary has already kept a copy of its files.
-                host if data.age is None else None,
-            )
+    files, (source, own) = _get_local_data(have), _find_recovery_source(want, have)
+    replicas, me = _find_replica_data_sets(want, have), want["host"]
+    if source and data_sets.find_newest(files, replicas[source]) is Newest.UNCLEAR:
+        yield Risk(
+            f"[REDIS_PRIMARY_MAY_BE_STALE] The {own} on {source} would replace the {files} on the primary {me}.",
+            f"To keep the data of {me}, stop {source} first.",
+            me,
+        )
+    for host, data in data_sets.select_replicas(own, replicas, Newest.UNCLEAR).items():
+        remedy = "run REPLICAOF NO ONE there and rerun" if source else f"rerun with `-e cistern_confirm={me}`"
+        yield Risk(
+            f"[REDIS_PRIMARY_MAY_BE_STALE] The primary {me} would start with {own} and overwrite the "
+            f"{data} on {host}. Their replication histories do not show which data is newer.",
+            f"To keep the data of {host}, {remedy}." + ("" if data.age is None else f" Otherwise stop {host} first."),
+            # A replica that started without its primary has already kept a copy of its files.
+            host if data.age is None else None,
+        )
 
 
 def _assess_replica_start(want: Want, have: Have, primary):
@@ -105,22 +113,30 @@ def _build_unverified_risk(want: Want, have: Have, primary) -> Risk:
     )
 
 
-def check_primary_is_visible(want: Want, have: Have) -> list[str]:
-    """Return an error if this instance alone has keys but is unreachable, so that another would become the primary."""
-    deployment, decision = want["deployment"], have["decision"]
-    if not decision or decision.why != topology.ONLY_ONE_WITH_KEYS:
-        return []
-    if decision.primary != deployment["me"] or decision.primary == deployment["initial"]:
-        return []
+def describe_candidate(want: Want, have: Have) -> dict:
+    """Summarize an instance that has data and is not a replica, while its deployment has no established primary.
+
+    The result is {"candidate": {data, running, is_elected, is_hidden, confirmed}}, or {} for any other instance.
+    `is_elected` means that the instance is running and found no other with keys. `is_hidden` means that it is also
+    unreachable with the inventory's address and password. plugin_utils/redis/candidates.py evaluates the result.
+    """
+    deployment, decision, data = want["deployment"], have["decision"], _get_local_data(have)
+    if not decision or decision.why not in (topology.ONLY_ONE_WITH_KEYS, topology.NEW_DEPLOYMENT):
+        return {}
+    is_discarded = _is_confirmed(want) and _find_primary(want, have) != deployment["me"]
+    if not data.has_data or is_discarded or (have["replicaof"] and not have["state"]):
+        return {}
     [node] = [node for node in deployment["nodes"] if node["host"] == want["host"]]
-    state = topology.observe_node(node, [want["password"]])
-    if state["answers"]:
-        return []
-    return [
-        f"[REDIS_PRIMARY_HIDDEN] {want['host']} has {_get_local_data(have)}, but the other members cannot query it yet "
-        f"({state['why']}), so {_get_host(want, deployment['initial'])} would become a second primary. "
-        f"Set redis_initial_primary: {want['host']} for {deployment['name']} and rerun."
-    ]
+    is_elected = decision.why == topology.ONLY_ONE_WITH_KEYS and decision.primary == deployment["me"]
+    return {
+        "candidate": {
+            "data": str(data),
+            "running": bool(have["state"]),
+            "is_elected": is_elected,
+            "is_hidden": is_elected and not topology.observe_node(node, [want["password"]])["answers"],
+            "confirmed": _is_confirmed(want),
+        }
+    }
 
 
 def describe_stopped(want: Want, have: Have) -> dict:
@@ -146,8 +162,8 @@ def describe_recovery(want: Want, have: Have) -> list[str]:
     if not host:
         return []
     return [
-        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_get_local_data(have)}) are older than the data of the "
-        f"replica {host} ({data}). The primary copies that data before it starts."
+        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_get_local_data(have)}) are superseded by the data of "
+        f"the replica {host} ({data}). The primary copies that data before it starts."
     ]
 
 
@@ -170,9 +186,11 @@ def _find_recovery_source(want: Want, have: Have) -> tuple[str | None, DataSet]:
     if have["running"] is not None or not have["decision"] or _find_primary(want, have) != want["deployment"]["me"]:
         return None, own
     followers = _find_replica_data_sets(want, have)
-    newer = {host: data for host, data in followers.items() if data_sets.find_newest(own, data) is Newest.REPLICA}
+    newer = data_sets.select_replicas(own, followers, Newest.REPLICA)
+    if not newer and _is_confirmed(want):
+        newer = data_sets.select_replicas(own, followers, Newest.UNCLEAR)
     host = data_sets.select_newest(newer)
-    return host, newer[host] if host else own
+    return host, newer[host]._replace(origin="complete") if host else own
 
 
 def _find_primary(want: Want, have: Have):
