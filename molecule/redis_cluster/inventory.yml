@@ -7,7 +7,7 @@ all:
     lab_suite: trixie
     redis_password: 'throw-away#1 of "molecule"'
     redis_tls: required
-    redis_tls_clients: both             # the instances on a machine share one client certificate
+    redis_tls_clients: mtls             # the instances on a machine share one client certificate
     redis_default_user: false
     redis_users:
       - {name: app, rules: "~* &* +@all", password: "app {{ redis_password }}"}

@@ -6,7 +6,7 @@ all:
     lab_suite: bookworm
     redis_password: 'throw-away#1 of "molecule"'
     redis_tls: required
-    redis_tls_clients: both
+    redis_tls_clients: mtls
     redis_ca_passphrase: throw-away of the CA
     redis_certificate_names: [feed.example.org]
     redis_default_user: false

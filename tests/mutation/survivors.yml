@@ -170,7 +170,7 @@
   mutation: 1 -> 2
   reason: Type validation reports non-numeric values. A test covers the limit.
 - file: plugins/plugin_utils/doctor/variables.py
-  line: seconds = host.values.get("doctor_seconds", 1)
+  line: seconds = host.values.get("doctor_timeout", 1)
   mutation: 1 -> 2
   reason: Both defaults are valid.
 - file: plugins/plugin_utils/host/claims.py

@@ -19,7 +19,7 @@ OVERRIDES = {
     "module_utils.doctor.service.describe_package": lambda _name: {"version": "", "offered": ""},
 }
 # CPU usage is meaningless without a sampling interval.
-THRESHOLDS = {**doctor_evidence.LIMITS, **RELAXED_THRESHOLDS, "cpu_share": float("inf")}
+THRESHOLDS = {**doctor_evidence.LIMITS, **RELAXED_THRESHOLDS, "cpu_ratio": float("inf")}
 
 
 def diagnose(deployment, app=None, hidden=()):

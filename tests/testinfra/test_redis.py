@@ -32,7 +32,7 @@ def test_declared_users_can_log_in(instance):
         if user.get("state") == "absent":
             assert user["name"] not in instance.redis().acl_users()
             continue
-        for password in filter(None, [user["password"], user.get("former_password")]):
+        for password in filter(None, [user["password"], user.get("previous_password")]):
             assert client.execute_command("AUTH", user["name"], password)
         with pytest.raises(redis.AuthenticationError):
             client.execute_command("AUTH", user["name"], "not the password")

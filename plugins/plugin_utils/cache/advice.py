@@ -14,11 +14,11 @@ THRESHOLDS = {
     "fragmentation_bytes": 64 << 20,  # minimum for evaluating the fragmentation ratio
     "slow_seconds": 3600,  # maximum age of slow log entries
     "ping_usec": 1000,
-    "cpu_share": 0.8,
-    "clients_share": 0.8,  # of maxclients
+    "cpu_ratio": 0.8,
+    "clients_ratio": 0.8,  # of maxclients
     "connections_ratio": 0.1,  # new connections per command
     "connections": 100,
-    "clients_memory_share": 0.2,  # of the memory in use
+    "clients_memory_ratio": 0.2,  # of the memory in use
     "drops_share": 0.5,  # deletions per write
     "drops": 1000,
     "fork_usec": 100_000,
@@ -109,8 +109,8 @@ def check_latency(host, facts, limits):
     if latency["ping_usec"] > limits["ping_usec"]:
         evidence.append(f"a local PING takes {usec(latency['ping_usec'])}")
         do.append("Check with top whether other processes compete for the CPU.")
-    if facts["interval"]["cpu_share"] > limits["cpu_share"]:
-        evidence.append(f"the server uses {share(facts['interval']['cpu_share'], 1)} of a CPU core")
+    if facts["interval"]["cpu_ratio"] > limits["cpu_ratio"]:
+        evidence.append(f"the server uses {share(facts['interval']['cpu_ratio'], 1)} of a CPU core")
         do.append("Read from replicas, or split the families across two deployments. Redis runs commands on one core.")
     for each in latency["events"]:
         if facts["at"] - each["at"] <= limits["slow_seconds"]:
@@ -187,7 +187,7 @@ def check_connections(host, facts, limits):
         refused = plural(facts["rejected"], "connection")
         evidence.append(f"{refused} rejected since startup, {interval['rejected']} during this report")
         do.append("Raise maxclients in redis_config, or lower REDIS_MAX_CONNECTIONS or the number of processes.")
-    if max_clients and clients > limits["clients_share"] * max_clients:
+    if max_clients and clients > limits["clients_ratio"] * max_clients:
         evidence.append(f"{count(clients)} of {count(max_clients)} connections are open")
         do.append("Check the number of application processes. Each has a pool of REDIS_MAX_CONNECTIONS.")
     new_connections = interval["connections"]
@@ -199,7 +199,7 @@ def check_connections(host, facts, limits):
         evidence.append(f"{count(new_connections)} new connections for {used}")
         do.append("Use one connection pool per process. Opening a connection costs more than a command.")
     buffers = facts["clients_memory"] or 0
-    if buffers > limits["clients_memory_share"] * facts["used_memory"] and buffers > 10 << 20:
+    if buffers > limits["clients_memory_ratio"] * facts["used_memory"] and buffers > 10 << 20:
         evidence.append(f"{size(buffers)} are buffered for clients that do not read their replies")
         do.append("Find the clients with large output buffers (omem in CLIENT LIST).")
     if evidence:

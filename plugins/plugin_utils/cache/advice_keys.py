@@ -3,8 +3,8 @@
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import count, plural, seconds, share, size
 
 THRESHOLDS = {
-    "without_ttl_share": 0.01,  # of the keys of a family
-    "over_ttl_share": 0.01,
+    "without_ttl_ratio": 0.01,  # of the keys of a family
+    "over_ttl_ratio": 0.01,
     "unknown_share": 0.01,  # of all keys
     "big_bytes": 100 << 10,
     "mean_bytes": 10 << 10,
@@ -34,10 +34,10 @@ def _check_families(database, where, limits):
     without, over, types = [], [], []
     for name, family in with_keys.items():
         keys = family["keys"]
-        if family["without_ttl"] > limits["without_ttl_share"] * keys:
+        if family["without_ttl"] > limits["without_ttl_ratio"] * keys:
             text = f"{count(family['without_ttl'])} of {count(keys)} ({share(family['without_ttl'], keys)})"
             without.append(f"{name}: {text}{_format_example(family, 'without_ttl')}")
-        if family["over_ttl"] > limits["over_ttl_share"] * keys:
+        if family["over_ttl"] > limits["over_ttl_ratio"] * keys:
             text = f"{count(family['over_ttl'])} of {count(keys)} have a TTL above {seconds(family['ttl'])}"
             over.append(f"{name}: {text}{_format_example(family, 'over_ttl')}")
         if family["wrong_type"]:

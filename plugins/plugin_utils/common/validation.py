@@ -11,7 +11,11 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
-from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import describe_unknown
+from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import (
+    REPLACED_CHOICES,
+    REPLACED_KEYS,
+    describe_unknown,
+)
 
 MIN_PASSWORD_LENGTH = 16
 # The passwords of the example inventories. Passwords in the documentation are shorter than SHORTEST_PASSWORD.
@@ -85,9 +89,9 @@ def _is_secret(name):
 def _has_published_password(name, value):
     """Whether a value contains a password from the collection's examples.
 
-    Former passwords and restore sources are exempt, because they are needed to migrate away from such a password.
+    Previous passwords and restore sources are exempt, because they are needed to migrate away from such a password.
     """
-    if str(name).endswith(("former_password", "_restore_backup")):
+    if str(name).endswith(("previous_password", "_restore_backup")):
         return False
     if isinstance(value, dict):
         return any(_has_published_password(key, each) for key, each in value.items())
@@ -136,11 +140,13 @@ def validate_thresholds(host, variable, known):
     values = host.values.get(variable)
     for name, value in values.items() if isinstance(values, dict) else ():
         where = format_label(host, (variable, name), f"{name} in {variable}")
-        if name not in known:
+        if REPLACED_KEYS.get(name) in known:
+            yield f"[VAR_REPLACED] {where}: no longer exists; use {REPLACED_KEYS[name]}"
+        elif name not in known:
             yield f"[VAR_UNKNOWN_KEY] {where}: there is no such threshold{did_you_mean(name, known)}"
         elif isinstance(value, bool) or not isinstance(value, (int, float)):
             yield f"[VAR_WRONG_TYPE] {where}: must be a number, not {value!r}"
-        elif re.search(r"(share|ratio|hit_rate)$", name) and not 0 < value < 1:
+        elif name.endswith(("ratio", "hit_rate")) and name != "fragmentation_ratio" and not 0 < value < 1:
             yield f"[VAR_OUT_OF_RANGE] {where}: must be a ratio between 0 and 1, such as 0.9, not {value!r}"
         elif value < 0:
             yield f"[VAR_OUT_OF_RANGE] {where}: must be 0 or more, not {value!r}"
@@ -185,11 +191,15 @@ def validate_value(value, option, is_secret=False):
         ]
         return found[0] if found else None
     if "choices" in option and value not in option["choices"]:
+        if REPLACED_CHOICES.get(value) in option["choices"]:
+            return f"[VAR_REPLACED] no longer accepts '{value}'; use {REPLACED_CHOICES[value]}"
         return f"[VAR_INVALID_CHOICE] must be {' or '.join(option['choices'])}" + (
             "" if is_secret else f", not '{value}'"
         )
     if kind == "dict" and "options" in option:
         for key in value:
+            if REPLACED_KEYS.get(key) in option["options"]:
+                return f"[VAR_REPLACED] no longer has the key '{key}'; use {REPLACED_KEYS[key]}"
             if key not in option["options"]:
                 return f"[VAR_UNKNOWN_KEY] has no key '{key}'{did_you_mean(key, option['options'])}"
             problem = validate_value(value[key], option["options"][key], is_secret)

@@ -14,6 +14,7 @@ REPLACED_VARIABLES = {
     "citus_move_seconds": "citus_shard_move_timeout",
     "citus_role": "citus_user",
     "citus_rotate_seconds": "citus_rotate_grace_seconds",
+    "doctor_seconds": "doctor_timeout",
     "firewall_addresses": "firewall_source_addresses",
     "firewall_strangers": "firewall_on_blocked_clients",
     "monitoring_node_port": "monitoring_node_exporter_port",
@@ -30,6 +31,32 @@ REPLACED_VARIABLES = {
     "redis_restore_from": "redis_restore_to",
     "redis_rotate_seconds": "redis_rotate_grace_seconds",
 }
+# Keys inside a variable, and choices. An entry applies only where its replacement is valid.
+REPLACED_KEYS = {
+    "backup_shrunk_share": "backup_shrunk_ratio",
+    "cache_share_over_ttl": "cache_over_ttl_ratio",
+    "cache_share_unknown": "cache_unknown_ratio",
+    "cache_share_without_ttl": "cache_without_ttl_ratio",
+    "cache_walk_age_seconds": "cache_scan_age_seconds",
+    "certificate_seconds": "certificate_expiry_seconds",
+    "clients_share": "clients_ratio",
+    "clock_seconds": "clock_skew_seconds",
+    "connections_share": "connections_ratio",
+    "cpu_share": "cpu_ratio",
+    "disk_critical_share": "disk_critical_ratio",
+    "disk_free_share": "disk_free_ratio",
+    "disk_full_share": "disk_full_ratio",
+    "disk_low_share": "disk_low_ratio",
+    "former_password": "previous_password",
+    "keys_without_ttl_share": "keys_without_ttl_ratio",
+    "machine_memory_share": "machine_memory_ratio",
+    "memory_available_share": "memory_available_ratio",
+    "memory_share": "memory_ratio",
+    "replica_behind_mb": "replica_lag_mb",
+    "replica_silent_seconds": "replica_last_contact_seconds",
+    "slot_bytes": "replication_slot_bytes",
+}
+REPLACED_CHOICES = {"both": "mtls"}
 # Close to one of our names, but widely used for something else.
 UNRELATED_VARIABLES = ("redis_user", "redis_node")
 

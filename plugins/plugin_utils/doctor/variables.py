@@ -25,9 +25,9 @@ def check(hosts, options, thresholds):
 def _validate_host(host, options, thresholds):
     yield from variables.validate_variables(host, options, home="group_vars/all")
     yield from variables.validate_thresholds(host, "doctor_thresholds", thresholds)
-    seconds = host.values.get("doctor_seconds", 1)
+    seconds = host.values.get("doctor_timeout", 1)
     if to_integer(seconds, 1) < 1:
-        yield f"[VAR_OUT_OF_RANGE] {format_label(host, 'doctor_seconds')}: must be at least 1 second, not {seconds}"
+        yield f"[VAR_OUT_OF_RANGE] {format_label(host, 'doctor_timeout')}: must be at least 1 second, not {seconds}"
     path = host.values.get("doctor_json")
     if not isinstance(path, str) or not path:
         return

@@ -77,7 +77,7 @@ def build_user_args(declared, of_cache=""):
             "rules": " ".join(filter(None, [of_cache if has_cache(user) else "", user.get("rules", "")])),
             "digests": [
                 hashlib.sha256(user[key].encode()).hexdigest()
-                for key in ("password", "former_password")
+                for key in ("password", "previous_password")
                 if user.get(key)
             ],
         }
@@ -163,7 +163,7 @@ def _validate_user(instance, user):
             f"[VAR_PASSWORD_TOO_SHORT] has a password of {len(password)} characters. "
             f"Use at least {validation.MIN_PASSWORD_LENGTH}"
         )
-    if re.search(r"[\n\r\0]", f"{password}{user.get('former_password')}"):
+    if re.search(r"[\n\r\0]", f"{password}{user.get('previous_password')}"):
         return "[VAR_LINE_BREAK] has a password that contains a line break. Remove the line break"
     if password and password == instance.values.get("redis_password"):
         return (

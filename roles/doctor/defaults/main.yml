@@ -4,4 +4,4 @@
 doctor_json: ''
 doctor_strict: false
 doctor_thresholds: {}
-doctor_seconds: 45
+doctor_timeout: 45

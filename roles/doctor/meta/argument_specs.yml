@@ -19,7 +19,7 @@ argument_specs:
         description: Overrides the default thresholds of the findings, by name.
         type: dict
         default: {}
-      doctor_seconds:
+      doctor_timeout:
         description: Timeout in seconds for inspecting a host. A slower host is reported as not responding.
         type: int
         default: 45

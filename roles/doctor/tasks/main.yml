@@ -25,7 +25,7 @@
 - name: Inspect the hosts
   cistern.core.doctor_probe:
   register: __doctor_probe_result
-  timeout: "{{ doctor_seconds }}"
+  timeout: "{{ doctor_timeout }}"
   ignore_unreachable: true
   failed_when: false
   check_mode: false

@@ -2,42 +2,42 @@
 # Derived values. See plugins/plugin_utils/model/doctor.py.
 __doctor_services: "{{ lookup('cistern.core.spec', 'doctor.services') }}"
 
-# The default thresholds of the findings. Each name ends in its unit; a share is a fraction of 1.
+# The default thresholds of the findings. Most names end in their unit.
 __doctor_thresholds:
   # used_memory / maxmemory
   memory_ratio: 0.9
   # The machine's available memory / total memory
-  machine_memory_share: 0.05
+  machine_memory_ratio: 0.05
   # used_memory_rss / used_memory, and the minimum difference between them
   fragmentation_ratio: 1.5
   fragmentation_mb: 100
   # Free disk space / disk size
-  disk_low_share: 0.1
-  disk_full_share: 0.02
+  disk_low_ratio: 0.1
+  disk_full_ratio: 0.02
   # Keyspace hits / lookups, and the minimum number of lookups for this check
   hit_rate: 0.8
   hit_rate_lookups: 1000
   # Keys without a TTL / all keys, and the minimum number of keys for this check
-  keys_without_ttl_share: 0.1
+  keys_without_ttl_ratio: 0.1
   keys_without_ttl_keys: 100
   # connected_clients / maxclients
-  clients_share: 0.8
+  clients_ratio: 0.8
   # Duration of a command, a latency monitor event, a local PING, and a connection from the application host
   slow_command_ms: 100
   latency_event_ms: 100
   ping_ms: 10
   connect_ms: 50
   # Usage of one CPU core, measured for one second
-  cpu_share: 0.9
+  cpu_ratio: 0.9
   # Mean reply size
   reply_kb: 64
   # Duration of the last fork
   fork_ms: 500
   # Replication lag, and the time since the last contact with the primary
-  replica_behind_mb: 1
-  replica_silent_seconds: 15
+  replica_lag_mb: 1
+  replica_last_contact_seconds: 15
   # Clock difference between two hosts, in addition to the measurement error
-  clock_seconds: 1
+  clock_skew_seconds: 1
   # Time until a certificate expires
   certificate_days: 30
   # Age of the collection's list of Redis vulnerabilities

@@ -164,7 +164,7 @@ argument_specs:
             description: >-
               Password of at least 16 characters. Servers store only its hash. Optional with O(redis_tls_clients=certificate).
             type: str
-          former_password:
+          previous_password:
             description: >-
               A previous password that is also accepted while it is set, for applications that need days to switch.
               C(playbooks/redis_rotate.yml) does not need it.
@@ -205,12 +205,12 @@ argument_specs:
       redis_tls_clients:
         description:
           - How TLS clients authenticate. V(password) requires only a password.
-          - V(both) is mutual TLS (mTLS). It requires a password and a client certificate from the deployment's CA. Cistern issues these to
+          - V(mtls) is mutual TLS (mTLS). It requires a password and a client certificate from the deployment's CA. Cistern issues these to
             its local services and to the group C(app). Certificates are optional until every machine has one, and mandatory after the next run.
           - V(certificate) is mTLS in which the certificate also authenticates the user of O(redis_users) in its common name. It requires
             Redis 8.6. A user without a password can then authenticate only by certificate.
         type: str
-        choices: [password, both, certificate]
+        choices: [password, mtls, certificate]
         default: password
       redis_tls_port:
         description: TCP port for TLS. The default is O(redis_port) plus 1000.

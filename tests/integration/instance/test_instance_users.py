@@ -77,7 +77,7 @@ def test_keeps_undeclared_users_unless_the_policy_is_exact(instance, reconfigure
 def test_rotates_a_password_and_disconnects_a_removed_user(instance):
     rotated = {**CART, "password": "another password of the $cart"}
     declare_users(instance, CART)
-    declare_users(instance, {**rotated, "former_password": CART["password"]})
+    declare_users(instance, {**rotated, "previous_password": CART["password"]})
     clients = [log_in(instance, CART), log_in(instance, rotated)]
     assert all(client.ping() for client in clients)
 

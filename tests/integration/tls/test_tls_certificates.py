@@ -32,7 +32,7 @@ class TlsDeployment(Deployment):
         self.authority, self.ca_dir = Authority.unknown("test CA"), network.directory / "pki"
         (self.ca_dir / "issued").mkdir(parents=True)
         (self.ca_dir / "ca.crt").write_text(self.authority.pem())
-        tls = {"redis_tls": "required", "redis_tls_clients": "both", "redis_tls_port": TLS_PORT}
+        tls = {"redis_tls": "required", "redis_tls_clients": "mtls", "redis_tls_port": TLS_PORT}
         super().__init__(network, 2, redis_mode="replication", redis_ca_dir=str(self.ca_dir), **tls)
         self.client_pair = self.sign("tests")
         for server in self.instances:

@@ -168,7 +168,7 @@ def test_reports_partitioned_replica_and_frozen_host(diagnose, primary, replicas
     wait_for(lambda: str(sentinel.execute_command("SENTINEL", "SENTINELS", "cache")).count("s_down") >= 2, 60)
     faults.freeze(frozen)
     cleanup.callback(faults.thaw, frozen)
-    found = diagnose(doctor_seconds=20)
+    found = diagnose(doctor_timeout=20)
     finding = {"unreachable": "host-unreachable", "failed": "host-not-inspected"}[found.document["hosts"][frozen.name]]
     assert found.code == 2 and ("replication-link-down", isolated.name) in found.of("warning")
     assert found.critical == {(finding, frozen.name)}, found.output

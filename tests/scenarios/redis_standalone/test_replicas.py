@@ -69,7 +69,7 @@ def joined(inventory, playbook):
     """The `members` of the deployment after a verbose `run` that added feed3 and a second password for a user."""
     members = instances.read([inventory, JOINED], "feed")
     chat, cart = members["feed1"].vars["redis_users"]
-    change = {"redis_users": [chat, {**cart, "password": NEW_PASSWORD, "former_password": OLD_PASSWORD}]}
+    change = {"redis_users": [chat, {**cart, "password": NEW_PASSWORD, "previous_password": OLD_PASSWORD}]}
     run = playbook.run(change, [*WITH_NEW_REPLICA, "-vvv", "--diff"])
     yield SimpleNamespace(members=members, change=change, run=run)
     instances.close(members)

@@ -90,7 +90,7 @@ def healthy_observations():
                 "rejected": 0,
                 "connections": 0,
                 "commands": 0,
-                "cpu_share": 0.1,
+                "cpu_ratio": 0.1,
             },
             "slow_log": {"entries": 0, "newest": []},
             "latency": {"ping_usec": 80, "events": [], "threshold": 0, "doctor": ""},
@@ -153,7 +153,7 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
                     [{"at": -2600, "event": "fork", "latest_ms": 9, "longest_ms": 9}],
                 ),
                 ("latency", "ping_usec", 1000, 1001),
-                ("interval", "cpu_share", 0.8, 0.81),
+                ("interval", "cpu_ratio", 0.8, 0.81),
             )
         ],
         *[

@@ -201,7 +201,7 @@ EXAMPLE = "replace-this-example-of-production"
         ("redis_users", [{"name": "chat", "password": EXAMPLE}], True),
         ("monitoring_receivers", [{"email_configs": [{"auth_password": EXAMPLE}]}], True),
         # Needed to migrate away from an example password.
-        ("redis_users", [{"name": "chat", "password": "not-published-anywhere", "former_password": EXAMPLE}], False),
+        ("redis_users", [{"name": "chat", "password": "not-published-anywhere", "previous_password": EXAMPLE}], False),
         ("redis_restore_backup", {"password": EXAMPLE}, False),
         ("citus_restore_backup", {"password": EXAMPLE}, False),
     ],

@@ -60,6 +60,22 @@ def test_names_the_replacement_for_settings_of_other_redis_roles(name, replaceme
     assert validate(name) == [Message("VAR_OF_OTHER_ROLE", name, replacement, "cistern_ignore_variables")]
 
 
+@pytest.mark.parametrize(
+    ("name", "value", "problem"),
+    [
+        ("redis_tls_clients", "both", Message("VAR_REPLACED", "both", "mtls")),
+        ("redis_mode", "both", Message("VAR_INVALID_CHOICE")),
+        (
+            "redis_users",
+            [{"name": "cart", "rules": "+get", "former_password": "secret"}],
+            Message("VAR_REPLACED", "former_password", "previous_password"),
+        ),
+    ],
+)
+def test_names_the_replacement_for_renamed_keys_and_choices(name, value, problem):
+    assert validation.validate_value(value, schema.load_options()[name]) == problem
+
+
 def test_suggested_directives_are_accepted():
     assert not variable_names.FOREIGN_VARIABLES.keys() & schema.load_options().keys()
     for name in variable_names.FOREIGN_DIRECTIVES.values():

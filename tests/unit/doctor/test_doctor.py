@@ -239,10 +239,13 @@ def test_severity_depends_on_context(have, outcome):
         ({"doctor_thresholds": {"memory_ratios": 0.9}}, ["VAR_UNKNOWN_KEY", "memory_ratios", "memory_ratio"]),
         ({"doctor_thresholds": {"memory_ratio": "0.95"}}, ["VAR_WRONG_TYPE", "memory_ratio", "doctor_thresholds"]),
         ({"doctor_thresholds": {"memory_ratio": 95}}, ["VAR_OUT_OF_RANGE", "memory_ratio", 95]),
-        ({"doctor_thresholds": {"replica_behind_mb": 0.5}}, ""),
-        ({"doctor_seconds": 0}, ["VAR_OUT_OF_RANGE", "doctor_seconds", 0]),
-        ({"doctor_seconds": 1}, ""),
-        ({"doctor_seconds": "soon"}, ["VAR_WRONG_TYPE", "doctor_seconds", "soon"]),
+        ({"doctor_thresholds": {"replica_lag_mb": 0.5}}, ""),
+        ({"doctor_thresholds": {"fragmentation_ratio": 2}}, ""),
+        ({"doctor_thresholds": {"cpu_share": 0.5}}, ["VAR_REPLACED", "cpu_share", "cpu_ratio"]),
+        ({"doctor_seconds": 9}, ["VAR_REPLACED", "doctor_seconds", "doctor_timeout"]),
+        ({"doctor_timeout": 0}, ["VAR_OUT_OF_RANGE", "doctor_timeout", 0]),
+        ({"doctor_timeout": 1}, ""),
+        ({"doctor_timeout": "soon"}, ["VAR_WRONG_TYPE", "doctor_timeout", "soon"]),
         ({"doctor_json": "/no/such/directory/f.json"}, ["DOCTOR_OUTPUT_DIR_MISSING", "/no/such/directory"]),
         ({"doctor_json": "/tmp/f.json"}, ""),
         ({"doctor_stict": True}, ["VAR_UNKNOWN", "doctor_stict", "doctor_strict"]),
@@ -273,5 +276,5 @@ def test_json_directory_must_be_writable(path, may_write, error, monkeypatch):
 
 def test_accepts_fractional_thresholds():
     want, evidence = make_healthy_deployment()
-    want["limits"].update(replica_behind_mb=0.5, fragmentation_mb=0.5)
+    want["limits"].update(replica_lag_mb=0.5, fragmentation_mb=0.5)
     doctor_judgement.collect_findings(want, evidence)

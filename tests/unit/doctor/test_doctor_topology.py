@@ -121,7 +121,7 @@ def with_mode(mode, **deployment):
             ("watch1", "nc -vz 192.0.2.15 5432"),
         ),
         (
-            {"limits": {"replica_behind_mb": 2}},
+            {"limits": {"replica_lag_mb": 2}},
             {"redis2": {"redis": {"later": {"slave_repl_offset": 5000 - (3 << 19)}}}},
             "replication-lag",
             None,

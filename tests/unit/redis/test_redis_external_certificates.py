@@ -58,7 +58,7 @@ def test_warns_about_unused_certificate_only_while_a_host_has_none(directory):
 
 
 @pytest.mark.parametrize(
-    "tls, clients, warned", [("off", "both", True), ("off", "password", False), ("required", "both", False)]
+    "tls, clients, warned", [("off", "mtls", True), ("off", "password", False), ("required", "mtls", False)]
 )
 def test_warns_about_client_certificates_without_tls(directory, tls, clients, warned):
     assert (
@@ -103,9 +103,9 @@ def test_certificate_must_match_the_server_address(directory, certificate_errors
 @pytest.mark.parametrize(
     ("mode", "clients", "is_valid"),
     [
-        ("standalone", "both", True),
+        ("standalone", "mtls", True),
         ("replication", "password", True),
-        ("replication", "both", False),
+        ("replication", "mtls", False),
         ("cluster", "password", False),
     ],
 )
@@ -168,7 +168,7 @@ def test_reports_one_error_per_key_or_ca_problem(directory, certificate_errors):
     [
         ("192.0.2.1", "password", ""),
         ("192.0.2.9", "password", Message("TLS_CERT_NAME_MISMATCH", "192.0.2.9", "[redis1]")),
-        ("192.0.2.1", "both", Message("TLS_CERT_NO_CLIENT_AUTH", "[redis1]")),
+        ("192.0.2.1", "mtls", Message("TLS_CERT_NO_CLIENT_AUTH", "[redis1]")),
     ],
 )
 def test_certificate_of_sentinel_only_host_is_checked_against_the_deployment_ca(

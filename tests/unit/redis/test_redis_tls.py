@@ -157,7 +157,7 @@ def test_requires_client_certificates_only_when_every_machine_has_one(
         )
     ]
     for member in members:
-        member.values["redis_tls_clients"] = "both"
+        member.values["redis_tls_clients"] = "mtls"
     assert plan_client_authentication(members) == auth_clients
     members[0].values["redis_tls_clients"] = "password"
     assert plan_client_authentication(members) == "no"

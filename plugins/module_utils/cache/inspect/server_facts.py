@@ -78,7 +78,7 @@ def summarize_samples(before, after):
             "seconds": round(seconds, 1),
             **deltas,
             "hit_rate": compute_hit_rate(deltas["hits"], deltas["misses"]),
-            "cpu_share": round(max(0.0, cpu) / seconds, 4),
+            "cpu_ratio": round(max(0.0, cpu) / seconds, 4),
         },
         "by_command": select_command_stats(info),
     }

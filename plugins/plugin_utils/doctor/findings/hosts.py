@@ -92,7 +92,7 @@ def _check_kernel(case, host, machine):
 def _check_memory(case, host, machine):
     memory = machine["memory"]
     # In a container, the available memory is that of the container's host.
-    if memory["available"] < case.limits["machine_memory_share"] * memory["total"]:
+    if memory["available"] < case.limits["machine_memory_ratio"] * memory["total"]:
         yield case.make_finding(
             "machine-memory-low",
             host,
@@ -132,11 +132,11 @@ def _check_disk(case, host, directory, disk):
         yield case.make_finding(
             "disk-read-only", host, f"The file system of {directory} is read-only.", evidence, "dmesg | tail -n 30"
         )
-    if disk["total"] and disk["free"] <= case.limits["disk_full_share"] * disk["total"]:
+    if disk["total"] and disk["free"] <= case.limits["disk_full_ratio"] * disk["total"]:
         yield case.make_finding("disk-full", host, f"The file system of {directory} is full.", evidence, fix)
-    elif disk["total"] and disk["free"] < case.limits["disk_low_share"] * disk["total"]:
+    elif disk["total"] and disk["free"] < case.limits["disk_low_ratio"] * disk["total"]:
         yield case.make_finding("disk-low", host, f"The file system of {directory} is low on space.", evidence, fix)
-    if disk["files"] and disk["files_free"] <= case.limits["disk_full_share"] * disk["files"]:
+    if disk["files"] and disk["files_free"] <= case.limits["disk_full_ratio"] * disk["files"]:
         inodes = {"directory": directory, "free": f"{disk['files_free']} inodes", "size": f"{disk['files']} inodes"}
         yield case.make_finding(
             "disk-inodes", host, f"The file system of {directory} is almost out of inodes.", inodes, fix
@@ -166,7 +166,7 @@ def _check_clock_skew(case):
     behind = min(bounds, key=lambda host: bounds[host]["most"])
     ahead = max(bounds, key=lambda host: bounds[host]["least"])
     skew = bounds[ahead]["least"] - bounds[behind]["most"]
-    if skew > case.limits["clock_seconds"]:
+    if skew > case.limits["clock_skew_seconds"]:
         # Report the host that is further from the controller's clock.
         skewed = max((behind, ahead), key=lambda host: abs(bounds[host]["least"] + bounds[host]["most"]))
         other = ahead if skewed == behind else behind

@@ -87,7 +87,7 @@ def _check_limit(case, host, want, state):
     if evicted >= MIN_EVICTIONS:
         evidence = {**evidence, "evicted": f"{evicted} keys in {state['seconds']} s, {info['evicted_keys']} in total"}
         yield case.make_finding("memory-evicting", host, "The server is evicting keys.", evidence, fix)
-    if keys >= case.limits["keys_without_ttl_keys"] and keys - expires > case.limits["keys_without_ttl_share"] * keys:
+    if keys >= case.limits["keys_without_ttl_keys"] and keys - expires > case.limits["keys_without_ttl_ratio"] * keys:
         # Only the allkeys-* policies evict keys without a TTL.
         severity = "" if policy.startswith("allkeys-") else "warning"
         evidence = {

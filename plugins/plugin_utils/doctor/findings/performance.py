@@ -36,7 +36,7 @@ def _check_clients(case, host, want, state):
             fix,
             "critical" if is_rising else "",
         )
-    if max_clients and info["connected_clients"] >= case.limits["clients_share"] * max_clients:
+    if max_clients and info["connected_clients"] >= case.limits["clients_ratio"] * max_clients:
         yield case.make_finding(
             "clients-near-limit", host, "The number of clients is close to maxclients.", evidence, fix
         )
@@ -71,7 +71,7 @@ def _check_latency_and_load(case, host, want, state):
         fix = format_redis_cli(want, "--intrinsic-latency 10")
         yield case.make_finding("ping-slow", host, "The server responds slowly to a local PING.", evidence, fix)
     busy = sum(state["later"][name] - state["info"][name] for name in ("used_cpu_sys", "used_cpu_user"))
-    if state["seconds"] and busy / state["seconds"] >= limits["cpu_share"]:
+    if state["seconds"] and busy / state["seconds"] >= limits["cpu_ratio"]:
         evidence = {"CPU": f"{format_percent(busy, state['seconds'])} of a core over {state['seconds']} s"}
         fix = format_redis_cli(want, "info commandstats")
         yield case.make_finding("cpu-busy", host, "The server's CPU usage is high.", evidence, fix)

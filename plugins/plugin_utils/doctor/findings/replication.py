@@ -134,8 +134,8 @@ def _check_replica(case, host, want, deployment, info, info_by_host, masters):
     else:
         behind = info_by_host.get(source, {}).get("master_repl_offset", 0) - info.get("slave_repl_offset", 0)
         idle_seconds = info.get("master_last_io_seconds_ago", 0)
-        is_lagging = behind > case.limits["replica_behind_mb"] * (1 << 20)
-        if is_lagging or idle_seconds > case.limits["replica_silent_seconds"]:
+        is_lagging = behind > case.limits["replica_lag_mb"] * (1 << 20)
+        if is_lagging or idle_seconds > case.limits["replica_last_contact_seconds"]:
             evidence = {"lag": format_size(max(behind, 0)), "last contact": f"{idle_seconds} s ago"}
             yield case.make_finding(
                 "replication-lag", host, f"The replica lags behind its primary {source}.", evidence, log

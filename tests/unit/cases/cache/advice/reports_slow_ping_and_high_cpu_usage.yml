@@ -1,4 +1,4 @@
-instance: {latency: {ping_usec: 5000}, interval: {cpu_share: 0.93}}
+instance: {latency: {ping_usec: 5000}, interval: {cpu_ratio: 0.93}}
 advice: [slow]
 evidence:
   - [5.0 ms]

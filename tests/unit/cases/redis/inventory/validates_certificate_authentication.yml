@@ -9,7 +9,7 @@ hosts:
       redis_users: [{name: an-application-with-a-name-that-is-longer-than-a-certificate-can-have, rules: +get}]
   b: {says: {redis_deployment: b, redis_users: [{name: cart, password: too-short}]}, facts: {offered: '5:7.0.15-1~deb12u1'}}
   c: {says: {redis_deployment: c}, facts: {offered: '5:7.0.15-1~deb12u1', differing_files: [/etc/apt/sources.list.d/cistern-redis.sources]}}
-  d: {says: {redis_deployment: d, redis_tls_clients: both, redis_users: [{name: cart, rules: +get}]}}
+  d: {says: {redis_deployment: d, redis_tls_clients: mtls, redis_users: [{name: cart, rules: +get}]}}
   e: {says: {redis_deployment: e, redis_tls: 'off', redis_users: [{name: cart, rules: +get}]}}
 errors:
   - [ACL_USER_NAME_TOO_LONG, redis_users, an-application-with-a-name-that-is-longer-than-a-certificate-can-have, 64, '[f]']
