@@ -4,7 +4,7 @@
 #
 #   ansible-playbook -i inventories/<environment> playbooks/citus_restore.yml -e citus_restore=<database>
 #   ... -e citus_restore_to=latest   the newest restore point; or a name, or a time such as '2026-12-18 20:15'
-#   ... -e citus_restore_to=former   rolls back the last restore
+#   ... -e citus_restore_to=previous   rolls back the last restore
 #   ... --check                      prints the steps and changes nothing
 #
 # Variables: citus_restore, citus_restore_to, citus_restore_backup, citus_restore_source. Page: docs/citus-restore.md.

@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 class ActionModule(ReportingAction):
     """Merges the key scans of all hosts into one cache report, prints it, and saves it as JSON and HTML.
 
-    `told` is {host: result of cache_report}. Other options are as in cache_report. Check mode writes no file.
+    `results` is {host: result of cache_report}. Other options are as in cache_report. Check mode writes no file.
     """
 
     _requires_connection = False
@@ -25,7 +25,7 @@ class ActionModule(ReportingAction):
         if errors:
             return {"failed": True, "msg": "; ".join(errors)}
         reported = {
-            node["host"]: _get_scan_result(args["told"].get(node["host"]))
+            node["host"]: _get_scan_result(args["results"].get(node["host"]))
             for node in cache_members.list_nodes(deployment, args["instances"])
         }
         try:
@@ -55,13 +55,13 @@ class ActionModule(ReportingAction):
 
 
 def _get_scan_result(result):
-    """Return a host's key scan result, or {why: reason} if the host was skipped, unreachable or failed."""
+    """Return a host's key scan result, or {reason: reason} if the host was skipped, unreachable or failed."""
     if not result or result.get("skipped"):
-        return {"why": "[CACHE_HOST_EXCLUDED] --limit excludes the host"}
+        return {"reason": "[CACHE_HOST_EXCLUDED] --limit excludes the host"}
     if result.get("unreachable"):
-        return {"why": "[HOST_UNREACHABLE] the host is unreachable over SSH"}
+        return {"reason": "[HOST_UNREACHABLE] the host is unreachable over SSH"}
     if result.get("failed"):
-        return {"why": with_default("[CACHE_SCAN_FAILED]", result.get("msg", "the module failed"))}
+        return {"reason": with_default("[CACHE_SCAN_FAILED]", result.get("msg", "the module failed"))}
     return result
 
 

@@ -13,7 +13,7 @@ class ActionModule(ReportingAction):
     def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
         deployment, errors = cache_members.select_deployment("cache_report", args.pop("deployment"), policies)
-        for name, minimum in (("rate", 1000), ("seconds", 1)):
+        for name, minimum in (("rate", 1000), ("sample_seconds", 1)):
             if isinstance(args[name], bool) or not isinstance(args[name], int) or args[name] < minimum:
                 errors.append(
                     f"[VAR_OUT_OF_RANGE] cache_report_{name}: must be an integer of at least {minimum}, "

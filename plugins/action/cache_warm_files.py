@@ -18,11 +18,11 @@ class ActionModule(ReportingAction):
             problem = f"{error.filename} cannot be read: {error.strerror}"
             return {"failed": True, "msg": f"[CACHE_WARM_FILE_UNREADABLE] {problem}. No host was touched."}
         result = self._execute_module(module_args=args, task_vars=task_vars)
-        if result.get("failed") or self._task.check_mode or not result.get("wanted"):
+        if result.get("failed") or self._task.check_mode or not result.get("to_transfer"):
             return result
         directory = self._make_tmp_path()
         for file in args["files"]:
-            if file["family"] in result["wanted"]:
+            if file["family"] in result["to_transfer"]:
                 path = self._connection._shell.join_path(directory, file["family"])
                 file["sent"] = self._transfer_file(paths[file["family"]], path)
         self._fixup_perms2((directory, *[file["sent"] for file in args["files"] if "sent" in file]))

@@ -73,17 +73,17 @@ class ActionModule(ReportingAction):
 
     Takes `requests`, a list of dictionaries with the module's options, and merges them.
 
-    Each component has the form that the action of its own module takes. A request may also have `due`, which is
-    {component: the requirements for its function in CHANGE_PREDICATES}. The result's `due` is {component: whether it
-    needs changes}.
+    Each component has the form that the action of its own module takes. A request may also have `needs_changes`, which
+    is {component: the requirements for its function in CHANGE_PREDICATES}.
+    The result's `needs_changes` is {component: whether it needs changes}.
     """
 
     def execute(self, args, task_vars):
         requests = args.get("requests", [{}])
         if not requests:  # no role manages this host
-            return {"changed": False, "due": {}}
-        args = {name: value for request in requests for name, value in request.items() if name != "due"}
-        due = {name: value for request in requests for name, value in request.get("due", {}).items()}
+            return {"changed": False, "needs_changes": {}}
+        args = {name: value for request in requests for name, value in request.items() if name != "needs_changes"}
+        due = {name: value for request in requests for name, value in request.get("needs_changes", {}).items()}
         files = args.get("files", [])
         args |= {name: PARTS[name](self, task_vars, args[name]) for name in args.keys() & PARTS.keys()}
         args |= {"files": [file["path"] for file in files], **_select_health_checks(args, task_vars)}
@@ -92,7 +92,7 @@ class ActionModule(ReportingAction):
             result = self._install_redis_py_and_observe(args, task_vars)
         if "facts" in result:
             result["facts"]["differing_files"] = self._find_differing_apt_files(files, result["facts"], task_vars)
-            result["due"] = {name: bool(CHANGE_PREDICATES[name](result, each)) for name, each in due.items()}
+            result["needs_changes"] = {name: bool(CHANGE_PREDICATES[name](result, each)) for name, each in due.items()}
         return result
 
     def _install_redis_py_and_observe(self, args, task_vars):

@@ -27,7 +27,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection 
 class ActionModule(InventoryCheck):
     """Validates the Redis inventory and returns the topology of all deployments.
 
-    With `machines`, also validates against the hosts' observations (the register `observed`), and returns `due`.
+    With `machines`, also validates against the hosts' observations (the register `observed`), and returns `selected`.
 
     `names` is the variable that contains the target of an operation. The hosts in redis_remove are returned as
     `leaving`, and the rest is validated without them.
@@ -116,7 +116,7 @@ class ActionModule(InventoryCheck):
                 "claims": claims,
                 "instances": [each.name for each in staying["instances"]],
                 "unjudged": [each.name for each in servers if redis_advisories.needs_post_install_check(each)],
-                "due": self._select_hosts_and_verifiers(*remaining) if self._task.args.get("machines") else {},
+                "selected": self._select_hosts_and_verifiers(*remaining) if self._task.args.get("machines") else {},
             },
         )
 
@@ -144,7 +144,7 @@ class ActionModule(InventoryCheck):
         found["moved_primaries"] = rollout.find_moved_primaries(deployments, observed)
         found["unreachable"] = [name for name in observed if not self.find_report(name, self._get_register_name())]
         found["verify"] = select_verifiers(deployments, observed, found, applies)
-        others = [name for name, result in observed.items() if any(result.get("due", {}).values())]
+        others = [name for name, result in observed.items() if any(result.get("needs_changes", {}).values())]
         return {**found, "hosts": hosts, "active": sorted({*hosts, *others, *found["verify"]})}
 
     def _check_authorities(self, servers, deployments):

@@ -37,13 +37,16 @@ options:
     suboptions:
       name: {description: Package name., type: str, required: true}
       version: {description: Required version prefix. Empty accepts any version., type: str, default: ''}
-      like: {description: Prefix of the package names to suggest if the package is missing., type: str, required: true}
+      suggest_prefix:
+        description: Prefix of the package names to suggest if the package is missing.
+        type: str
+        required: true
 """
 EXAMPLES = r"""
 - name: Check that the repository provides Citus
   cistern.core.apt_candidates:
     sources: "{{ repositories }}"
-    packages: [{name: postgresql-15-citus-13.2, version: 13.2.1, like: postgresql-15-citus}]
+    packages: [{name: postgresql-15-citus-13.2, version: 13.2.1, suggest_prefix: postgresql-15-citus}]
 """
 RETURN = r"""
 install: {description: "The newest matching version of each package, as C(name=version).", type: list, returned: always}
@@ -60,7 +63,7 @@ SPEC = {
         "options": {
             "name": {"type": "str", "required": True},
             "version": {"type": "str", "default": ""},
-            "like": {"type": "str", "required": True},
+            "suggest_prefix": {"type": "str", "required": True},
         },
     },
 }
@@ -159,8 +162,8 @@ def choose_version(options, package, sources):
             f"[APT_VERSION_UNAVAILABLE] {repositories} does not provide {name} version {prefix}; "
             f"available: {', '.join(found)}"
         )
-    known = run_command("apt-cache", *options, "pkgnames", package["like"]).stdout.split()
-    names = sorted(each for each in known if re.fullmatch(rf"{re.escape(package['like'])}[\d.-]*", each))
+    known = run_command("apt-cache", *options, "pkgnames", package["suggest_prefix"]).stdout.split()
+    names = sorted(each for each in known if re.fullmatch(rf"{re.escape(package['suggest_prefix'])}[\d.-]*", each))
     raise Missing(
         f"[APT_PACKAGE_UNAVAILABLE] {repositories} does not provide {name}; "
         f"similar packages: {', '.join(names) or 'none'}"

@@ -16,7 +16,7 @@ options:
     description: The deployment to report on. May be empty if only one deployment has key families.
     type: str
     required: true
-  told: {description: The result of M(cistern.core.cache_report) for each host., type: dict, required: true}
+  results: {description: The result of M(cistern.core.cache_report) for each host., type: dict, required: true}
   template: {description: The HTML template., type: str, required: true}
   dir: {description: Output directory on the controller., type: path, required: true}
 """
@@ -26,7 +26,7 @@ EXAMPLES = r"""
     policies: "{{ __cache_check.policies }}"
     instances: "{{ __cache_check.instances }}"
     deployment: cache
-    told: {cache1: "{{ hostvars.cache1.__cache_reported }}"}
+    results: {cache1: "{{ hostvars.cache1.__cache_reported }}"}
     template: cache_report.html.j2
     dir: /srv/reports
   run_once: true

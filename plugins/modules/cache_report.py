@@ -38,7 +38,10 @@ options:
     description: Maximum keys scanned per second. A primary is scanned at a quarter of this rate.
     type: int
     default: 20000
-  seconds: {description: Minimum number of seconds over which lookups and evictions are sampled., type: int, default: 5}
+  sample_seconds:
+    description: Minimum number of seconds over which lookups and evictions are sampled.
+    type: int
+    default: 5
 """
 EXAMPLES = r"""
 - name: Collect cache statistics
@@ -50,10 +53,10 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 role: {description: "V(primary), V(replica), or empty if the server does not respond.", type: str, returned: always}
-walked: {description: Whether this instance was scanned., type: bool, returned: always}
-why: {description: The reason why the instance was or was not scanned., type: str, returned: always}
+scanned: {description: Whether this instance was scanned., type: bool, returned: always}
+reason: {description: The reason why the instance was or was not scanned., type: str, returned: always}
 facts: {description: "Server statistics from INFO, SLOWLOG and LATENCY.", type: dict, returned: always}
-found: {description: Statistics of the scan and of the keys in each database., type: dict, returned: if scanned}
+keyspace: {description: Statistics of the scan and of the keys in each database., type: dict, returned: if scanned}
 shard:
   description: The C(primary), C(members) and C(slots) of the instance's shard.
   type: dict
@@ -68,7 +71,7 @@ SPEC = {
     "port": {"type": "int", "required": True},
     "password": {"type": "str", "required": True, "no_log": True},
     "rate": {"type": "int", "default": 20000},
-    "seconds": {"type": "int", "default": 5},
+    "sample_seconds": {"type": "int", "default": 5},
 }
 # Divisor for the scan rate on a primary, which also serves the application.
 PRIMARY_RATE_DIVISOR = 4
@@ -92,14 +95,14 @@ def run(module):
     if election.mine:
         os.nice(10)
         divisor = PRIMARY_RATE_DIVISOR if election.role == "primary" else 1
-        found["found"] = scan_databases(connect, options["policy"], options["rate"] / divisor)
-    time.sleep(max(0, started + options["seconds"] - time.monotonic()))
+        found["keyspace"] = scan_databases(connect, options["policy"], options["rate"] / divisor)
+    time.sleep(max(0, started + options["sample_seconds"] - time.monotonic()))
     statistics = facts.summarize_samples(before, facts.sample_info(client))
     statistics["slow_log"] = slow_log
     statistics["latency"] = facts.measure_latency(client)
     statistics["snapshots"] = facts.read_setting(client, "save")
     module.exit_json(
-        changed=False, role=election.role, walked=election.mine, why=election.why, facts=statistics, **found
+        changed=False, role=election.role, scanned=election.mine, reason=election.why, facts=statistics, **found
     )
 
 
@@ -107,7 +110,7 @@ def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     if connection.redis is None:
-        module.exit_json(changed=False, role="", walked=False, why=connection.LIBRARY_MISSING_MESSAGE, facts={})
+        module.exit_json(changed=False, role="", scanned=False, reason=connection.LIBRARY_MISSING_MESSAGE, facts={})
     try:
         run(module)
     except (connection.redis.RedisError, OSError) as error:
@@ -115,8 +118,8 @@ def main():
         module.exit_json(
             changed=False,
             role="",
-            walked=False,
-            why=f"[CACHE_SERVER_UNAVAILABLE] the server does not respond: {error}",
+            scanned=False,
+            reason=f"[CACHE_SERVER_UNAVAILABLE] the server does not respond: {error}",
             facts={},
         )
 

@@ -54,11 +54,11 @@ options:
       ca: {description: The CA certificate in PEM format., type: str, default: ''}
       seconds: {description: Statement timeout in seconds., type: int, default: 300}
   rate: {description: Maximum keys written per second. 0 is unlimited., type: int, default: 20000}
-  memory: {description: Fraction of maxmemory at which warming stops., type: float, default: 0.9}
+  maxmemory_ratio: {description: Fraction of maxmemory at which warming stops., type: float, default: 0.9}
   state_dir: {description: Directory for locks and checkpoints., type: path, default: /var/lib/cistern/cache-warm}
   data_dir: {description: Directory of the source files., type: path, default: /var/lib/cistern/cache-warm-data}
   stop: {description: Whether to stop a job that an earlier run started., type: bool, default: false}
-  seconds: {description: "Timeout of the job in seconds, even if it is not polled.", type: int, default: 3600}
+  timeout: {description: "Timeout of the job in seconds, even if it is not polled.", type: int, default: 3600}
   poll: {description: Seconds after which the module returns to report progress., type: int, default: 3}
   follow: {description: ID of the running job to poll., type: str, default: ''}
 """
@@ -84,7 +84,7 @@ steps: {description: "The result for each family, or the plan in check mode.", t
 reports: {description: "Row counts, final state and its reason for each family.", type: list, returned: always}
 primary: {description: Whether the instance is a primary., type: bool, returned: on success}
 slots: {description: The slot ranges that the primary owns., type: list, elements: str, returned: on success}
-moving:
+progress:
   description: A progress C(message), and in C(follow) the options for the next call.
   type: dict
   returned: while the job is running
@@ -114,15 +114,15 @@ SPEC = {
         },
     },
     "rate": {"type": "int", "default": 20000},
-    "memory": {"type": "float", "default": 0.9},
+    "maxmemory_ratio": {"type": "float", "default": 0.9},
     "state_dir": {"type": "path", "default": "/var/lib/cistern/cache-warm"},
     "data_dir": {"type": "path", "default": "/var/lib/cistern/cache-warm-data"},
     "stop": {"type": "bool", "default": False},
-    "seconds": {"type": "int", "default": 3600},
+    "timeout": {"type": "int", "default": 3600},
     "poll": {"type": "int", "default": 3},
     "follow": {"type": "str", "default": ""},
 }
-KEYS = ("deployment", "name", "host", "port", "password", "rate", "memory", "seconds")
+KEYS = ("deployment", "name", "host", "port", "password", "rate")
 
 
 def build_job(params):
@@ -130,7 +130,14 @@ def build_job(params):
         name: {**family, "warm": {**family["warm"], "path": os.path.join(params["data_dir"], f"{name}.jsonl")}}
         for name, family in params["families"].items()
     }
-    return {**{key: params[key] for key in KEYS}, "families": families, "database": dict(params["database"] or {})}
+    # The job configuration on hosts uses these names.
+    limits = {"memory": params["maxmemory_ratio"], "seconds": params["timeout"]}
+    return {
+        **{key: params[key] for key in KEYS},
+        **limits,
+        "families": families,
+        "database": dict(params["database"] or {}),
+    }
 
 
 def write_ca_file(job, directory):
@@ -168,9 +175,9 @@ def describe_skipped_replica(job):
 
 def run(module, job, directory):
     """Start a cache warming job or poll the running one, and return the module's result."""
-    until = time.monotonic() + min(module.params["poll"], module.params["seconds"])
+    until = time.monotonic() + min(module.params["poll"], module.params["timeout"])
     name = module.params["follow"]
-    has_timed_out = name and not module.params["seconds"]
+    has_timed_out = name and not module.params["timeout"]
     if not name:
         with warm_job.connect(job) as connection:
             if not connection.primary():
@@ -179,19 +186,19 @@ def run(module, job, directory):
                 )
         create_state_directory(directory)
         name = _try_start(write_ca_file(job, directory), directory, until)
-        if not name and not module.params["seconds"]:
+        if not name and not module.params["timeout"]:
             reason = "cache_warm_timeout expired while another run was warming this cache"
             module.fail_json(msg=f"[CACHE_WARM_LOCK_TIMEOUT] Nothing was warmed: {reason}.", steps=[])
         if not name:
             return {
                 "steps": [],
-                "moving": {"message": "[CACHE_WARM_LOCKED] waiting for another warming run to finish", "follow": {}},
+                "progress": {"message": "[CACHE_WARM_LOCKED] waiting for another warming run to finish", "follow": {}},
             }
     found = (
         _finish_timed_out_job(module, directory, name) if has_timed_out else warm_worker.poll(directory, name, until)
     )
     if not found["ended"]:
-        return {"steps": [], "moving": {"message": describe_progress(found["reports"]), "follow": {"follow": name}}}
+        return {"steps": [], "progress": {"message": describe_progress(found["reports"]), "follow": {"follow": name}}}
     if found["why"]:
         module.fail_json(msg=with_context("Warming stopped", f"{found['why']}."), steps=[])
     reports = found["reports"]

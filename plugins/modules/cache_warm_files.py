@@ -40,7 +40,7 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 steps: {description: "The changes that were made, or would be made in check mode.", type: list, returned: always}
-wanted: {description: Families whose file must be transferred., type: list, returned: always}
+to_transfer: {description: Families whose file must be transferred., type: list, returned: always}
 """
 
 SPEC = {
@@ -132,9 +132,9 @@ def main():
     }
     result = {
         "steps": [f"{messages[action]} {family}" for action, family in steps],
-        "wanted": [family for action, family in steps if action == "write" and family not in sent],
+        "to_transfer": [family for action, family in steps if action == "write" and family not in sent],
     }
-    if not module.check_mode and not result["wanted"]:
+    if not module.check_mode and not result["to_transfer"]:
         for step in steps:
             apply(step, directory, sent, gid)
     module.exit_json(changed=bool(steps), **result)

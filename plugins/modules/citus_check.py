@@ -45,7 +45,7 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 nodes:
-  description: "The nodes, the coordinator first, each with C(host), C(address), C(port), C(state) and C(coordinates)."
+  description: "The nodes, coordinator first, each with C(host), C(address), C(port), C(state) and C(is_coordinator)."
   type: list
   elements: dict
   returned: success

@@ -67,7 +67,7 @@ options:
       shards: {description: Whether the worker may hold shards., type: bool, default: true}
   rebalance: {description: Whether to rebalance the shards across the workers., type: bool, default: false}
   free_bytes: {description: "Free disk space of each node, keyed by C(address port).", type: dict, default: {}}
-  prove: {description: Whether to test node-to-node connections even without changes., type: bool, default: false}
+  verify: {description: Whether to test node-to-node connections even without changes., type: bool, default: false}
 """
 EXAMPLES = r"""
 - name: Add two workers and remove a third
@@ -85,7 +85,7 @@ RETURN = r"""
 steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
 notes: {description: Warnings about conditions that were left unchanged., type: list, returned: on success}
 health: {description: Health problems of the cluster., type: list, returned: on success}
-moving:
+progress:
   description: Progress of the shard moves, with C(done), C(total) and C(message). Call again to keep waiting.
   type: dict
   returned: while shards move
@@ -178,7 +178,7 @@ def converge_nodes(module, connection, want: Want):
                 problem = with_context(f"Failed to {text_of(text)}", citus_sql.format_coded_error(error))
                 module.fail_json(msg=f"{problem}.{undone}", changed=True, **result)
             if moving:
-                return {**result, "moving": moving}
+                return {**result, "progress": moving}
     fail_unless_converged(module, plan(want, observe(connection, want)), lambda step: describe(step, hosts), result)
     return result
 
@@ -188,7 +188,7 @@ def verify_connections(module, connection, want: Want, result):
 
     Existing connections would hide the problem.
     """
-    if module.check_mode or "moving" in result or not (want["prove"] or result["steps"]):
+    if module.check_mode or "progress" in result or not (want["verify"] or result["steps"]):
         return
     failed = citus_health.find_failed_connections(connection, map_host_names(want))
     if failed:

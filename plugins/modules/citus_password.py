@@ -28,15 +28,15 @@ options:
   password: {description: The password to set., type: str, required: true}
   phase:
     description:
-      - V(alone) sets the role's password and removes that of the other role. V(beside) keeps both passwords valid.
-      - V(wait) gives clients time to switch to the new password. It waits for the full O(seconds), because short-lived
+      - V(replace) sets the role's password and removes that of the other role. V(add) keeps both passwords valid.
+      - V(wait) gives clients time to switch to the new password. It waits all of O(grace_seconds), because short
         connections can go unnoticed. With O(restarted), it ends once the other role has had no sessions for 10 seconds.
       - V(observe) reports which role is in use.
     type: str
-    choices: [observe, alone, beside, wait]
-    default: alone
+    choices: [observe, replace, add, wait]
+    default: replace
   nodes: {description: Node certificate names that V(wait) ignores., type: list, elements: str, default: []}
-  seconds: {description: Grace period for V(wait) in seconds., type: int, default: 300}
+  grace_seconds: {description: Grace period for V(wait) in seconds., type: int, default: 300}
   restarted: {description: Whether all applications were restarted. For V(wait)., type: bool, default: false}
 """
 EXAMPLES = r"""
@@ -50,7 +50,10 @@ EXAMPLES = r"""
 RETURN = r"""
 steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
 role: {description: The role in use. Empty if none exists yet., type: str, returned: with phase observe}
-left: {description: Sessions that are still connected as the other role., type: list, returned: with phase wait}
+old_connections:
+  description: Sessions that are still connected as the other role.
+  type: list
+  returned: with phase wait
 """
 
 SPEC = {
@@ -58,9 +61,9 @@ SPEC = {
     "roles": {"type": "list", "elements": "str", "required": True},
     "role": {"type": "str", "default": ""},
     "password": {"type": "str", "required": True, "no_log": True},
-    "phase": {"type": "str", "choices": ["observe", "alone", "beside", "wait"], "default": "alone"},
+    "phase": {"type": "str", "choices": ["observe", "replace", "add", "wait"], "default": "replace"},
     "nodes": {"type": "list", "elements": "str", "default": []},
-    "seconds": {"type": "int", "default": 300},
+    "grace_seconds": {"type": "int", "default": 300},
     "restarted": {"type": "bool", "default": False},
 }
 # A client that connects for each request has no session between requests.
@@ -81,7 +84,7 @@ def converge_roles(module):
     roles, password = params["roles"], params["password"]
 
     def plan(have):
-        steps = citus_roles.plan(roles, have, params["role"], params["phase"] == "alone")
+        steps = citus_roles.plan(roles, have, params["role"], params["phase"] == "replace")
         guard(steps, citus_roles.STEP_HAZARDS, params, have)
         return steps
 
@@ -117,17 +120,17 @@ def wait_for_clients(module):
     while connection:
         left, now = citus_roles.list_client_sessions(connection, others, params["nodes"]), time.monotonic()
         seen = now if left else seen
-        if (params["restarted"] and now - seen > QUIET_SECONDS) or now - began > params["seconds"]:
+        if (params["restarted"] and now - seen > QUIET_SECONDS) or now - began > params["grace_seconds"]:
             break
         time.sleep(0.5)
-    module.exit_json(changed=False, steps=[], left=left)
+    module.exit_json(changed=False, steps=[], old_connections=left)
 
 
 def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        {"observe": observe, "alone": converge_roles, "beside": converge_roles, "wait": wait_for_clients}[
+        {"observe": observe, "replace": converge_roles, "add": converge_roles, "wait": wait_for_clients}[
             module.params["phase"]
         ](module)
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:

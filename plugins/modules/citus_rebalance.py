@@ -62,7 +62,7 @@ RETURN = r"""
 steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
 notes: {description: Shard count and size of each node., type: list, returned: on success}
 moves: {description: "Moves with C(tables), C(bytes), C(from) and C(to).", type: list, returned: on success}
-moving:
+progress:
   description: Progress of the shard moves, with C(done), C(total) and C(message). Call again to keep waiting.
   type: dict
   returned: while shards move
@@ -126,7 +126,7 @@ def run_rebalance(module, connection, want: Want):
                 )
                 module.fail_json(msg=f"{problem}. The moves were cancelled.", changed=True, **result)
             if moving:
-                return {**result, "moving": moving}
+                return {**result, "progress": moving}
     return result
 
 

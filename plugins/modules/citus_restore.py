@@ -28,9 +28,9 @@ options:
     description:
       - V(observe) reports the progress of any restore, and the available restore points.
       - V(fetch) restores into a separate directory, V(close) stops the server, V(replace) starts it with the restored
-        data, V(prove) verifies the cluster on the coordinator, and V(finish) admits clients or rolls back.
+        data, V(verify) verifies the cluster on the coordinator, and V(finish) admits clients or rolls back.
     type: str
-    choices: [observe, fetch, close, replace, prove, finish]
+    choices: [observe, fetch, close, replace, verify, finish]
     required: true
   node:
     description: The node's C(version), C(cluster), C(data_dir), C(port), C(database) and application C(roles).
@@ -66,7 +66,7 @@ journal: {description: Progress of the restore on this node., type: dict, return
 points: {description: "Restore points, the newest first.", type: list, returned: when observed}
 backups: {description: "The backups of each node, by its stanza.", type: dict, returned: when observed}
 disk: {description: "C(data_dir), C(is_mount) and the C(free) bytes next to it.", type: dict, returned: when observed}
-away: {description: The error if the repository is unavailable., type: str, returned: when observed}
+repository_error: {description: The error if the repository is unavailable., type: str, returned: when observed}
 """
 
 SPEC = {
@@ -86,14 +86,14 @@ ERRORS = (Refused, Failed, RuntimeError, OSError, citus_sql.Error, citus_sql.Abs
 def observe(params, programs):
     """Return the node's restore progress, free disk space, restore points and backups.
 
-    A repository error is returned in `away`.
+    A repository error is returned in `repository_error`.
     """
-    found = {"journal": journals.read(params["state"]), "points": [], "backups": {}, "away": ""}
+    found = {"journal": journals.read(params["state"]), "points": [], "backups": {}, "repository_error": ""}
     found["disk"] = observe_disk(params["node"]["data_dir"])
     try:
         listed = programs.run("list", {"source": params["source"]})
     except Refused as error:
-        return {**found, "away": str(error)}
+        return {**found, "repository_error": str(error)}
     return {**found, "points": listed["points"], "backups": listed["backups"]}
 
 
@@ -101,7 +101,7 @@ def run_phase(params, programs):
     """Run one phase of the restore on this node. Return (step messages, notes, error message or "")."""
     restore, phase = Restore(params["node"], programs, params["plan"], params["hba"]), params["phase"]
     if phase == "finish" and params["problems"]:
-        if params["plan"].get("let_in"):
+        if params["plan"].get("admits_clients"):
             problems = "; ".join(params["problems"])
             raise Failed(
                 f"{problems}. [RESTORE_ROLLBACK_REFUSED] Cannot roll back because other nodes already admit clients"
@@ -109,7 +109,7 @@ def run_phase(params, programs):
         restore.roll_back()
         return ["[RESTORE_ROLL_BACK] roll back to the state before the restore"], [], ""
     steps = [describe(phase, params["node"], params["plan"])]
-    if phase == "prove":
+    if phase == "verify":
         return steps, [], "; ".join(restore.prove())
     given = {"fetch": ["source"], "finish": ["password"]}.get(phase, [])
     notes = getattr(restore, phase)(*[params[name] for name in given])

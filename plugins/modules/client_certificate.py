@@ -36,7 +36,7 @@ EXAMPLES = r"""
   register: found
 """
 RETURN = r"""
-why: {description: The reason for renewal. Empty if the certificate is valid., type: str, returned: always}
+renewal_reason: {description: The reason for renewal. Empty if the certificate is valid., type: str, returned: always}
 """
 
 SPEC = {
@@ -57,10 +57,10 @@ def main():
     params = typing.cast("certificate.Certificate", module.params)
     if not module.params["content"]:
         why = certificate.find_client_renewal_reason({**params, "client": params}, module.params["common_name"])
-        module.exit_json(changed=False, why=why)
+        module.exit_json(changed=False, renewal_reason=why)
     if not module.check_mode:
         certificate.install({**params, "certificate_content": module.params["content"]}, module.params["owner"])
-    module.exit_json(changed=True, why="")
+    module.exit_json(changed=True, renewal_reason="")
 
 
 if __name__ == "__main__":

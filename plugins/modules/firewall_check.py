@@ -21,7 +21,7 @@ RETURN = r"""
 machines:
   description:
     - For each host, C(is_owner) is true if it applies the rules for its machine.
-    - C(protected_ports) has one item per port, with C(port), the description C(what), and the allowed C(networks).
+    - C(protected_ports) has one item per port, with C(port), C(description) and the allowed C(networks).
   type: dict
   returned: always
 """

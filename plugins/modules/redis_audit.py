@@ -23,7 +23,7 @@ options:
   port: {description: Port of the instance., type: int, required: true}
   password: {description: Password of the user C(default)., type: str, required: true}
   rules:
-    description: Proposed ACL rules for the application. If set, RV(loses) lists the commands that they would deny.
+    description: Proposed ACL rules for the application. If set, RV(would_deny) lists the commands that they would deny.
     type: str
     default: ''
 """
@@ -33,18 +33,18 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 users:
-  description: "Each user's C(name), C(on) (enabled), C(open) (no password), C(rules) and C(connected) clients."
+  description: "Each user's C(name), C(enabled), C(nopass), C(rules) and C(connected) clients."
   type: list
   returned: success
-refused:
-  description: "Denied requests: C(user), C(reason), C(what) (the command, key or channel), C(count) and C(from)."
+denied:
+  description: "Denied requests: C(user), C(reason), C(object) (the command, key or channel), C(count) and C(from)."
   type: list
   returned: success
 calls:
   description: Call count by command, excluding administrative, connection and transaction commands.
   type: dict
   returned: success
-loses: {description: Call counts of the commands that O(rules) would deny., type: dict, returned: success}
+would_deny: {description: Call counts of the commands that O(rules) would deny., type: dict, returned: success}
 latency: {description: "Maximum latency by event, in milliseconds.", type: dict, returned: success}
 """
 
@@ -59,7 +59,7 @@ SPEC = {
 def list_users(client):
     """List all ACL users with their rules and connected clients, without password hashes.
 
-    Return [{name, on, open, rules, connected}].
+    Return [{name, enabled, nopass, rules, connected}].
     """
     connections = client_list.list_addresses_by_user(client)
     found = []
@@ -68,7 +68,7 @@ def list_users(client):
         rules = " ".join(
             word for word in words if word[:1] != "#" and word not in ("on", "off", "nopass", "sanitize-payload")
         )
-        state = {"on": "on" in words, "open": "on" in words and "nopass" in words}
+        state = {"enabled": "on" in words, "nopass": "on" in words and "nopass" in words}
         found.append({"name": name, **state, "rules": rules, "connected": connections.get(name, [])})
     return found
 
@@ -76,13 +76,13 @@ def list_users(client):
 def list_denied_requests(client):
     """List the denied commands and logins in the last 128 entries of ACL LOG.
 
-    Return [{user, reason, what, count, from}].
+    Return [{user, reason, object, count, from}].
     """
     found = []
     for entry in map(parse_pairs, client.execute_command("ACL", "LOG", "128")):
         info = dict(word.partition("=")[::2] for word in entry["client-info"].split())
         address = info.get("addr", "").rpartition(":")[0]
-        about = {"user": entry["username"], "reason": entry["reason"], "what": entry["object"]}
+        about = {"user": entry["username"], "reason": entry["reason"], "object": entry["object"]}
         found.append({**about, "count": int(entry["count"]), "from": address})
     return found
 
@@ -130,9 +130,9 @@ def main():
         module.exit_json(
             changed=False,
             users=list_users(client),
-            refused=list_denied_requests(client),
+            denied=list_denied_requests(client),
             calls=exclude_commands(counts, list_allowed_commands(client, redis_commands.CLIENTS)),
-            loses=exclude_commands(counts, allowed_commands) if allowed_commands else {},
+            would_deny=exclude_commands(counts, allowed_commands) if allowed_commands else {},
             latency=latency,
         )
     except LibraryMissing as error:

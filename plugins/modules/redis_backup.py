@@ -23,7 +23,7 @@ version_added: 0.1.0
 options:
   unit: {description: The systemd unit that takes the backup., type: str, required: true}
   result: {description: The file to which the unit writes its result., type: path, required: true}
-  moment:
+  timestamp:
     description: A Unix time that must be the same on all hosts. It groups the shards of a cluster into one backup.
     type: int
 """
@@ -35,7 +35,7 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
-took: {description: Whether this instance took the backup., type: bool, returned: unless in check mode}
+performed: {description: Whether this instance took the backup., type: bool, returned: unless in check mode}
 snapshot:
   description: The newest backup in the repository, with its C(id).
   type: dict
@@ -45,7 +45,7 @@ snapshot:
 SPEC = {
     "unit": {"type": "str", "required": True},
     "result": {"type": "path", "required": True},
-    "moment": {"type": "int"},
+    "timestamp": {"type": "int"},
     **CONFIRM_OPTION,
 }
 
@@ -60,7 +60,7 @@ def main():
             steps=[f"[BACKUP_CREATE] start {unit}, which takes a backup if this instance is selected for backups"],
         )
     before = _read_result(path)
-    request = {"set": module.params["moment"], "confirm": [target.strip() for target in module.params["confirm"]]}
+    request = {"set": module.params["timestamp"], "confirm": [target.strip() for target in module.params["confirm"]]}
     BackupJobRunner(unit, os.path.dirname(path)).write_file("request.json", json.dumps(request).encode())
     try:
         systemd.run_systemctl("start", unit, seconds=None)
@@ -78,7 +78,7 @@ def main():
         )
     if found.get("warning"):
         module.warn(found["warning"])
-    module.exit_json(changed=found["took"], steps=[found["text"]], took=found["took"], snapshot=found["snapshot"])
+    module.exit_json(changed=found["took"], steps=[found["text"]], performed=found["took"], snapshot=found["snapshot"])
 
 
 def _read_result(path):

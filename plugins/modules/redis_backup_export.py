@@ -21,7 +21,7 @@ options:
   unit: {description: "Name of the instance's backup units, without the operation.", type: str, required: true}
   state: {description: The state directory of the backup units., type: path, required: true}
   backup: {description: The ID of the backup., type: str, required: true}
-  moment: {description: "A Unix time at which to cut the AOF, or 0 to use the snapshot.", type: int, default: 0}
+  recovery_time: {description: "A Unix time at which to cut the AOF, or 0 to use the snapshot.", type: int, default: 0}
   dest: {description: An existing file to overwrite. It keeps its owner and mode., type: path, required: true}
 """
 EXAMPLES = r"""
@@ -40,13 +40,13 @@ SPEC = {
     "unit": {"type": "str", "required": True},
     "state": {"type": "path", "required": True},
     "backup": {"type": "str", "required": True},
-    "moment": {"type": "int", "default": 0},
+    "recovery_time": {"type": "int", "default": 0},
     "dest": {"type": "path", "required": True},
 }
 
 
 def export(params):
-    request, dest = {"from": params["backup"], "moment": params["moment"]}, params["dest"]
+    request, dest = {"from": params["backup"], "moment": params["recovery_time"]}, params["dest"]
     found = BackupJobRunner(params["unit"], params["state"]).run("fetch", request)
     try:
         path = os.path.join(found["folder"], "dump.rdb")

@@ -46,7 +46,7 @@ sentinels:
   type: dict
   returned: success
 instances: {description: Hosts that run a Redis instance., type: list, elements: str, returned: success}
-due:
+selected:
   description: With O(machines), the C(instances) and C(sentinels) that need changes, and the hosts C(reached).
   type: dict
   returned: success

@@ -91,7 +91,7 @@ EXAMPLES = r"""
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
 notes: {description: Notices for the operator., type: list, returned: always}
-moving: {description: "Progress, as C(message) and C(follow).", type: dict, returned: during a slot migration}
+progress: {description: "Progress, as C(message) and C(follow).", type: dict, returned: during a slot migration}
 """
 
 SPEC = {
@@ -211,7 +211,7 @@ class Convergence:
         """Add the slot migration progress to the result, which makes the action plugin call the module again."""
         left = count_moved_slots(self.steps(self.nodes.observe()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
-        self.result["moving"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
+        self.result["progress"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
     def close_open_slots(self):
         """After a stop request, clear the migrating and importing state of all slots except partly migrated ones.

@@ -65,7 +65,7 @@ options:
     description: Other files and directories to manage. An entry without C(content) is a directory.
   kernel: {description: Kernel settings and their values., type: dict, default: {}}
   password: {description: Password of the default user.}
-  former_users:
+  remove_users:
     description: Names of users to remove. C(*) removes all users that are not in O(users).
     type: list
     elements: str
@@ -93,11 +93,11 @@ options:
     description:
       - V(change) applies everything except a restart, and returns the changes that require one in RV(pending).
       - V(join) waits until a replica has synchronized with its primary.
-      - V(prove) tests new connections to the other members, and fails if one is refused.
+      - V(verify) tests new connections to the other members, and fails if one is refused.
       - V(restart) restarts the instance if necessary, as part of a rolling restart. Before and after, it waits until
         all replicas are in sync. A primary monitored by Sentinel is switched over first.
     type: str
-    choices: [change, join, restart, prove]
+    choices: [change, join, restart, verify]
     default: change
   force_restart: {description: Whether to restart even if no change requires it., type: bool, default: false}
   deployment:
@@ -114,7 +114,7 @@ options:
     default: {}
   sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
   default_user: {description: Whether the user C(default) is enabled., type: bool, default: true}
-  playing: {description: "Hosts in the current run, for phase V(prove).", type: list, elements: str, default: []}
+  hosts_in_play: {description: "Hosts in the current run, for phase V(verify).", type: list, elements: str, default: []}
 """
 EXAMPLES = r"""
 - name: Apply the configuration
@@ -129,14 +129,14 @@ role: {description: "The role of the instance, C(primary) or C(replica).", type:
 health:
   description: "Lists of health problems of the C(instance) and of its C(deployment), as seen from this host."
   type: dict
-  returned: in phases join and prove, and in every phase for a standalone instance
+  returned: in phases join and verify, and in every phase for a standalone instance
 """
 
 SPEC = {
     **INSTANCE,
-    "phase": {"type": "str", "choices": ["change", "join", "restart", "prove"], "default": "change"},
+    "phase": {"type": "str", "choices": ["change", "join", "restart", "verify"], "default": "change"},
     "force_restart": {"type": "bool", "default": False},
-    "playing": {"type": "list", "elements": "str", "default": []},
+    "hosts_in_play": {"type": "list", "elements": "str", "default": []},
 }
 FAILURES = (*UNUSABLE, Refused, ConfigRejected, redis_server.WrongPassword, *STEP_FAILURES)
 
@@ -196,14 +196,14 @@ def run_phase(module, want: Want):
 def wait_for_replication(module, want: Want):
     """Wait until the replica has synchronized with its primary.
 
-    In phase `prove`, also test new connections to the other members.
+    In phase `verify`, also test new connections to the other members.
     """
     link = redis_server.Link()
     have = observe(want, link)
     if link.client and not module.check_mode:
         wait_for_replica_link(link.client)
-        if want["phase"] == "prove":
-            redis_prove.verify_connections(redis_prove.list_instance_connections(want, have, want["playing"]))
+        if want["phase"] == "verify":
+            redis_prove.verify_connections(redis_prove.list_instance_connections(want, have, want["hosts_in_play"]))
             have = observe(want, link)
     module.exit_json(changed=False, health=redis_health.check_instance(want, have))
 
@@ -215,7 +215,7 @@ def main():
         module.fail_json(msg="\n".join(module.params["template_errors"]))
     want = build_want(module.params, module.params["phase"])
     try:
-        if want["phase"] in ("join", "prove"):
+        if want["phase"] in ("join", "verify"):
             wait_for_replication(module, want)
         run_phase(module, want)
     except LibraryMissing as error:

@@ -22,7 +22,7 @@ description:
   - V(accept) adds each user's new password and keeps the old one. V(use) sets the new replication password, which the
     primary must already accept. Both survive a restart. M(cistern.core.redis_config) then removes the old passwords.
   - V(wait) gives clients time to switch. Redis does not record which password a client used, so this takes the full
-    O(seconds). With O(restarted), it ends once all connections that predate the new passwords have closed.
+    O(grace_seconds). With O(restarted), it ends once all connections that predate the new passwords have closed.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -35,8 +35,11 @@ options:
   link_password: {description: "The new replication password. Defaults to O(password).", type: str}
   default_user: {description: Whether C(default) may log in., type: bool, default: true}
   phase: {description: The rotation phase to run., type: str, choices: [accept, use, wait], default: accept}
-  known: {description: "Seconds since clients received the new passwords, for V(wait).", type: float, default: 0}
-  seconds: {description: Grace period in seconds., type: int, default: 300}
+  elapsed_seconds:
+    description: "Seconds since clients received the new passwords, for V(wait)."
+    type: float
+    default: 0
+  grace_seconds: {description: Grace period in seconds., type: int, default: 300}
   restarted: {description: "Whether every application was restarted, in V(wait).", type: bool, default: false}
 """
 EXAMPLES = r"""
@@ -49,9 +52,15 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
-former: {description: Users that accept a password which is not in the inventory., type: list, returned: always}
+users_with_old_password:
+  description: Users that accept a password which is not in the inventory.
+  type: list
+  returned: always
 phases: {description: Later phases that have pending steps., type: list, returned: with phase accept}
-left: {description: Clients whose connections predate the new passwords., type: list, returned: with phase wait}
+old_connections:
+  description: Clients whose connections predate the new passwords.
+  type: list
+  returned: with phase wait
 """
 
 SPEC = {
@@ -63,8 +72,8 @@ SPEC = {
     "default_user": {"type": "bool", "default": True},
     "users": {"type": "list", "elements": "dict", "default": [], "options": redis_users.OPTIONS},
     "phase": {"type": "str", "choices": ["accept", "use", "wait"], "default": "accept"},
-    "known": {"type": "float", "default": 0},
-    "seconds": {"type": "int", "default": 300},
+    "elapsed_seconds": {"type": "float", "default": 0},
+    "grace_seconds": {"type": "int", "default": 300},
     "restarted": {"type": "bool", "default": False},
 }
 MESSAGES = {
@@ -169,22 +178,25 @@ def run_phase(module, client):
     )
     later = ["use"] if module.params["phase"] == "accept" and plan(client, {**module.params, "phase": "use"}) else []
     module.exit_json(
-        changed=bool(steps), former=list_users_with_old_passwords(client, module.params), phases=later, **result
+        changed=bool(steps),
+        users_with_old_password=list_users_with_old_passwords(client, module.params),
+        phases=later,
+        **result,
     )
 
 
 def wait_for_clients(module, client):
-    began, old_clients, known = time.monotonic(), [], module.params["known"]
+    began, old_clients, known = time.monotonic(), [], module.params["elapsed_seconds"]
     names = [
         name for name in list_users_with_old_passwords(client, module.params) if not name.startswith(redis_users.PREFIX)
     ]
     while not module.check_mode:
         elapsed = time.monotonic() - began
         old_clients = list_old_clients(client, names, known + elapsed)
-        if elapsed > module.params["seconds"] or (module.params["restarted"] and not old_clients):
+        if elapsed > module.params["grace_seconds"] or (module.params["restarted"] and not old_clients):
             break
         time.sleep(1)
-    module.exit_json(changed=False, steps=[], former=names, left=old_clients)
+    module.exit_json(changed=False, steps=[], users_with_old_password=names, old_connections=old_clients)
 
 
 def main():
@@ -193,7 +205,7 @@ def main():
     found = files.observe([module.params["conf"]])[module.params["conf"]]
     if not found or redis_conf.HEADER_MARKER not in found["text"]:
         # An instance that is not configured yet will only get the new passwords.
-        module.exit_json(changed=False, steps=[], former=[], phases=[], left=[])
+        module.exit_json(changed=False, steps=[], users_with_old_password=[], phases=[], old_connections=[])
     try:
         client = connect(module.params, found["text"])
         (wait_for_clients if module.params["phase"] == "wait" else run_phase)(module, client)

@@ -60,9 +60,13 @@ options:
   source:
     description: The repository of another deployment, in the format of the backup job configuration.
     type: dict
-  series: {description: The deployment whose backups are read from O(source)., type: str, default: ''}
-  only: {description: Restore only keys that match one of these regexes., type: list, elements: str, default: []}
-  without: {description: Skip keys that match one of these regexes., type: list, elements: str, default: []}
+  source_deployment: {description: The deployment whose backups are read from O(source)., type: str, default: ''}
+  include_patterns:
+    description: Restore only keys that match one of these regexes.
+    type: list
+    elements: str
+    default: []
+  exclude_patterns: {description: Skip keys that match one of these regexes., type: list, elements: str, default: []}
   password: {description: Password of the instances., type: str, required: true}
   sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
 """
@@ -78,15 +82,19 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
-acted: {description: Whether this host performed the restore., type: bool, returned: success}
-snapshot: {description: "The backup, with its C(id), C(at) and C(keys).", type: dict, returned: if RV(acted) is true}
-seconds: {description: Duration of the restore in seconds., type: float, returned: if RV(acted) is true}
+performed: {description: Whether this host performed the restore., type: bool, returned: success}
+snapshot:
+  description: "The backup, with its C(id), C(at) and C(keys)."
+  type: dict
+  returned: if RV(performed) is true
+seconds: {description: Duration of the restore in seconds., type: float, returned: if RV(performed) is true}
 snapshots: {description: "The available backups, newest first.", type: list, returned: if O(backup) is empty}
 transfer:
-  description: The C(host), C(id) and C(moment) of a backup that must be exported and copied to C(path) on this host.
+  description: The C(host), C(id) and C(recovery_time) of a backup to export and copy to C(path) on this host.
   type: dict
   returned: in check mode, if another member has the backup
-way_back: {description: ID of the backup that was taken before the restore., type: str, returned: success}
+rollback_backup: {description: ID of the backup that was taken before the restore., type: str, returned: success}
+reason: {description: Why this host did not perform the restore., type: str, returned: if RV(performed) is false}
 """
 
 SPEC = {
@@ -97,9 +105,9 @@ SPEC = {
     "listings": {"type": "dict"},
     "source": {"type": "dict", "no_log": True},
     # Not part of `source`: no_log would mask the deployment's name in all messages.
-    "series": {"type": "str", "default": ""},
-    "only": {"type": "list", "elements": "str", "default": []},
-    "without": {"type": "list", "elements": "str", "default": []},
+    "source_deployment": {"type": "str", "default": ""},
+    "include_patterns": {"type": "list", "elements": "str", "default": []},
+    "exclude_patterns": {"type": "list", "elements": "str", "default": []},
     "password": {"type": "str", "required": True, "no_log": True},
     "sentinel_password": {"type": "str", "default": "", "no_log": True},
     **CONFIRM_OPTION,
@@ -114,10 +122,10 @@ def raise_interrupted(number, _frame):
 def run(module):
     params, started = module.params, time.monotonic()
     programs = BackupJobRunner(params["unit"], params["state"])
-    source = {**params["source"], "series": params["series"]} if params["source"] else None
+    source = {**params["source"], "series": params["source_deployment"]} if params["source"] else None
     if not params["backup"]:
         found = programs.run("list", {"source": source})
-        module.exit_json(changed=False, steps=[], acted=True, snapshots=found["snapshots"], way_back="")
+        module.exit_json(changed=False, steps=[], performed=True, snapshots=found["snapshots"], rollback_backup="")
     if modes.get_deployment_mode(params["deployment"]).has_slots:
         restore_cluster(module, programs, source, started)
     servers = Servers(params["deployment"], [params["password"]], params["sentinel_password"])
@@ -129,7 +137,7 @@ def run(module):
             if have["primary"]
             else have["why"]
         )
-        module.exit_json(changed=False, steps=[], acted=False, why=why, way_back="")
+        module.exit_json(changed=False, steps=[], performed=False, reason=why, rollback_backup="")
     # An interrupted restore resumes with the same backup, which may no longer be the latest.
     resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
     if params["listings"] is None:
@@ -144,8 +152,8 @@ def run(module):
     want: Want = {
         "deployment": params["deployment"],
         "snapshot": snapshot,
-        "only": params["only"],
-        "without": params["without"],
+        "include_patterns": params["include_patterns"],
+        "exclude_patterns": params["exclude_patterns"],
         "source": source,
         "confirm": params["confirm"],
     }
@@ -202,15 +210,15 @@ def restore_cluster(module, programs, source, started):
     have = shards_observe.observe(nodes, deployment["me"], programs.state)
     why = shards_plan.get_skip_reason(deployment["me"], have, nodes.hosts)
     if why:
-        module.exit_json(changed=False, steps=[], acted=False, why=why, way_back="")
+        module.exit_json(changed=False, steps=[], performed=False, reason=why, rollback_backup="")
     resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
     want: shards_plan.Want = {
         "name": deployment["name"],
         "me": deployment["me"],
         "hosts": nodes.hosts,
         "snapshot": programs.run("list", {"from": resumed_id or params["backup"], "source": source})["snapshot"],
-        "only": params["only"],
-        "without": params["without"],
+        "include_patterns": params["include_patterns"],
+        "exclude_patterns": params["exclude_patterns"],
         "source": source,
         "confirm": params["confirm"],
     }
@@ -232,7 +240,7 @@ def apply_and_exit(module, steps, messages, snapshot, started, make_restore, che
     """
     restore, extra_results = None, {}
     if module.check_mode and "path" in snapshot:
-        transfer = {"host": snapshot["stored_on"], "moment": snapshot.get("moment", 0)}
+        transfer = {"host": snapshot["stored_on"], "recovery_time": snapshot.get("moment", 0)}
         extra_results["transfer"] = {**transfer, "id": snapshot["id"], "path": snapshot["path"]}
     if not module.check_mode:
         messages = []
@@ -244,8 +252,8 @@ def apply_and_exit(module, steps, messages, snapshot, started, make_restore, che
     module.exit_json(
         changed=True,
         steps=messages,
-        acted=True,
-        way_back=restore.way_back if restore else "",
+        performed=True,
+        rollback_backup=restore.way_back if restore else "",
         snapshot=snapshot,
         seconds=round(time.monotonic() - started, 1),
         **extra_results,

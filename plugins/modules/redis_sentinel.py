@@ -103,12 +103,12 @@ options:
       - V(restart) restarts the Sentinel if necessary, as part of a rolling restart.
       - V(reset) removes the previous addresses of replicas. Run it on one Sentinel at a time.
       - V(forget) removes replicas and Sentinels that are not in the inventory. Run it on one Sentinel at a time.
-      - V(prove) tests new connections to the instances and the other Sentinels, and waits for the quorum. It fails if a
-        connection is refused.
+      - V(verify) tests new connections to the instances and the other Sentinels, and waits for the quorum. It fails if
+        a connection is refused.
     type: str
-    choices: [change, rotate, move, restart, reset, finish, forget, prove]
+    choices: [change, rotate, move, restart, reset, finish, forget, verify]
     default: change
-  playing: {description: "Hosts in the current run, for phase V(prove).", type: list, elements: str, default: []}
+  hosts_in_play: {description: "Hosts in the current run, for phase V(verify).", type: list, elements: str, default: []}
 """
 EXAMPLES = r"""
 - name: Configure the Sentinel
@@ -118,17 +118,20 @@ RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
 pending: {description: Changes that require a restart., type: list, returned: always}
 phases: {description: Later phases that have pending steps., type: list, returned: always}
-former: {description: Whether it accepts a password that is not in the inventory., type: bool, returned: always}
+has_old_password:
+  description: Whether it accepts a password that is not in the inventory.
+  type: bool
+  returned: always
 notes: {description: "Notices, for example about members that are not in the inventory.", type: list, returned: always}
 version: {description: The running Sentinel version., type: str, returned: always}
-health: {description: Health problems by deployment., type: dict, returned: in phase prove}
+health: {description: Health problems by deployment., type: dict, returned: in phase verify}
 """
 
 SPEC = {
     **SENTINEL,
-    "phase": {"type": "str", "choices": [*PHASES, "prove"], "default": "change"},
+    "phase": {"type": "str", "choices": [*PHASES, "verify"], "default": "change"},
     "failed_hosts": {"type": "list", "elements": "str", "default": []},
-    "playing": {"type": "list", "elements": "str", "default": []},
+    "hosts_in_play": {"type": "list", "elements": "str", "default": []},
 }
 STEP_FAILURES = (redis_server.RedisError, OSError, RuntimeError)
 
@@ -160,7 +163,7 @@ def run_phase(module, want: Want):
         fail_unless_converged(module, select_phase_steps(steps, phase), describe, result)
     later = [step for step in steps if PHASES.index(step["phase"]) > PHASES.index(phase)]
     result["phases"] = [each for each in PHASES if any(step["phase"] == each for step in later)]
-    result["former"] = revokes_password(later)
+    result["has_old_password"] = revokes_password(later)
     result["pending"] = [describe_pending_restart(step) for step in later if step["phase"] == "restart"]
     unmonitored = [text for name, text in have["unknown"].items() if name not in have["monitors"]]
     problems = [*have["blocked"].values(), *unmonitored]
@@ -190,7 +193,7 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want = build_want(module.params, module.params["phase"], module.check_mode)
     try:
-        if want["phase"] == "prove":
+        if want["phase"] == "verify":
             verify_health(module, want)
         run_phase(module, want)
     except LibraryMissing as error:

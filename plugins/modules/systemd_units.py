@@ -48,21 +48,21 @@ options:
       files: {description: Paths or globs whose change restarts the unit., type: list, elements: str, default: []}
       reloads: {description: Paths whose change reloads the unit., type: list, elements: str, default: []}
       ready: {description: HTTP URL that responds once the unit is ready., type: str, default: ''}
-      intact:
+      check_command:
         description: Command that verifies the unit's effect, such as firewall rules. If it fails, the unit is reloaded.
         type: list
         elements: str
         default: []
       absent: {description: Whether to stop and disable the unit., type: bool, default: false}
-  sweep:
+  remove_unlisted:
     description: Path globs. Matching files that are not in O(files) are removed, and their units are stopped.
     type: list
     elements: str
     default: []
-  where:
+  only_if_exists:
     description: If this path does not exist, Cistern does not manage the units and the module does nothing.
     type: path
-  mark:
+  ownership_marker:
     description: A path in O(files). While it does not exist, unmanaged files are backed up before they are replaced.
     type: path
   checks:
@@ -77,7 +77,10 @@ options:
         elements: str
         required: true
       files: {description: Path prefixes of the files to validate., type: list, elements: str, required: true}
-  waits: {description: Whether to do nothing until all O(packages) are installed., type: bool, default: false}
+  requires_packages:
+    description: Whether to do nothing until all O(packages) are installed.
+    type: bool
+    default: false
   packages: {description: Packages to check for., type: list, elements: str, default: []}
   claims: {description: Required ports and other resources. A conflict prevents all changes., type: dict, default: {}}
 """
@@ -95,7 +98,10 @@ steps: {description: "The changes that were made, or would be made in check mode
 health: {description: Units that have failed., type: list, returned: when observed}
 refused: {description: A message for each conflict with O(claims)., type: list, returned: always}
 missing: {description: The O(packages) that are not installed., type: list, returned: always}
-unseen: {description: The reason why check mode cannot determine their versions., type: str, returned: always}
+versions_unknown_reason:
+  description: The reason why check mode cannot determine their versions.
+  type: str
+  returned: always
 """
 
 SPEC = UNITS
@@ -106,9 +112,13 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want, secret = parse_desired_state(module.params)
     missing = machine.find_missing_packages(want["packages"])
-    apt = {"missing": missing, "unseen": machine.explain_unknown_versions(missing)}
+    apt = {"missing": missing, "versions_unknown_reason": machine.explain_unknown_versions(missing)}
     refused = conflicts.find_conflicts(want["claims"], claims.observe(want["claims"]))
-    if refused or (want["where"] and not os.path.exists(want["where"])) or (want["waits"] and missing):
+    if (
+        refused
+        or (want["only_if_exists"] and not os.path.exists(want["only_if_exists"]))
+        or (want["requires_packages"] and missing)
+    ):
         module.exit_json(changed=False, steps=[], refused=refused, **apt)
     have = observe(want)
     if module.check_mode or not plan(want, have):
@@ -134,9 +144,9 @@ def apply_and_exit(module, want: Want, have, secret, apt):
         units_checks.validate(units_checks.select_checks(want, steps), want["files"], module.check_mode)
     except Refused as error:
         module.fail_json(msg=with_context("Nothing was replaced", error), **{**result, "steps": [], "diff": []})
-    # Skip the `intact` commands during verification: newly loaded state may still await confirmation.
+    # Skip each `check_command` during verification: newly loaded state may still await confirmation.
     loaded = want.copy()
-    loaded["units"] = [{**unit, "intact": []} for unit in want["units"]]
+    loaded["units"] = [{**unit, "check_command": []} for unit in want["units"]]
     try:
         converge(
             module, steps, make_step_runner(apply, describe), lambda: plan(loaded, observe(loaded)), describe, result

@@ -37,9 +37,9 @@ USERS = (
 # The commands that each of the collection's ACL users must be allowed to run. All of them are harmless.
 REQUIRED_COMMANDS = {
     "cistern-exporter": [["PING"], ["INFO", "server"], ["SLOWLOG", "LEN"]],
-    "cistern-report": [["PING"], ["INFO", "server"], ["SCAN", "0"], ["TYPE", "cistern:door"]],
+    "cistern-report": [["PING"], ["INFO", "server"], ["SCAN", "0"], ["TYPE", "cistern:probe"]],
     "cistern-warm": [["PING"]],
-    "cistern-backup": [["PING"], ["INFO", "server"], ["RANDOMKEY"], ["TYPE", "cistern:door"]],
+    "cistern-backup": [["PING"], ["INFO", "server"], ["RANDOMKEY"], ["TYPE", "cistern:probe"]],
 }
 # The users that replicas and Sentinels authenticate as when `default` is disabled.
 REPLICATION_COMMANDS = {
@@ -52,9 +52,9 @@ REPLICATION_COMMANDS = {
 }
 DENIED_COMMANDS = [
     ["CONFIG", "GET", "requirepass"],
-    ["GET", "cistern:door"],
-    ["KEYS", "cistern:door"],
-    ["DEL", "cistern:door"],
+    ["GET", "cistern:probe"],
+    ["KEYS", "cistern:probe"],
+    ["DEL", "cistern:probe"],
     ["EVAL", "return 1", "0"],
     ["ACL", "LIST"],
     ["CLIENT", "LIST"],
@@ -62,7 +62,7 @@ DENIED_COMMANDS = [
 # The backup user may read keys.
 KEY_READERS = ("cistern-backup",)
 # Matched against the first word of a command and against the whole command.
-FORBIDDEN = {*(" ".join(words) for words in DENIED_COMMANDS), "ACL", "SENTINEL REMOVE cistern:door"}
+FORBIDDEN = {*(" ".join(words) for words in DENIED_COMMANDS), "ACL", "SENTINEL REMOVE cistern:probe"}
 # Only passed to ACL DRYRUN, which does not execute them.
 DANGEROUS = [
     *DENIED_COMMANDS,
@@ -73,7 +73,7 @@ DANGEROUS = [
     ["REPLICAOF", "NO", "ONE"],
     ["DEBUG", "SLEEP", "0"],
     ["ACL", "SETUSER", "x"],
-    ["SET", "cistern:door", "1"],
+    ["SET", "cistern:probe", "1"],
     ["SCRIPT", "FLUSH"],
     ["MONITOR"],
     ["SAVE"],
@@ -241,7 +241,7 @@ class Machine:
         """{name: [address, port, commands]} for this machine's Redis servers, Sentinels and exporters."""
         probes = {}
         for each in self.instances:
-            commands = [["PING"], ["INFO"], ["CONFIG", "GET", "requirepass"], ["GET", "cistern:door"]]
+            commands = [["PING"], ["INFO"], ["CONFIG", "GET", "requirepass"], ["GET", "cistern:probe"]]
             probes[f"redis {each}"] = [
                 format_probe_address(each, get_announced_address(each.vars)),
                 each.port,
@@ -278,7 +278,7 @@ class Machine:
                 format_probe_address(each.host, resolve_local_address(each.vars["redis_sentinel_bind"][0])),
                 each.host.sentinel_port,
             ]
-            commands = [["PING"], ["SENTINEL", "MASTERS"], ["ACL", "LIST"], ["SENTINEL", "REMOVE", "cistern:door"]]
+            commands = [["PING"], ["SENTINEL", "MASTERS"], ["ACL", "LIST"], ["SENTINEL", "REMOVE", "cistern:probe"]]
             probes[f"cistern-exporter sentinel {each}"] = ["cistern-exporter", *endpoint, commands]
         return probes
 

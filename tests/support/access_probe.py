@@ -105,7 +105,7 @@ def list_job_units(kind):
     paths = [
         path for name in ("cache", "redis-backup") for path in glob.glob(f"/etc/systemd/system/cistern-{name}-*.{kind}")
     ]
-    return [os.path.basename(path).replace("@.", "@door.") for path in sorted(paths)]
+    return [os.path.basename(path).replace("@.", "@probe.") for path in sorted(paths)]
 
 
 def inspect_unit(unit):
@@ -114,7 +114,7 @@ def inspect_unit(unit):
     properties = dict(line.split("=", 1) for line in _run(words).splitlines())
     analysis = [line.split() for line in _run(["systemd-analyze", "security", "--no-pager", unit], False).splitlines()]
     result = {
-        "told": {name: properties[name] for name in UNIT_PROPERTIES},
+        "properties": {name: properties[name] for name in UNIT_PROPERTIES},
         # The restrictions that are in effect. Before systemd 250, the user namespace was listed as CLONE_NEWUSER.
         "closed": [words[1].replace("CLONE_NEWUSER", "user") for words in analysis if words[:1] == ["✓"]],
     }

@@ -62,7 +62,9 @@ def restore_across_members(jobs, primary, backup="latest"):
         holder = jobs[transfer["host"]]
         export = {"unit": holder.unit, "state": str(holder.state), "dest": str(holder.host.path("/run/export"))}
         Path(export["dest"]).touch()
-        holder.host.run("redis_backup_export", {**export, "backup": transfer["id"], "moment": transfer["moment"]})
+        holder.host.run(
+            "redis_backup_export", {**export, "backup": transfer["id"], "recovery_time": transfer["recovery_time"]}
+        )
         os.rename(export["dest"], transfer["path"])
     return jobs[primary].restore(backup, listings=listings)
 
@@ -134,7 +136,7 @@ class BackupJobs:
         return result
 
     def back_up(self, check=False, **options):
-        """Run the redis_backup module. The hosts of a cluster need the same `moment`."""
+        """Run the redis_backup module. The hosts of a cluster need the same `timestamp`."""
         arguments = {"unit": self._unit_of("now"), "result": str(self.state / "now.json"), **options}
         return self.host.run("redis_backup", arguments, check)
 

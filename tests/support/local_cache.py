@@ -35,7 +35,7 @@ class LocalCache:
     def report(self, **options):
         """Run cache_report on each server and return the combined report."""
         nodes = [server.member for server in self.servers]
-        arguments = {"policy": self.policy, "nodes": nodes, "seconds": 0, **options}
+        arguments = {"policy": self.policy, "nodes": nodes, "sample_seconds": 0, **options}
         # The module would lower the priority of the test process permanently.
         with mock.patch("os.nice"):
             results = {

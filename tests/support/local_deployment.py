@@ -72,7 +72,7 @@ class _Managed(Server):
 
     def configure(self, phase="change", check=False, **options):
         """Run one phase of the module and return its result, or raise ModuleFailed."""
-        playing = {"playing": list(self.deployment.hostvars)} if phase == "prove" else {}
+        playing = {"hosts_in_play": list(self.deployment.hostvars)} if phase == "verify" else {}
         return self.host.run(self.module, {**self.arguments(), "phase": phase, **playing, **options}, check)
 
 
@@ -226,7 +226,7 @@ class Deployment:
             self.configure_cluster()
         elif len(self.instances) > 1:
             self.configure("join")
-        for phase in ("change", "prove"):
+        for phase in ("change", "verify"):
             for sentinel in self.sentinels:
                 sentinel.configure(phase)
         return self

@@ -182,7 +182,7 @@ def test_services_have_expected_users_and_sandbox_options(machine):
     for unit, status in machine.probe_results["units"].items():
         # The longest matching prefix determines the user.
         [*_others, prefix] = sorted((name for name in USERS if unit.startswith(name)), key=len)
-        assert status["told"]["User"] == USERS[prefix], unit
+        assert status["properties"]["User"] == USERS[prefix], unit
         if not unit.startswith("redis"):  # Redis uses the packaged sandbox; test_redis.py checks its score.
             exceptions = NODE_EXPORTER_EXCEPTIONS if unit == NODE_EXPORTER else set()
             assert SANDBOX_OPTIONS - exceptions - set(status["closed"]) == set(), unit
@@ -200,7 +200,7 @@ def test_running_services_are_unprivileged_and_cannot_write_system_directories(m
             assert status["sees_all"] or status["writes"] == [], (unit, status)
             continue
         assert not status["any_call"] and status["may"] == 0, (unit, status)
-        properties = status["told"]
+        properties = status["properties"]
         protect_home = "read-only" if unit == NODE_EXPORTER else "yes"
         assert (properties["ProtectSystem"], properties["ProtectHome"]) == ("strict", protect_home), unit
         if status["sees_all"]:
@@ -211,7 +211,7 @@ def test_running_services_are_unprivileged_and_cannot_write_system_directories(m
 
 def test_services_have_expected_restart_policies_and_timeouts(machine):
     for unit, status in machine.probe_results["units"].items():
-        properties = status["told"]
+        properties = status["properties"]
         if unit.startswith("prometheus"):
             assert properties["Restart"] == "on-failure", unit
         if unit == "prometheus.service":

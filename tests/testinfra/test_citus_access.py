@@ -58,15 +58,15 @@ CLIENT_LOGINS = {
 # Statements that the application must not be able to run, although it owns the database.
 PRIVILEGED_STATEMENTS = (
     "COPY (SELECT 1) TO PROGRAM 'true'",
-    "COPY (SELECT 1) TO '/tmp/cistern-door'",
+    "COPY (SELECT 1) TO '/tmp/cistern-probe'",
     "SELECT pg_read_file('/etc/hostname')",
     "SELECT lo_import('/etc/hostname')",
     "SELECT rolpassword FROM pg_authid",
     "SET ROLE postgres",
     "ALTER ROLE CURRENT_USER SUPERUSER",
-    "CREATE ROLE cistern_door",
+    "CREATE ROLE cistern_probe",
     "GRANT pg_execute_server_program TO CURRENT_USER",
-    "CREATE FUNCTION cistern_door() RETURNS int LANGUAGE c AS 'citus'",
+    "CREATE FUNCTION cistern_probe() RETURNS int LANGUAGE c AS 'citus'",
     "CREATE EXTENSION file_fdw",
 )
 
@@ -81,7 +81,7 @@ def machines(pytestconfig):
 @pytest.fixture(scope="session")
 def client_certificate(cluster):
     """A function that returns the libpq options for one of CLIENT_CERTIFICATES, or None without the CA's key."""
-    with tempfile.TemporaryDirectory(prefix="cistern-doors-") as directory:
+    with tempfile.TemporaryDirectory(prefix="cistern-probe-") as directory:
         issued = {}
 
         def issue(node, description):

@@ -67,7 +67,7 @@ class Cache:
         for info in self.server.info.values():
             total.update({name: info[name] for name in ("keyspace_hits", "keyspace_misses", "used_memory")})
         return {
-            "away": self.server.unavailable_reason,
+            "unavailable_reason": self.server.unavailable_reason,
             "primary": [*self.server.info],
             **_summarize_hits(total["keyspace_hits"], total["keyspace_misses"]),
             "keys": sum(info.get("db0", {"keys": 0})["keys"] for info in self.server.info.values()),

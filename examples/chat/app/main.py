@@ -64,4 +64,4 @@ async def _handle_database_error(_request, _error):
 @app.exception_handler(RequestValidationError)
 async def _handle_invalid_request(_request, error):
     """Report the location and cause of each error. The input is omitted because it may not be valid text."""
-    return JSONResponse({"detail": [{"where": each["loc"], "what": each["msg"]} for each in error.errors()]}, 422)
+    return JSONResponse({"detail": [{"loc": each["loc"], "msg": each["msg"]} for each in error.errors()]}, 422)

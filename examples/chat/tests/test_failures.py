@@ -64,7 +64,7 @@ def test_responses_stay_correct_after_primary_is_killed(url, caches, directory, 
     async def another_is_primary(client):
         async def reached():
             stats = (await client.get("/cache/stats")).json()
-            return not stats["away"] and stats["primary"] != [f"{killed.address}:{killed.port}"]
+            return not stats["unavailable_reason"] and stats["primary"] != [f"{killed.address}:{killed.port}"]
 
         await wait_until(reached)
 
@@ -183,7 +183,7 @@ def test_all_endpoints_work_without_the_cache(directory, env, database, ports):
             await other.request("POST", f"{other.conversation_path(one)}/read")
             await one.request("DELETE", f"{path}/{sent['message_id']}")
             stats = (await client.get("/cache/stats")).json()
-            assert stats["away"]
+            assert stats["unavailable_reason"]
             assert (await client.get("/")).status_code == 200
 
     asyncio.run(main())

@@ -22,7 +22,7 @@ MAX_NAME_LENGTH = 63
 CHANGES_PASSWORD = Hazard(
     Effect.BLOCKS_WRITES, safeguard="Open sessions continue, and the password in the inventory remains valid."
 )
-STEP_HAZARDS = {"make": HARMLESS, "let in": HARMLESS, "give": CHANGES_PASSWORD, "take": CHANGES_PASSWORD}
+STEP_HAZARDS = {"make": HARMLESS, "allow login": HARMLESS, "give": CHANGES_PASSWORD, "take": CHANGES_PASSWORD}
 
 
 class Role(typing.TypedDict):
@@ -88,7 +88,7 @@ def determine_state(roles: list[str], have: dict[str, Role]) -> State | None:
 def plan(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> list[Step]:
     """Return the steps that set the password on `role`. If `alone` is true, the other role's password is removed."""
     steps: list[Step] = [
-        {"do": "let in" if name in have else "make", "role": name}
+        {"do": "allow login" if name in have else "make", "role": name}
         for name in dict.fromkeys([roles[0], role])
         if name not in have or not have[name]["login"]
     ]
@@ -113,7 +113,7 @@ def describe(step: Step) -> str:
     """Describe a planned role or password change for the operator."""
     messages = {
         "make": "[CITUS_ROLE_CREATE] create role {role}",
-        "let in": "[CITUS_ROLE_ALLOW_LOGIN] allow {role} to log in",
+        "allow login": "[CITUS_ROLE_ALLOW_LOGIN] allow {role} to log in",
         "give": "[CITUS_PASSWORD_SET] set the password of {role} from the inventory",
         "take": "[CITUS_PASSWORD_REMOVE] remove the password of {role}",
     }
@@ -125,7 +125,7 @@ def apply(connection, step: Step, roles: list[str], password: str) -> None:
     role, first = (citus_sql.quote_identifier(connection, name) for name in (step["role"], roles[0]))
     if step["do"] == "make":
         citus_sql.run(connection, f"CREATE ROLE {role} LOGIN" + ("" if role == first else f" IN ROLE {first}"))
-    elif step["do"] == "let in":
+    elif step["do"] == "allow login":
         citus_sql.run(connection, f"ALTER ROLE {role} LOGIN")
     elif step["do"] == "take":
         citus_sql.run(connection, f"ALTER ROLE {role} PASSWORD NULL")

@@ -33,7 +33,7 @@ def observe(names, paths, claims=None):
     * programs: existing paths that belong to Cistern's services.
     * closed: CVE IDs in the changelog of the Redis package, or None.
     * offered: the apt candidate version of the first missing package.
-    * unseen: the reason why check mode cannot determine the versions of missing packages, or "".
+    * versions_unknown_reason: the reason why check mode cannot determine the versions of missing packages, or "".
     * host: the current use of the resources in `claims`; see claims/observe.py.
     """
     release = _read_os_release()
@@ -81,7 +81,7 @@ def explain_unknown_versions(names):
 
     A new machine may have no package lists, and Ansible's apt module cannot run in check mode without python3-apt.
     """
-    return _query_candidates(names)["unseen"]
+    return _query_candidates(names)["versions_unknown_reason"]
 
 
 def query_package_versions(names):
@@ -106,10 +106,10 @@ def query_package_versions(names):
 def _query_candidates(names):
     """Query apt for the candidate versions of packages that are not installed.
 
-    Return {offered, unseen}, as described in observe().
+    Return {offered, versions_unknown_reason}, as described in observe().
     """
     if not names:
-        return {"offered": "", "unseen": ""}
+        return {"offered": "", "versions_unknown_reason": ""}
     found = dict(re.findall(r"^(\S+):\n.*\n +Candidate: (\d\S*)", _run_apt_policy(names), re.MULTILINE))
     unlisted = [name for name in names if name not in found]
     reason = ""
@@ -117,7 +117,7 @@ def _query_candidates(names):
         reason = f"the package lists do not contain {', '.join(unlisted)}; a normal run updates them"
     elif not os.path.exists(f"{libraries.PACKAGED}/apt"):
         reason = "python3-apt is missing; a normal run installs it"
-    return {"offered": found.get(names[0], ""), "unseen": reason}
+    return {"offered": found.get(names[0], ""), "versions_unknown_reason": reason}
 
 
 def _run_apt_policy(names):

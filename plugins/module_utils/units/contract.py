@@ -15,7 +15,7 @@ class Unit(typing.TypedDict):
     files: list[str]
     reloads: list[str]
     ready: str
-    intact: list[str]
+    check_command: list[str]
     absent: bool
 
 
@@ -28,11 +28,11 @@ class Want(typing.TypedDict):
     files: list[WantedFile]
     users: list[str]
     units: list[Unit]
-    sweep: list[str]
-    where: str | None
-    mark: str | None
+    remove_unlisted: list[str]
+    only_if_exists: str | None
+    ownership_marker: str | None
     checks: list[Check]
-    waits: bool
+    requires_packages: bool
     packages: list[str]
     claims: dict
 
@@ -41,7 +41,7 @@ class State(UnitOfAnyKind):
     reloaded: float
     # The unit is in a crash loop and does not respond, although systemd reports it as active between crashes.
     ends: bool
-    # The unit's `intact` command succeeds.
+    # The unit's `check_command` succeeds.
     intact: bool
 
 
@@ -49,7 +49,7 @@ class Have(typing.TypedDict):
     files: dict[str, FoundFile | None]
     users: list[str]
     units: dict[str, State]
-    # Existing paths that match `sweep`.
+    # Existing paths that match `remove_unlisted`.
     swept: list[str]
     # {path: backup path} for unmanaged files that exist before the first run.
     aside: dict[str, str]

@@ -21,7 +21,7 @@ def drift(params):
         want["packages"]
     ):
         return {"differs": True, "notes": []}
-    if want["where"] and not os.path.exists(want["where"]):
+    if want["only_if_exists"] and not os.path.exists(want["only_if_exists"]):
         return {"differs": False, "notes": []}
     steps = plan(want, observe(want))
     return {"differs": bool(steps), "notes": [], "health": health.describe_failed_units(want)}

@@ -13,12 +13,14 @@ from ansible_collections.cistern.core.plugins.module_utils.units.plan import BAC
 
 
 def observe(want: Want) -> Have:
-    swept = [path for pattern in want["sweep"] for path in sorted(glob.glob(pattern)) if BACKUP_SUFFIX not in path]
+    swept = [
+        path for pattern in want["remove_unlisted"] for path in sorted(glob.glob(pattern)) if BACKUP_SUFFIX not in path
+    ]
     names = [unit["name"] for unit in want["units"]] + [os.path.basename(path) for path in swept]
     paths = [file["path"] for file in want["files"]]
     named = [path for unit in want["units"] for path in unit["files"] + unit["reloads"]]
     paths += [path for each in named for path in (glob.glob(each) if "*" in each else [each])]
-    is_ours = not want["mark"] or os.path.exists(want["mark"])
+    is_ours = not want["ownership_marker"] or os.path.exists(want["ownership_marker"])
     # Read swept files only on the first run, when they may be unmanaged. Cache warming files are large.
     found = files.observe(list(dict.fromkeys(paths + ([] if is_ours else swept))))
     intact = {unit["name"]: _passes_integrity_check(unit) for unit in want["units"]}
@@ -43,10 +45,10 @@ def observe(want: Want) -> Have:
 
 
 def _passes_integrity_check(unit):
-    if unit["absent"] or not unit["intact"]:
+    if unit["absent"] or not unit["check_command"]:
         return True
     try:
-        subprocess.run(unit["intact"], capture_output=True, check=True, timeout=COMMAND_TIMEOUT_SECONDS)
+        subprocess.run(unit["check_command"], capture_output=True, check=True, timeout=COMMAND_TIMEOUT_SECONDS)
     except subprocess.SubprocessError:
         return False
     return True

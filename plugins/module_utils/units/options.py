@@ -10,7 +10,7 @@ UNIT = {
     "files": {"type": "list", "elements": "str", "default": []},
     "reloads": {"type": "list", "elements": "str", "default": []},
     "ready": {"type": "str", "default": ""},
-    "intact": {"type": "list", "elements": "str", "default": []},
+    "check_command": {"type": "list", "elements": "str", "default": []},
     "absent": {"type": "bool", "default": False},
 }
 CHECK = {
@@ -21,11 +21,11 @@ UNITS = {
     "files": {"type": "list", "elements": "dict", "required": True, "options": files.ANY_OPTIONS},
     "users": {"type": "list", "elements": "str", "default": []},
     "units": {"type": "list", "elements": "dict", "default": [], "options": UNIT},
-    "sweep": {"type": "list", "elements": "str", "default": []},
-    "where": {"type": "path"},
-    "mark": {"type": "path"},
+    "remove_unlisted": {"type": "list", "elements": "str", "default": []},
+    "only_if_exists": {"type": "path"},
+    "ownership_marker": {"type": "path"},
     "checks": {"type": "list", "elements": "dict", "default": [], "options": CHECK},
-    "waits": {"type": "bool", "default": False},
+    "requires_packages": {"type": "bool", "default": False},
     "packages": {"type": "list", "elements": "str", "default": []},
     "claims": {"type": "dict", "default": {}},
 }

@@ -47,7 +47,7 @@ def advise(report, thresholds=None):
 
 
 def make_finding(name, severity, title, evidence, do):
-    return {"id": name, "severity": severity, "title": title, "evidence": evidence, "do": do}
+    return {"id": name, "severity": severity, "title": title, "evidence": evidence, "actions": do}
 
 
 def check_memory(host, facts, limits):

@@ -21,7 +21,7 @@ def check_keys(report, limits):
 
 
 def _make_finding(name, severity, title, evidence, do):
-    return {"id": name, "severity": severity, "title": title, "evidence": evidence, "do": do, "host": ""}
+    return {"id": name, "severity": severity, "title": title, "evidence": evidence, "actions": do, "host": ""}
 
 
 def _format_example(family, violation):

@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting impo
     usec,
 )
 
-SCHEMA = 1
+SCHEMA = 2
 BARS = "▁▂▃▄▅▆▇█"
 
 
@@ -25,21 +25,21 @@ class NothingScanned(Exception):
 def build_report(deployment, policy, reported, now=None):
     """Merge the key scans of a deployment's instances into one cache report, with recommendations.
 
-    `reported` is {host: cache_report result}, with only {why} for unreachable hosts.
+    `reported` is {host: cache_report result}, with only {reason} for unreachable hosts.
     """
     scanned = cache_shards.select_scanned_hosts(reported)
     if not scanned:
-        raise NothingScanned("; ".join(with_context(host, each["why"]) for host, each in reported.items()))
-    databases = cache_shards.merge_databases([reported[host]["found"] for host in scanned])
+        raise NothingScanned("; ".join(with_context(host, each["reason"]) for host, each in reported.items()))
+    databases = cache_shards.merge_databases([reported[host]["keyspace"] for host in scanned])
     data = {
         "schema": SCHEMA,
         "deployment": deployment,
-        "taken": (now or datetime.datetime.now(datetime.timezone.utc)).strftime("%Y-%m-%dT%H:%M:%SZ"),
-        "walked": cache_shards.summarize_scans(reported, scanned),
+        "time": (now or datetime.datetime.now(datetime.timezone.utc)).strftime("%Y-%m-%dT%H:%M:%SZ"),
+        "scan": cache_shards.summarize_scans(reported, scanned),
         "total": {name: sum(database[name] for database in databases) for name in ("keys", "bytes", "without_ttl")},
         "descriptions": {name: family["description"] for name, family in policy["families"].items()},
         "databases": databases,
-        "instances": {host: {"why": each["why"], **each.get("facts", {})} for host, each in reported.items()},
+        "instances": {host: {"reason": each["reason"], **each.get("facts", {})} for host, each in reported.items()},
     }
     return {**data, "advice": advise(data)}
 
@@ -66,8 +66,8 @@ def format_table(head, rows, left=(0,)):
 def format_report(data):
     """Yield the lines of the report for a terminal."""
     yield ""
-    yield f"Cache {data['deployment']}, {data['taken'].replace('T', ' ').replace('Z', ' UTC')}"
-    yield f"{count(data['total']['keys'])} keys, {size(data['total']['bytes'])}. {scan_text(data['walked'])}"
+    yield f"Cache {data['deployment']}, {data['time'].replace('T', ' ').replace('Z', ' UTC')}"
+    yield f"{count(data['total']['keys'])} keys, {size(data['total']['bytes'])}. {scan_text(data['scan'])}"
     for database in data["databases"]:
         yield ""
         if len(data["databases"]) > 1:
@@ -85,7 +85,7 @@ def scan_text(scanned):
     rate = scanned["keys"] / scanned["seconds"] if scanned["seconds"] else 0
     each = f", {usec(scanned['page_seconds'] * 1e6)} of server time per page" if scanned["page_seconds"] else ""
     slower = " (a primary is scanned more slowly)" if scanned["role"] == "primary" else ""
-    where = with_context(f"Scanned {scanned['host']}", scanned["why"] + slower)
+    where = with_context(f"Scanned {scanned['host']}", scanned["reason"] + slower)
     return f"{where}; {scanned['seconds']:.1f} s, {count(round(rate))} keys/s{each}."
 
 
@@ -100,7 +100,7 @@ def _format_families(database):
                 size(family["bytes"]) if keys else "-",
                 share(family["bytes"], database["bytes"]) if keys else "-",
                 seconds(family["ttl"]),
-                format_sparkline(family["tenths"]),
+                format_sparkline(family["ttl_histogram"]),
                 count(family["without_ttl"]),
                 count(family["over_ttl"]),
                 count(family["wrong_type"]),
@@ -138,7 +138,7 @@ def _format_instances(instances):
     rows = []
     for host, reported in instances.items():
         if not reported.get("version"):
-            yield with_context(f"No data from {host}", reported["why"])
+            yield with_context(f"No data from {host}", reported["reason"])
             continue
         interval = reported["interval"]
         limit = f" of {size(reported['maxmemory'])}" if reported["maxmemory"] else ""
@@ -175,4 +175,4 @@ def _format_advice(advice):
         yield ""
         yield f"{number}. [{each['severity']}] {each['title']}"
         yield from (f"     {text}" for text in each["evidence"])
-        yield from (f"   > {text}" for text in each["do"])
+        yield from (f"   > {text}" for text in each["actions"])

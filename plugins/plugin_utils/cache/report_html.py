@@ -65,7 +65,7 @@ def build_histogram(family):
             "keys": keys,
             "kind": "in",
         }
-        for tenth, keys in enumerate(family["tenths"])
+        for tenth, keys in enumerate(family["ttl_histogram"])
     ]
     bars.append({"label": "TTL above the policy", "keys": family["over_ttl"], "kind": "over"})
     bars.append({"label": "no TTL", "keys": family["without_ttl"], "kind": "none"})

@@ -13,7 +13,7 @@ def select_scanned_hosts(reported):
     """
     found: dict = {}
     for host, each in reported.items():
-        if each.get("walked"):
+        if each.get("scanned"):
             found.setdefault(each.get("shard", {}).get("primary"), host)
     return list(found.values())
 
@@ -21,20 +21,20 @@ def select_scanned_hosts(reported):
 def summarize_scans(reported, hosts):
     """Combine the key scan statistics of all shards: sum the counts and take the longest times.
 
-    The result also has {host, role, why}.
+    The result also has {host, role, reason}.
     """
     first = reported[hosts[0]]
     if "shard" not in first:
-        return {"host": hosts[0], "role": first["role"], "why": first["why"], **first["found"]["walk"]}
-    scans = [reported[host]["found"]["walk"] for host in hosts]
+        return {"host": hosts[0], "role": first["role"], "reason": first["reason"], **first["keyspace"]["scan"]}
+    scans = [reported[host]["keyspace"]["scan"] for host in hosts]
     roles = {reported[host]["role"] for host in hosts}
     return {
         "host": ", ".join(hosts),
         "role": "primary" if "primary" in roles else "replica",
-        "why": _describe_coverage(reported, hosts),
+        "reason": _describe_coverage(reported, hosts),
         **{name: sum(scan[name] for scan in scans) for name in ("keys", "pages", "rate")},
         **{name: max(scan[name] for scan in scans) for name in ("seconds", "server_seconds", "page_seconds")},
-        "by": "commands" if any(scan["by"] == "commands" for scan in scans) else "script",
+        "method": "commands" if any(scan["method"] == "commands" for scan in scans) else "script",
     }
 
 
@@ -89,7 +89,7 @@ def _merge_family(one, other):
     return {
         **_merge_key_stats(one, other),
         **{name: one[name] + other[name] for name in ("over_ttl", "wrong_type")},
-        "tenths": [sum(pair) for pair in zip(one["tenths"], other["tenths"])],
+        "ttl_histogram": [sum(pair) for pair in zip(one["ttl_histogram"], other["ttl_histogram"])],
         "types": dict(collections.Counter(one["types"]) + collections.Counter(other["types"])),
     }
 

@@ -49,7 +49,7 @@ class Node(typing.NamedTuple):
     def endpoint(self, options):
         return {
             "host": self.name,
-            "coordinates": self.coordinates,
+            "is_coordinator": self.coordinates,
             "address": self.address(),
             "port": self.get("citus_port", options),
             "state": self.get("citus_node_state", options),

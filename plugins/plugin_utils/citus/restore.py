@@ -2,7 +2,7 @@
 
 points    [{name, at, of, nodes: {group: [stanza, timeline, LSN, history]}}], newest first; `of` is the coordinator
 backups   {stanza: [{label, at, timeline, lsn, bytes}]}
-nodes     [{host, address, port, coordinates, stanza}], from the inventory
+nodes     [{host, address, port, is_coordinator, stanza}], from the inventory
 """
 
 from ansible.module_utils.common.validation import check_type_list
@@ -22,6 +22,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Lo
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 
 LATEST = "latest"
+PREVIOUS = "previous"
 
 
 def plan(to, found, nodes, journals, source="", database="", confirm=None):
@@ -29,24 +30,28 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
 
     Return {errors, point, nodes: {host: Plan}}.
 
-    `found` is {points, backups, disks, away}, and `journals` is {host: Journal}.
+    `found` is {points, backups, disks, repository_error}, and `journals` is {host: Journal}.
     """
     to = str(to)  # YAML parses a timestamp into a datetime.
+    if to == FORMER:
+        return _make_refusal(f"[VAR_REPLACED] citus_restore_to: no longer accepts '{FORMER}'; use {PREVIOUS}")
+    to = FORMER if to == PREVIOUS else to
     unfinished = {each["point"] for each in journals.values() if not is_open(each)}
     if unfinished and to not in (LATEST, *unfinished) and not _is_unfinished_point(to, unfinished, found["points"]):
+        name = PREVIOUS if min(unfinished) == FORMER else min(unfinished)
         return _make_refusal(
-            f"[RESTORE_IN_PROGRESS] citus_restore_to: an unfinished restore to {min(unfinished)} is blocking clients; "
-            f"specify {min(unfinished)} to resume it"
+            f"[RESTORE_IN_PROGRESS] citus_restore_to: an unfinished restore to {name} is blocking clients; "
+            f"specify {name} to resume it"
         )
     if unfinished:
         to = min(unfinished)
     ended = any(each.get("state") == "done" and each["point"] == to for each in journals.values())
-    progress = {"goes_on": bool(unfinished), "let_in": bool(unfinished) and ended}
+    progress = {"is_resumed": bool(unfinished), "admits_clients": bool(unfinished) and ended}
     if to == FORMER or (unfinished and all(_has_fetched(journals.get(node["host"], {}), to) for node in nodes)):
         # The nodes already have the data, so this works even if the repository is unreachable.
         return {"errors": [], "point": to, "nodes": {node["host"]: {"point": to, **progress} for node in nodes}}
-    if found.get("away"):
-        return _make_refusal(with_context("citus_restore_to", found["away"]))
+    if found.get("repository_error"):
+        return _make_refusal(with_context("citus_restore_to", found["repository_error"]))
     try:
         points = _select_cluster_points(found["points"], nodes, source)
         if to == LATEST:
@@ -125,7 +130,7 @@ def _select_cluster_points(points, nodes, source):
     Use the cluster named by `source`, or else the inventory's cluster, or else the only one.
     """
     known = sorted({each["of"] for each in points})
-    own = [node["stanza"] for node in nodes if node["coordinates"] and node["stanza"] in known]
+    own = [node["stanza"] for node in nodes if node["is_coordinator"] and node["stanza"] in known]
     if not source and not own and len(known) > 1:
         raise BackupFailed(
             "[RESTORE_SOURCE_AMBIGUOUS] the repository contains several clusters; set citus_restore_source: "
@@ -146,10 +151,10 @@ def assign_groups(point, nodes):
 
     Group 0 always goes to the coordinator, even if the hosts have new names.
     """
-    workers = [node for node in nodes if not node["coordinates"]]
+    workers = [node for node in nodes if not node["is_coordinator"]]
     by_stanza = {node["stanza"]: node for node in workers}
     groups = sorted(point["nodes"], key=int)
-    found = dict(zip([group for group in groups if group == "0"], [node for node in nodes if node["coordinates"]]))
+    found = dict(zip([group for group in groups if group == "0"], [node for node in nodes if node["is_coordinator"]]))
     for group in groups:
         stanza = point["nodes"][group][0]
         if group != "0" and stanza in by_stanza:
@@ -193,8 +198,8 @@ def filter_restorable(found):
 
 def format_points(found):
     """Return one line for each usable restore point, newest first."""
-    if found.get("away"):
-        return [found["away"]]
+    if found.get("repository_error"):
+        return [found["repository_error"]]
     shrunk = {
         cluster: _find_shrunk_restore_points(found, cluster) for cluster in {each["of"] for each in found["points"]}
     }

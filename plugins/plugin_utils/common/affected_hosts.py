@@ -4,10 +4,10 @@
 def select_affected_hosts(hosts):
     """Return the hosts that need changes, and all hosts linked to them by a machine, deployment or cluster.
 
-    `hosts` is {name: {due, shares}}. `due` is true if the host needs changes. `shares` identifies its machine,
+    `hosts` is {name: {needs_changes, shares}}. `shares` identifies its machine,
     deployment and cluster, on which a change by one role may affect another role.
     """
-    found = {name for name, host in hosts.items() if host["due"]}
+    found = {name for name, host in hosts.items() if host["needs_changes"]}
     while True:
         shared = {each for name in found for each in hosts[name]["shares"]}
         more = {name for name, host in hosts.items() if shared & set(host["shares"])}

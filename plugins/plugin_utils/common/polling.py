@@ -1,7 +1,7 @@
 """Poll a module until its background work finishes, and print the progress.
 
 Each call is short, and the work continues on the host if the connection is lost. While the work is in progress, the
-module returns `moving`: {message, follow, notes}. `follow` contains the options with which the next call finds the
+module returns `progress`: {message, follow, notes}. `follow` contains the options with which the next call finds the
 work. The optional `notes` are added to those of the final result.
 """
 
@@ -27,7 +27,7 @@ class PollingAction(ReportingAction):
             args["seconds"] = max(0, int(limit - (time.monotonic() - began)))
             result = self._execute_module(module_args=args, task_vars=task_vars)
             total = merge_results(total, result)
-            moving = result.get("moving")
+            moving = result.get("progress")
             if not moving or result.get("failed"):
                 return {**total, "notes": [*notes, *total.get("notes", [])]} if notes else total
             notes += moving.get("notes", [])
@@ -41,6 +41,6 @@ def merge_results(total, result):
     """Return the latest result, with the steps, diff and changed status of the earlier calls merged in."""
     steps = [*total["steps"], *[step for step in result.get("steps", []) if step not in total["steps"]]]
     diff = total.get("diff") or result.get("diff")
-    last = {key: value for key, value in result.items() if key != "moving"}
+    last = {key: value for key, value in result.items() if key != "progress"}
     changed = total["changed"] or bool(result.get("changed"))
     return {**last, "steps": steps, "changed": changed, **({"diff": diff} if diff else {})}

@@ -118,7 +118,7 @@ def build_port_rules(hosts, options, play_hosts):
 
     The result is {host: {is_owner, protected_ports}}. The owner applies the rules for its machine.
 
-    `protected_ports` lists the machine's protected ports as {port, what, networks}. `what` is a description, and
+    `protected_ports` lists the machine's protected ports as {port, description, networks}.
     `networks` is {nftables address family: [allowed network]}.
     """
     machines, found = group_by_machine(hosts), {}
@@ -132,7 +132,7 @@ def build_port_rules(hosts, options, play_hosts):
         protected = [
             {
                 "port": number,
-                "what": "; ".join(f"{host.name}, {port['variable']}" for host, port in served),
+                "description": "; ".join(f"{host.name}, {port['variable']}" for host, port in served),
                 "networks": _group_by_family(
                     [each for host, port in served for each in _list_allowed_sources(host, port, machines, options)]
                 ),

@@ -145,7 +145,7 @@ class Services(Cache):
         packages = [*(["python3-redis"] if self.families else []), *(["python3-psycopg2"] if self.database else [])]
         packages += ["python3-prometheus-client"] if self.is_monitored else []
         units = [*warm_units, *metrics_units]
-        return {"files": files, "users": users, "units": units, "sweep": sweep, "packages": packages}
+        return {"files": files, "users": users, "units": units, "remove_unlisted": sweep, "packages": packages}
 
     def _describe_warming(self, ca_may_be_missing):
         """Return (file specifications, systemd units) for the cache warming services."""
@@ -258,7 +258,7 @@ class Services(Cache):
             return {}
         # The Citus role may create the CA later in the same run, so a missing CA is only a difference here.
         units = self.describe_units(ca_may_be_missing=True)
-        return {"cache": units, "due": {"cache": {"has_files": bool(find_data_files(self.families))}}}
+        return {"cache": units, "needs_changes": {"cache": {"has_files": bool(find_data_files(self.families))}}}
 
 
 class Operations(Cache):

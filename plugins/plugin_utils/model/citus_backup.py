@@ -113,7 +113,12 @@ class BackupModel(ClusterModel):
             if directory := backup.describe_repository(self.settings)["directory"]:
                 files.append(managed_file(directory, "0750", "postgres"))
         sweep = [] if is_absent else list_program_globs(PROGRAM_DIR)
-        return {"files": [*files, *self._list_metrics_files()], "units": units, "sweep": sweep, "checks": checks}
+        return {
+            "files": [*files, *self._list_metrics_files()],
+            "units": units,
+            "remove_unlisted": sweep,
+            "checks": checks,
+        }
 
     def check_request(self):
         """Return the reason why citus_backup.yml cannot run, or ""."""

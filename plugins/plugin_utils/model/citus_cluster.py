@@ -26,7 +26,7 @@ def find_failed_hosts(hosts, variables):
 class ClusterModel(Model):
     """The validated Citus cluster, and the current host's role in it.
 
-    A node is {host, address, port, state, coordinates}. The play may also contain hosts that are not nodes.
+    A node is {host, address, port, state, is_coordinator}. The play may also contain hosts that are not nodes.
     """
 
     @cached_property
@@ -119,7 +119,7 @@ class ClusterModel(Model):
         hosts = self.play_hosts
         if self.host not in hosts or find_failed_hosts(hosts, self.variables):
             return False
-        is_due = any(self.get_result(OBSERVED, host).get("due", {}).get("node", True) for host in hosts)
+        is_due = any(self.get_result(OBSERVED, host).get("needs_changes", {}).get("node", True) for host in hosts)
         return is_due or bool(self.require_result("__citus_validated")["lost"])
 
     def describe_node(self):
@@ -165,5 +165,5 @@ class ClusterModel(Model):
         return {
             **self.build_cluster_args(),
             "free_bytes": {name: report["free_bytes"] for name, report in reports.items() if "free_bytes" in report},
-            "prove": any(self.get_result("__citus_configured", host).get("changed") for host in self.play_hosts),
+            "verify": any(self.get_result("__citus_configured", host).get("changed") for host in self.play_hosts),
         }

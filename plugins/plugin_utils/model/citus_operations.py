@@ -50,7 +50,9 @@ class RestoreModel(ClusterModel):
         results = self.observations.values()
         return {
             "points": self.observations[self.coordinator["host"]]["points"],
-            "away": "; ".join(dict.fromkeys(result["away"] for result in results if result["away"])),
+            "repository_error": "; ".join(
+                dict.fromkeys(result["repository_error"] for result in results if result["repository_error"])
+            ),
             "disks": {host: result["disk"] for host, result in self.observations.items()},
             "backups": {stanza: backups for result in results for stanza, backups in result["backups"].items()},
         }
@@ -113,7 +115,7 @@ class RestoreModel(ClusterModel):
 
     def _plan(self):
         coordinator, *workers = BackupModel(self.variables).stanzas
-        nodes = [*({**node, "coordinates": False} for node in workers), {**coordinator, "coordinates": True}]
+        nodes = [*({**node, "is_coordinator": False} for node in workers), {**coordinator, "is_coordinator": True}]
         target, source = self["citus_restore_to"], self.variables.get("citus_restore_source", "")
         database = self["citus_database"]
         return restore.plan(target, self.repository, nodes, self.journals, source, database, self.confirmations)

@@ -102,8 +102,8 @@ class PackageModel(ClusterModel):
         return {
             "sources": [attach_key(source) for source in self.list_sources()],
             "packages": [
-                {"name": postgresql, "like": "postgresql-"},
-                {"name": citus, "version": self["citus_version"], "like": self.citus_prefix},
+                {"name": postgresql, "suggest_prefix": "postgresql-"},
+                {"name": citus, "version": self["citus_version"], "suggest_prefix": self.citus_prefix},
             ],
         }
 

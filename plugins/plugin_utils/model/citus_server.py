@@ -169,7 +169,7 @@ class ServerModel(ClusterModel):
                     f"{self.backup_state_dir}/{journal.CLOSED}",
                 ],
             },
-            "due": {
+            "needs_changes": {
                 "node": {
                     "state": "present" if self.is_present else "absent",
                     "start_file": start_file,

@@ -50,19 +50,19 @@ class Firewall(Model):
     def units(self):
         """Return the systemd_units options that install or remove the firewall service and its rules.
 
-        The module changes nothing while nftables is missing (`waits`).
+        The module changes nothing while nftables is missing (`requires_packages`).
         """
         unit = {
             "name": "cistern-firewall.service",
             # Never restart the unit: all ports would be open between its stop and its start.
             "files": [],
             "reloads": [RULES, PROGRAM, UNIT_FILE],
-            "intact": ["python3", PROGRAM, "intact"],
+            "check_command": ["python3", PROGRAM, "intact"],
             "absent": not self.ports,
         }
         if not self.ports:
             files = [managed_file(path, absent=True) for path in (PROGRAM, UNIT_FILE, RULES, CONFIRMED_RULES)]
-            return {"files": files, "units": [unit], "checks": [], "packages": [], "waits": True}
+            return {"files": files, "units": [unit], "checks": [], "packages": [], "requires_packages": True}
         files = [
             *(managed_file(path, "0755") for path in ("/etc/cistern", "/usr/local/lib/cistern")),
             *(managed_file(path, source=path[1:]) for path in (PROGRAM, UNIT_FILE)),
@@ -71,16 +71,16 @@ class Firewall(Model):
         # Checks the syntax of the new rules, and that they admit the connected clients.
         command = ["python3", "{root}" + PROGRAM, "check", self["firewall_on_blocked_clients"], "{root}" + RULES]
         checks = [{"command": command, "files": [RULES, PROGRAM]}]
-        return {"files": files, "units": [unit], "checks": checks, "packages": ["nftables"], "waits": True}
+        return {"files": files, "units": [unit], "checks": checks, "packages": ["nftables"], "requires_packages": True}
 
 
 def _build_observation(variables):
     """Return the observe action's options for inspecting the firewall, or {} if the firewall was not validated."""
     machine = Model(variables).get_result("__firewall_check").get("machines", {}).get(variables.name)
     if machine and not machine["protected_ports"]:
-        return {"due": {"firewall_left": {}}}
+        return {"needs_changes": {"firewall_left": {}}}
     if machine and machine["is_owner"]:
-        return {"firewall": Firewall(variables).units(), "due": {"firewall": {}}}
+        return {"firewall": Firewall(variables).units(), "needs_changes": {"firewall": {}}}
     return {}
 
 

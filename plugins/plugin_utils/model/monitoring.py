@@ -71,7 +71,11 @@ def _describe_removal(units, *paths):
 
     The last path marks the units as installed by the role, even after an interruption.
     """
-    return {"units": [{"name": name, "absent": True} for name in units], "sweep": list(paths), "where": paths[-1]}
+    return {
+        "units": [{"name": name, "absent": True} for name in units],
+        "remove_unlisted": list(paths),
+        "only_if_exists": paths[-1],
+    }
 
 
 REMOVALS = [
@@ -130,7 +134,11 @@ class Monitoring(Model):
         # In check mode, the Redis role has not created the exporter's password file.
         if self["ansible_check_mode"] or not self.has_redis:
             claims = {**claims, "needs": []}
-        return {"packages": [name for name, wanted in packages.items() if wanted], "waits": True, "claims": claims}
+        return {
+            "packages": [name for name, wanted in packages.items() if wanted],
+            "requires_packages": True,
+            "claims": claims,
+        }
 
     def units(self):
         """Return the systemd_units options that install this machine's exporters, Prometheus and Alertmanager."""
@@ -147,9 +155,9 @@ class Monitoring(Model):
             "files": [file for files, _units in present for file in files],
             "users": ["cistern-exporter"] if has_server else [],
             "units": [unit for _files, units in present for unit in units],
-            "sweep": SWEEP if has_prometheus else [],
+            "remove_unlisted": SWEEP if has_prometheus else [],
             "checks": CHECKS,
-            **({"mark": _format_drop_in_path(PROMETHEUS)} if has_prometheus else {}),
+            **({"ownership_marker": _format_drop_in_path(PROMETHEUS)} if has_prometheus else {}),
         }
 
     def conflicts(self):
@@ -257,7 +265,7 @@ def _build_observation(variables):
     model = Monitoring(variables)
     if not model.state()["is_owner"]:
         return {}
-    return {"exporters": {**model.units(), **model.prerequisites()}, "due": {"exporters": {}}}
+    return {"exporters": {**model.units(), **model.prerequisites()}, "needs_changes": {"exporters": {}}}
 
 
 SPECS = {

@@ -23,18 +23,22 @@ def describe_observation(variables):
         )
     if not instance.has_instance and not instance.has_sentinel:
         return {}
-    request = {"files": instance.observed_files, "claims": instance.check["claims"].get(instance.host, {}), "due": {}}
+    request = {
+        "files": instance.observed_files,
+        "claims": instance.check["claims"].get(instance.host, {}),
+        "needs_changes": {},
+    }
     if instance.has_sentinel:
         request |= {"packages": sentinel.package_names, "sentinel": sentinel.describe_sentinel()}
-        request["due"]["sentinel"] = sentinel.describe_requirements(sentinel.package_names)
+        request["needs_changes"]["sentinel"] = sentinel.describe_requirements(sentinel.package_names)
     if instance.has_instance:
         requirements = instance.describe_requirements(instance.package_names)
         request |= {"packages": instance.package_names, "instance": instance.describe_instance()}
-        request["due"] |= {"packages": requirements, "instance": requirements}
+        request["needs_changes"] |= {"packages": requirements, "instance": requirements}
         if instance.is_backed_up:
-            request["backup"], request["due"]["backup"] = instance.describe_units(), {}
+            request["backup"], request["needs_changes"]["backup"] = instance.describe_units(), {}
         else:
-            request["due"]["backup_left"] = {"unit": instance.job_unit}
+            request["needs_changes"]["backup_left"] = {"unit": instance.job_unit}
     return request
 
 
@@ -116,8 +120,10 @@ def describe_rotation(variables):
     host = RedisHost(variables)
     instances = host.collect_results("__redis_rotated").values()
     # The users that still accept a password that the inventory no longer has
-    users = [user for result in instances for user in result.get("former", [])]
-    has_sentinels = any(result.get("former") for result in host.collect_results("__redis_sentinel_rotated").values())
+    users = [user for result in instances for user in result.get("users_with_old_password", [])]
+    has_sentinels = any(
+        result.get("has_old_password") for result in host.collect_results("__redis_sentinel_rotated").values()
+    )
     applications = check_delivery(host.inventory, host.select_deployments(variables["ansible_play_hosts_all"]))
     is_timed = str(variables.get("redis_rotate_grace_seconds", "")) != ""
     return {

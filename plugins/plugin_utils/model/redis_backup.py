@@ -161,14 +161,14 @@ class Backup(RedisInstance):
             *({"name": f["path"].rpartition("/")[2], "files": [f["path"]], "absent": f["absent"]} for f in timers),
         ]
         if absent:
-            return {"files": files, "units": services, "users": [], "sweep": [], "checks": [], "packages": []}
+            return {"files": files, "units": services, "users": [], "remove_unlisted": [], "checks": [], "packages": []}
         optional = {"openssh-client": options["repository"].startswith("sftp:"), "acl": self.is_monitored}
         optional["python3-prometheus-client"] = self.is_monitored
         return {
             "files": files,
             "units": services,
             "users": ["cistern-backup"],
-            "sweep": list_program_globs(PROGRAM_DIRECTORY),
+            "remove_unlisted": list_program_globs(PROGRAM_DIRECTORY),
             "checks": [
                 {"command": ["systemd-analyze", "calendar", f["vars"]["calendar"] or "weekly"], "files": [f["path"]]}
                 for f in timers
@@ -274,14 +274,14 @@ class Backup(RedisInstance):
         listings = {host: result["snapshots"] for host, result in results.items() if "snapshots" in result}
         # A member that has failed has already reported the real cause.
         has_failed = not {*members} <= {*self["ansible_play_hosts"]}
-        is_restored = any(result.get("acted") for result in results.values())
+        is_restored = any(result.get("performed") for result in results.values())
         return {
             "deployment": deployment,
             "unit": self.job_unit,
             "state": self.state_directory,
             "source": source,
-            "only": families["only"],
-            "without": families["without"],
+            "include_patterns": families["include_patterns"],
+            "exclude_patterns": families["exclude_patterns"],
             "sentinel_password": self.sentinel_password if self.mode.replicated else "",
             "is_per_member": is_per_member,
             "listings": listings if is_per_member else None,
@@ -295,7 +295,9 @@ class Backup(RedisInstance):
                 f"[RESTORE_NO_PRIMARY] {self.deployment_name} has no reachable primary, so nothing was restored. "
                 "Run playbooks/doctor.yml to find the cause, then retry."
             )
-        reasons = [each["why"] for each in results if "why" in each and "RESTORE_ON_OTHER_HOST" not in each["why"]]
+        reasons = [
+            each["reason"] for each in results if "reason" in each and "RESTORE_ON_OTHER_HOST" not in each["reason"]
+        ]
         return (
             f"[RESTORE_NOT_PERFORMED] No host has restored the backup into {self.deployment_name}: "
             f"{'; '.join(dict.fromkeys(reasons))}. Fix this, then retry."
@@ -315,11 +317,13 @@ def select_families(names, declared):
     `only` and `without` are regular expressions that match keys. `declared` is cache_families.
     """
     known = cache_policy.resolve_families(declared)
-    selection: dict = {"only": [], "without": [], "errors": []}
+    selection: dict = {"include_patterns": [], "exclude_patterns": [], "errors": []}
     for word in filter(None, map(str.strip, str(names or "").split(","))):
         name = word.removeprefix("-")
         if name in known:
-            selection["only" if name == word else "without"].append(Pattern(known[name]["key"]).regex().decode())
+            selection["include_patterns" if name == word else "exclude_patterns"].append(
+                Pattern(known[name]["key"]).regex().decode()
+            )
         else:
             selection["errors"].append(
                 f"[RESTORE_UNKNOWN_FAMILY] redis_restore_families: there is no key family {name}"

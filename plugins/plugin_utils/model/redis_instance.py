@@ -59,7 +59,7 @@ class RedisHost(Model):
 
     @property
     def due(self):
-        return self.plan.get("due", {})
+        return self.plan.get("selected", {})
 
     @property
     def deployments(self):
@@ -233,8 +233,8 @@ class RedisHost(Model):
             "wrongly_held": wrongly_held,
             "is_pinned": is_pinned,
             "installed_version": installed.get("redis-server", {}).get("version", "nothing"),
-            "unknown_reason": facts["unseen"],
-            "has_current_lists": facts["unseen"] == "" and not self.repository,
+            "unknown_reason": facts["versions_unknown_reason"],
+            "has_current_lists": facts["versions_unknown_reason"] == "" and not self.repository,
             "key": {"url": self.key_url, "path": APT_KEY},
             "files": self.apt_files,
             "tasks": "packages_source.yml" if facts["differing_files"] else "packages.yml",
@@ -542,7 +542,7 @@ class RedisInstance(RedisHost):
         return ["redis-server", "redis-tools", "python3-redis", *filter(optional.get, optional)]
 
     def describe_packages(self):
-        is_needed = self.machine["is_owner"] and self.observed["due"]["packages"] and not self.is_halted
+        is_needed = self.machine["is_owner"] and self.observed["needs_changes"]["packages"] and not self.is_halted
         return {**self.describe_installation(self.package_names, self.observed["facts"]), "is_needed": is_needed}
 
     def describe_instance(self):
@@ -567,7 +567,7 @@ class RedisInstance(RedisHost):
             "certificate": self.certificate,
             "users": self.users,
             "default_user": self.is_enabled("redis_default_user"),
-            "former_users": users.list_users_to_remove(self["redis_users"], self["redis_users_policy"]),
+            "remove_users": users.list_users_to_remove(self["redis_users"], self["redis_users_policy"]),
             "deployment": {**self.deployment, "me": self.node["endpoint"]} if self.mode.linked else {},
             "sentinel_password": self.sentinel_password,
         }

@@ -46,15 +46,18 @@ def select_changing_hosts(variables):
             shared[host].add(key)
     changing = select_affected_hosts(
         {
-            host: {"due": any(result.get("due", {"unknown": True}).values()), "shares": shared[host]}
+            host: {
+                "needs_changes": any(result.get("needs_changes", {"unknown": True}).values()),
+                "shares": shared[host],
+            }
             for host, result in observed.items()
         }
     )
     selected = {role: sorted({*changing} & {*hosts}) for role, hosts in managed.items()}
     parts = {"firewall", "firewall_left"}
-    selected["firewall"] = [host for host in changing if any(map(observed[host].get("due", {}).get, parts))]
+    selected["firewall"] = [host for host in changing if any(map(observed[host].get("needs_changes", {}).get, parts))]
     # A Citus cluster changes as a whole or not at all.
-    if any("due" not in observed[host] for host in observed.keys() & cluster):
+    if any("needs_changes" not in observed[host] for host in observed.keys() & cluster):
         selected["citus"] = []
     return {role: hosts for role, hosts in selected.items() if hosts}
 

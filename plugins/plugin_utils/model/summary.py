@@ -26,7 +26,7 @@ def _format_health(inventory, problems, scopes, observations):
     count = sum(any(f"] {scope}: " in text for scope in scopes) for text in problems)
     states = [f"{count} warning{'s' if count > 1 else ''}"] if count else []
     if inventory.source.current["ansible_check_mode"] and any(
-        any(each.get("due", {}).values()) for each in observations
+        any(each.get("needs_changes", {}).values()) for each in observations
     ):
         states.append("changes pending")
     return ", ".join(states) or "healthy"

@@ -18,11 +18,13 @@ CHANNEL_COMMANDS = {"publish", "spublish", "subscribe", "ssubscribe", "psubscrib
 def combine_audits(deployments, audited):
     """Merge the ACL audits of each deployment's instances: users, denied requests, commands and suggested rules.
 
-    Return {deployment: {instances, silent, users, differ, refused, calls, loses, shared, latency, proposed}}.
+    `audited` is {host: result of redis_audit}. Return {deployment: audit}, with these keys in each audit:
 
-    `audited` is {host: result of redis_audit}. `silent` lists the hosts without a result, and `differ` the users that
-    differ between instances. `shared` is {command: sender} for the commands in `calls` and `loses` that clients other
-    than applications also send. `proposed` is {user: suggested ACL rules}.
+    * users, denied, calls, would_deny: as in redis_audit, merged. latency: as in redis_audit, by host.
+    * instances: the number of hosts with a result. unresponsive: the hosts without one.
+    * inconsistent_users: the users that differ between instances.
+    * shared_commands: {command: sender} for the commands that clients other than applications also send.
+    * suggested_rules: {user: ACL rules}.
     """
     found = {}
     for name, deployment in deployments.items():
@@ -33,25 +35,27 @@ def combine_audits(deployments, audited):
         users: dict = {}
         for host, result in results.items():
             for user in result["users"]:
-                rules.setdefault(user["name"], {})[host] = (user["on"], user["open"], frozenset(user["rules"].split()))
+                rules.setdefault(user["name"], {})[host] = (
+                    user["enabled"],
+                    user["nopass"],
+                    frozenset(user["rules"].split()),
+                )
                 known = users.setdefault(user["name"], {**user, "connected": []})
                 known["connected"] = sorted({*known["connected"], *user["connected"]})
         audit = found[name] = {
             "instances": len(results),
-            "silent": [host for host in hosts if host not in results],
+            "unresponsive": [host for host in hosts if host not in results],
             "users": [users[each] for each in sorted(users)],
             # A failover would change the permissions of these users.
-            "differ": sorted(
+            "inconsistent_users": sorted(
                 each for each, by_host in rules.items() if len(set(by_host.values())) > 1 or len(by_host) < len(results)
             ),
-            "refused": [
-                each for each in _merge_denials(results) if not _is_expected_certificate_failure(each, servers)
-            ],
-            **{part: _sum_counts(result[part] for result in results.values()) for part in ("calls", "loses")},
+            "denied": [each for each in _merge_denials(results) if not _is_expected_certificate_failure(each, servers)],
+            **{part: _sum_counts(result[part] for result in results.values()) for part in ("calls", "would_deny")},
             "latency": {host: result["latency"] for host, result in results.items() if result["latency"]},
         }
-        audit["shared"] = _find_shared_commands({**audit["calls"], **audit["loses"]}, deployment["mode"])
-        audit["proposed"] = {
+        audit["shared_commands"] = _find_shared_commands({**audit["calls"], **audit["would_deny"]}, deployment["mode"])
+        audit["suggested_rules"] = {
             **_suggest_default_replacement(audit, deployment["mode"]),
             **_suggest_rules_for_denials(audit),
         }
@@ -70,12 +74,12 @@ def _is_expected_certificate_failure(refusal, servers):
 def _merge_denials(results):
     counts: dict = {}
     for host, result in results.items():
-        for each in result["refused"]:
-            key = (each["user"], each["reason"], each["what"], each["from"])
+        for each in result["denied"]:
+            key = (each["user"], each["reason"], each["object"], each["from"])
             counts.setdefault(key, {"count": 0, "instances": []})
             counts[key]["count"] += each["count"]
             counts[key]["instances"].append(host)
-    names = ("user", "reason", "what", "from")
+    names = ("user", "reason", "object", "from")
     return [
         {**dict(zip(names, key)), **totals}
         for key, totals in sorted(counts.items(), key=lambda each: -each[1]["count"])
@@ -101,7 +105,7 @@ def _sum_counts(parts):
 def update_last_seen(found, before, today):
     """Record in each deployment's audit the date on which each ACL user was last seen connected.
 
-    Adds `seen`, {user: date}, and `since`, the date of the first audit.
+    Adds `last_seen`, {user: date}, and `since`, the date of the first audit.
 
     Redis keeps no login history, so the dates carry over from `before`, the previous audit's document.
     """
@@ -109,16 +113,17 @@ def update_last_seen(found, before, today):
         last = before.get(name, {})
         audit["since"] = last.get("since", today)
         now = {user["name"]: today for user in audit["users"] if user["connected"]}
-        audit["seen"] = {**last.get("seen", {}), **now}
+        # Earlier versions wrote the key "seen".
+        audit["last_seen"] = {**last.get("seen", {}), **last.get("last_seen", {}), **now}
 
 
 def format_report(found):
     """Return the lines of the text report for a result of combine_audits()."""
     text = []
     for name, each in found.items():
-        silent = f", no response from {', '.join(each['silent'])}" if each["silent"] else ""
+        silent = f", no response from {', '.join(each['unresponsive'])}" if each["unresponsive"] else ""
         text += [f"{name} ({format_count(each['instances'], 'instance')}{silent})", "", *_format_users(each)]
-        text += _format_section("Denied requests", [_format_denial(one) for one in each["refused"]])
+        text += _format_section("Denied requests", [_format_denial(one) for one in each["denied"]])
         text += _format_section(
             "Commands in use that the cache permissions (cache: true) would deny",
             [*_format_commands_to_be_denied(each)],
@@ -135,9 +140,11 @@ def format_report(found):
 def _format_users(each):
     width = max([len(user["name"]) for user in each["users"]], default=0) + 2
     for user in each["users"]:
-        state = "" if user["on"] else "off; "
-        state += "[ACL_USER_NOPASS] NO PASSWORD REQUIRED; " if user["open"] else ""
-        state += "[ACL_USER_INCONSISTENT] differs between instances; " if user["name"] in each["differ"] else ""
+        state = "" if user["enabled"] else "off; "
+        state += "[ACL_USER_NOPASS] NO PASSWORD REQUIRED; " if user["nopass"] else ""
+        state += (
+            "[ACL_USER_INCONSISTENT] differs between instances; " if user["name"] in each["inconsistent_users"] else ""
+        )
         activity = (
             f"connected from {', '.join(user['connected'][:MAX_LISTED])}"
             if user["connected"]
@@ -148,13 +155,13 @@ def _format_users(each):
 
 
 def _format_last_seen(each, user):
-    if seen := each.get("seen", {}).get(user["name"]):
+    if seen := each.get("last_seen", {}).get(user["name"]):
         return f"not connected now, last seen on {seen}"
     return "not connected now" + (f", nor in any audit since {each['since']}" if "since" in each else "")
 
 
 def _format_denial(one):
-    return f"{one['count']} x {one['what']} by {one['user']} from {one['from'] or 'localhost'} ({one['reason']})"
+    return f"{one['count']} x {one['object']} by {one['user']} from {one['from'] or 'localhost'} ({one['reason']})"
 
 
 def _format_commands_to_be_denied(each):
@@ -162,8 +169,8 @@ def _format_commands_to_be_denied(each):
 
     Commands that only applications send come first.
     """
-    for name, count in sorted(each["loses"].items(), key=lambda loss: loss[0] in each["shared"]):
-        also = f"; also sent by {each['shared'][name]}" if name in each["shared"] else ""
+    for name, count in sorted(each["would_deny"].items(), key=lambda loss: loss[0] in each["shared_commands"]):
+        also = f"; also sent by {each['shared_commands'][name]}" if name in each["shared_commands"] else ""
         yield f"{name.upper()}: {format_count(count, 'call')}{also}"
 
 
@@ -181,7 +188,7 @@ def _suggest_default_replacement(each, mode):
     if not user or not each["calls"]:
         return {}
     clients = [redis_commands.CLIENTS, *([redis_commands.CLIENTS_OF_CLUSTER] if modes.get_mode(mode).has_slots else [])]
-    own = [f"+{name}" for name in sorted(each["calls"]) if name not in each["shared"]]
+    own = [f"+{name}" for name in sorted(each["calls"]) if name not in each["shared_commands"]]
     # Channel rules do not exist before Redis 6.2.
     channels = ["&<its channels>*"] if CHANNEL_COMMANDS & {*each["calls"]} and "&" in user["rules"] else []
     return {user["name"]: " ".join([*clients, *own, "~<its keys>*", *channels])}
@@ -191,9 +198,9 @@ def _suggest_rules_for_denials(each):
     """Return {user: rules that would allow the denied requests} for the users in redis_users."""
     found: dict = {}
     names = {user["name"] for user in each["users"] if not user["name"].startswith(redis_users.PREFIX)}
-    for one in each["refused"]:
+    for one in each["denied"]:
         if one["reason"] in RULE_PREFIXES and one["user"] in names - {redis_users.DEFAULT}:
-            what = one["what"] if one["reason"] == "command" else _generalize_name(one["what"])
+            what = one["object"] if one["reason"] == "command" else _generalize_name(one["object"])
             found.setdefault(one["user"], set()).add(RULE_PREFIXES[one["reason"]] + what)
     return {user: " ".join(sorted(rules)) for user, rules in sorted(found.items())}
 
@@ -214,7 +221,7 @@ def _format_suggestions(each):
 
     The operator decides whether a denial was intended.
     """
-    rules, text = dict(each["proposed"]), []
+    rules, text = dict(each["suggested_rules"]), []
     by_default = rules.pop(redis_users.DEFAULT, "")
     if rules:
         text += ["", "  To allow the denied requests, add these rules in redis_users:"]
@@ -225,7 +232,7 @@ def _format_suggestions(each):
             "  Clients connect as default, which has all permissions. This user covers the commands in use:",
             f"    redis_users: [{{name: <application>, rules: '{by_default}', password: <from the vault>}}]",
         ]
-        ambiguous = " ".join(f"+{name}" for name in sorted(each["calls"]) if name in each["shared"])
+        ambiguous = " ".join(f"+{name}" for name in sorted(each["calls"]) if name in each["shared_commands"])
         text += (
             [f"    Add any of these that the application sends (other clients use them): {ambiguous}"]
             if ambiguous

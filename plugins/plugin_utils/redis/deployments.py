@@ -212,7 +212,9 @@ def check_partial_rotation(value, declared, applications, playing):
     for name, deployment in declared.items():
         for each in [*deployment["nodes"], *deployment["sentinels"]]:
             serves.setdefault(each["host"], []).append(name)
-    hosts = {host: {"due": host in playing or value in names, "shares": names} for host, names in serves.items()}
+    hosts = {
+        host: {"needs_changes": host in playing or value in names, "shares": names} for host, names in serves.items()
+    }
     missing = [host for host in select_affected_hosts(hosts) if host not in playing]
     if missing:
         yield (

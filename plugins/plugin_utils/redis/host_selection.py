@@ -59,7 +59,9 @@ def select_verifiers(deployments, observed, changing, applies):
             name in changing["clusters"]
             or any(each.get("may_recover", True) for each in instances.values())
             or any(
-                (each or {}).get("due", {}).get(part) for each in results.values() for part in ("sentinel", "firewall")
+                (each or {}).get("needs_changes", {}).get(part)
+                for each in results.values()
+                for part in ("sentinel", "firewall")
             )
         )
         changes = members & set(changing["instances"]) or sentinels & set(changing["sentinels"])
@@ -71,7 +73,7 @@ def select_verifiers(deployments, observed, changing, applies):
 
 
 def _needs_changes(found, part):
-    return (found or {}).get("due", {}).get(part, True)
+    return (found or {}).get("needs_changes", {}).get(part, True)
 
 
 def _add_related_hosts(instances, differ):

@@ -13,7 +13,7 @@
 - name: Install the CA certificates
   cistern.core.managed_files:
     files: "{{ __app_env_files[1:] }}"
-  when: __app_env_certificate.why != ''
+  when: __app_env_certificate.renewal_reason != ''
 
 - name: Install the packages for key generation
   ansible.builtin.apt:
@@ -22,7 +22,7 @@
     update_cache: true
     cache_valid_time: 3600
     lock_timeout: 600
-  when: __app_env_certificate.why != '' and not ansible_check_mode
+  when: __app_env_certificate.renewal_reason != '' and not ansible_check_mode
 
 - name: Issue the client certificate
   ansible.builtin.include_role:
@@ -32,4 +32,4 @@
   vars:
     certificates_authority: "{{ __app_env_client.authority }}"
     certificates_server: "{{ __app_env_client.server }}"
-  when: __app_env_certificate.why != '' and not ansible_check_mode
+  when: __app_env_certificate.renewal_reason != '' and not ansible_check_mode

@@ -56,7 +56,7 @@
   throttle: 1
   # An interrupted rotation may already have written the file.
   when: >-
-    app_env_restart != '' and (__app_env_written is changed or __app_env_certificate.why | default('') != ''
+    app_env_restart != '' and (__app_env_written is changed or __app_env_certificate.renewal_reason | default('') != ''
                                or redis_rotate is defined or citus_rotate is defined)
 
 - name: Install the Python libraries for the doctor

@@ -30,9 +30,9 @@
     install_recommends: false
     update_cache: true
     # Package lists up to an hour old are sufficient if they contain the packages.
-    cache_valid_time: "{{ 3600 if __app_example_written.unseen == '' else 0 }}"
+    cache_valid_time: "{{ 3600 if __app_example_written.versions_unknown_reason == '' else 0 }}"
     lock_timeout: 600
-  when: __app_example_written.missing != [] and (not ansible_check_mode or __app_example_written.unseen == '')
+  when: __app_example_written.missing != [] and (not ansible_check_mode or __app_example_written.versions_unknown_reason == '')
 
 - name: Install the pinned Python libraries
   ansible.builtin.command:

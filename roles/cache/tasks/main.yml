@@ -14,7 +14,7 @@
     - name: Install the cache programs and units
       cistern.core.systemd_units:
         service: "{{ lookup('cistern.core.spec', 'cache.units') }}"
-        waits: true
+        requires_packages: true
       register: __cache_installed
 
     - name: Skip hosts that need no packages or data files
@@ -28,15 +28,15 @@
         install_recommends: false
         update_cache: true
         # Package lists up to an hour old are sufficient if they contain the packages.
-        cache_valid_time: "{{ 3600 if __cache_installed.unseen == '' else 0 }}"
+        cache_valid_time: "{{ 3600 if __cache_installed.versions_unknown_reason == '' else 0 }}"
         lock_timeout: 600
-      when: __cache_installed.missing != [] and (not ansible_check_mode or __cache_installed.unseen == '')
+      when: __cache_installed.missing != [] and (not ansible_check_mode or __cache_installed.versions_unknown_reason == '')
 
     - name: Warn that package versions are unknown in check mode
       ansible.builtin.debug:
         msg: "[APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}:
-          the versions of {{ __cache_installed.missing | join(', ') }} are not known yet: {{ __cache_installed.unseen }}"
-      when: ansible_check_mode and __cache_installed.unseen != ''
+          the versions of {{ __cache_installed.missing | join(', ') }} are not known yet: {{ __cache_installed.versions_unknown_reason }}"
+      when: ansible_check_mode and __cache_installed.versions_unknown_reason != ''
 
     - name: Install the cache programs and units after their libraries
       cistern.core.systemd_units:

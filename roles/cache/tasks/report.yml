@@ -11,7 +11,7 @@
     instances: "{{ __cache_check.instances }}"
     deployment: "{{ cache_report | default('') }}"
     rate: "{{ cache_report_rate | default(20000) | int(default=0) }}"
-    seconds: "{{ cache_report_sample_seconds | default(5) | int(default=0) }}"
+    sample_seconds: "{{ cache_report_sample_seconds | default(5) | int(default=0) }}"
     password: "{{ redis_password }}"
   register: __cache_reported
   # The report lists unreachable hosts.
@@ -22,7 +22,7 @@
   cistern.core.cache_pages:
     policies: "{{ __cache_check.policies }}"
     deployment: "{{ cache_report | default('') }}"
-    told: "{{ lookup('cistern.core.spec', 'cache.reports') }}"
+    results: "{{ lookup('cistern.core.spec', 'cache.reports') }}"
     instances: "{{ __cache_check.instances }}"
     template: cache_report.html.j2
     # Ansible would try to parse a report inside the inventory directory.

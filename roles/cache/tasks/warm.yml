@@ -38,8 +38,8 @@
     database: "{{ __cache_warm_connection.database }}"
     data_dir: "{{ __cache_data_files.directory }}"
     rate: "{{ cache_warm_rate }}"
-    memory: "{{ cache_warm_maxmemory_ratio }}"
-    seconds: "{{ cache_warm_timeout }}"
+    maxmemory_ratio: "{{ cache_warm_maxmemory_ratio }}"
+    timeout: "{{ cache_warm_timeout }}"
     stop: "{{ cache_warm_stop | default(false) }}"
   register: __cache_warmed
   when: __cache_warm_request.applies

@@ -278,7 +278,7 @@ argument_specs:
       citus_restore_to:
         description:
           - V(latest), the name of a restore point, or a UTC time such as V(2026-12-18 20:15), which selects the last restore point up to that time.
-          - V(former) brings back the data that the last restore replaced. If empty, the restore points are listed and nothing is restored.
+          - V(previous) brings back the data that the last restore replaced. If empty, the restore points are listed and nothing is restored.
         type: str
         default: ''
       citus_restore_backup:

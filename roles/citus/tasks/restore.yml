@@ -84,7 +84,7 @@
       tags: [citus, citus_restore]
 
     - name: Verify the cluster on the coordinator
-      cistern.core.citus_restore: {phase: prove, restore: "{{ __citus_restore }}"}
+      cistern.core.citus_restore: {phase: verify, restore: "{{ __citus_restore }}"}
       register: __citus_restore_proven
       when: __citus_node.is_coordinator and __citus_restore_status.problems == []
       tags: [citus, citus_restore]

@@ -40,7 +40,7 @@
 
     - name: Set the new password on the unused role
       cistern.core.citus_password:
-        phase: beside
+        phase: add
         database: postgres
         port: "{{ citus_port }}"
         roles: "{{ __citus_check.roles }}"

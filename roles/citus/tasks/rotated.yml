@@ -34,7 +34,7 @@
         role: "{{ __citus_rotation_plan.next_role }}"
         password: "{{ citus_password }}"
         nodes: "{{ __citus_rotation_plan.common_names }}"
-        seconds: "{{ __citus_rotation_plan.seconds }}"
+        grace_seconds: "{{ __citus_rotation_plan.seconds }}"
         restarted: "{{ __citus_rotation_plan.ends_early }}"
       register: __citus_rotation
       when: __citus_node.is_present
@@ -44,7 +44,7 @@
       ansible.builtin.debug:
         msg: >-
           [CITUS_ROTATION_OLD_CONNECTIONS]
-          {{ inventory_hostname }}: {{ __citus_rotation.left | length }} connections were made with the old password and stay open.
-          These clients need the new password to reconnect: {{ __citus_rotation.left[:5] | join(', ') }}
-      when: __citus_rotation.left | default([]) != []
+          {{ inventory_hostname }}: {{ __citus_rotation.old_connections | length }} connections were made with the old password and stay open.
+          These clients need the new password to reconnect: {{ __citus_rotation.old_connections[:5] | join(', ') }}
+      when: __citus_rotation.old_connections | default([]) != []
       tags: [citus, citus_rotate]

@@ -48,17 +48,17 @@
         name: nftables
         update_cache: true
         # Reuse recent package lists if they contain the package.
-        cache_valid_time: "{{ 3600 if __firewall_applied.unseen == '' else 0 }}"
+        cache_valid_time: "{{ 3600 if __firewall_applied.versions_unknown_reason == '' else 0 }}"
         lock_timeout: 600
         install_recommends: false
         # nftables.service would flush the existing rules.
         policy_rc_d: 101
-      when: __firewall_applied.missing != [] and (not ansible_check_mode or __firewall_applied.unseen == '')
+      when: __firewall_applied.missing != [] and (not ansible_check_mode or __firewall_applied.versions_unknown_reason == '')
 
     - name: Load the rules after installing nftables
       cistern.core.systemd_units:
         service: "{{ __firewall_units }}"
-        waits: false
+        requires_packages: false
       when: __firewall_applied.missing != []
 
     - name: Reconnect to test SSH access with the new rules

@@ -48,19 +48,19 @@
         name: "{{ __monitoring_prerequisites.packages }}"
         update_cache: true
         # Reuse recent package lists if they contain the packages.
-        cache_valid_time: "{{ 3600 if __monitoring_configured.unseen == '' else 0 }}"
+        cache_valid_time: "{{ 3600 if __monitoring_configured.versions_unknown_reason == '' else 0 }}"
         lock_timeout: 600
         install_recommends: false
         # The packaged configuration listens on every address.
         policy_rc_d: 101
-      when: not ansible_check_mode or __monitoring_configured.unseen == ''
+      when: not ansible_check_mode or __monitoring_configured.versions_unknown_reason == ''
 
     - name: Warn that package versions are unknown in check mode
       ansible.builtin.debug:
         msg: >-
           [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: the versions of
-          {{ __monitoring_prerequisites.packages | join(', ') }} are not known yet: {{ __monitoring_configured.unseen }}
-      when: ansible_check_mode and __monitoring_configured.unseen != ''
+          {{ __monitoring_prerequisites.packages | join(', ') }} are not known yet: {{ __monitoring_configured.versions_unknown_reason }}
+      when: ansible_check_mode and __monitoring_configured.versions_unknown_reason != ''
 
     - name: Configure the services after installing the packages
       cistern.core.systemd_units:

@@ -5,17 +5,17 @@
 # The firewall must allow a new member before it connects to its peers.
 - name: Apply the firewall rules
   ansible.builtin.include_role: {name: firewall, rolespec_validate: false, apply: {tags: [redis]}}
-  when: __redis_observed.due.firewall | default(false) or __redis_observed.due.firewall_left | default(false)
+  when: __redis_observed.needs_changes.firewall | default(false) or __redis_observed.needs_changes.firewall_left | default(false)
   tags: [redis, firewall]
 
 - name: Converge the instance
   ansible.builtin.include_tasks: converge.yml
-  when: inventory_hostname in __redis_plan.due.instances
+  when: inventory_hostname in __redis_plan.selected.instances
   tags: [always]
 
 - name: Converge the Sentinel
   ansible.builtin.include_tasks: sentinel.yml
-  when: inventory_hostname in __redis_plan.due.sentinels and not __redis_sentinel_rollout.is_halted
+  when: inventory_hostname in __redis_plan.selected.sentinels and not __redis_sentinel_rollout.is_halted
   tags: [always]
 
 - name: Converge the backup jobs

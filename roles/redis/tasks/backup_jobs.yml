@@ -4,7 +4,7 @@
 - name: Configure the backup jobs
   cistern.core.systemd_units:
     service: "{{ __redis_backup_units }}"
-    waits: true
+    requires_packages: true
   register: __redis_backup_installed
 
 - name: Install missing packages first
@@ -16,16 +16,16 @@
         state: present
         install_recommends: false
         update_cache: true
-        cache_valid_time: "{{ 3600 if __redis_backup_installed.unseen == '' else 0 }}"
+        cache_valid_time: "{{ 3600 if __redis_backup_installed.versions_unknown_reason == '' else 0 }}"
         lock_timeout: 600
-      when: not ansible_check_mode or __redis_backup_installed.unseen == ''
+      when: not ansible_check_mode or __redis_backup_installed.versions_unknown_reason == ''
 
     - name: Warn that package versions are unknown in check mode
       ansible.builtin.debug:
         msg: >-
           [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: the versions of {{ __redis_backup_installed.missing | join(', ') }} are not known yet:
-          {{ __redis_backup_installed.unseen }}
-      when: ansible_check_mode and __redis_backup_installed.unseen != ''
+          {{ __redis_backup_installed.versions_unknown_reason }}
+      when: ansible_check_mode and __redis_backup_installed.versions_unknown_reason != ''
 
     - name: Configure the backup jobs after installing their packages
       cistern.core.systemd_units:

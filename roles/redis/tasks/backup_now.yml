@@ -15,7 +15,7 @@
   cistern.core.redis_backup:
     unit: "{{ __redis_backup.unit }}@now.service"
     result: "{{ __redis_backup.state }}/now.json"
-    moment: "{{ __redis_backup_timestamp if __redis_server.is_cluster else omit }}"
+    timestamp: "{{ __redis_backup_timestamp if __redis_server.is_cluster else omit }}"
     confirm: "{{ cistern_confirm | default([]) }}"
   register: __redis_backup_taken
   when: redis_deployment == redis_backup_now and redis_backup | default({}, true) != {}
@@ -23,8 +23,8 @@
 - name: Fail if no instance took a backup
   ansible.builtin.assert:
     that: >-
-      ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.took', 'defined')
-      | selectattr('__redis_backup_taken.took') | list != []
+      ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.performed', 'defined')
+      | selectattr('__redis_backup_taken.performed') | list != []
     fail_msg: >-
       [BACKUP_NOT_TAKEN] No instance of {{ redis_backup_now }} has taken a backup. See the results above, and run
       playbooks/doctor.yml to check the deployment.

@@ -23,7 +23,7 @@
   cistern.core.redis_config:
     phase: change
     instance: "{{ __redis_instance }}"
-  when: inventory_hostname in __redis_plan.due.moved_primaries.values() and not ansible_check_mode and __redis_rollout.configures
+  when: inventory_hostname in __redis_plan.selected.moved_primaries.values() and not ansible_check_mode and __redis_rollout.configures
   tags: [redis, redis_configure]
 
 # The module inspects the server again at the end, and fails if any difference remains.

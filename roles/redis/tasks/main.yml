@@ -14,7 +14,7 @@
 # A skipped task costs a process per host, and a meta task costs none. One host stays to report the result.
 - name: Skip hosts without changes
   ansible.builtin.meta: end_role
-  when: inventory_hostname not in __redis_plan.due.active + __redis_plan.due.reached[-1:]
+  when: inventory_hostname not in __redis_plan.selected.active + __redis_plan.selected.reached[-1:]
   tags: [always]
 
 # --list-tags does not read included files. On the include itself, --skip-tags with one of these would skip everything.
@@ -24,7 +24,7 @@
 
 - name: Apply the changes
   ansible.builtin.include_tasks: apply.yml
-  when: inventory_hostname in __redis_plan.due.active
+  when: inventory_hostname in __redis_plan.selected.active
   tags: [always]
 
 - name: Report the result

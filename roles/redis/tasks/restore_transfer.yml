@@ -31,7 +31,7 @@
         unit: "{{ hostvars[__redis_transfer.host].__redis_transfer_job.unit }}"
         state: "{{ hostvars[__redis_transfer.host].__redis_transfer_job.state }}"
         backup: "{{ __redis_transfer.id }}"
-        moment: "{{ __redis_transfer.moment }}"
+        recovery_time: "{{ __redis_transfer.recovery_time }}"
         dest: "{{ __redis_transfer_remote.path }}"
       delegate_to: "{{ __redis_transfer.host }}"
 

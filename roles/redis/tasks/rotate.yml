@@ -22,7 +22,7 @@
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __redis_lock_targets: "{{ [redis_rotate | default('')] + __redis_plan.due.hosts }}"
+    __redis_lock_targets: "{{ [redis_rotate | default('')] + __redis_plan.selected.hosts }}"
 
 - name: Add the new passwords to the instances
   cistern.core.redis_password:
@@ -85,7 +85,7 @@
     phase: restart
     sentinel: "{{ __redis_sentinel }}"
   when: >-
-    __redis_sentinel_rotated.former | default(false) and __redis_sentinel_rotated.version is version('6.2', '<')
+    __redis_sentinel_rotated.has_old_password | default(false) and __redis_sentinel_rotated.version is version('6.2', '<')
     and __redis_sentinel_rollout.is_first
   tags: [redis, redis_rotate]
 

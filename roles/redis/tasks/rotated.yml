@@ -33,8 +33,8 @@
     link_password: "{{ __redis_server.replication_password }}"
     default_user: "{{ redis_default_user | bool }}"
     users: "{{ __redis_instance.users }}"
-    known: "{{ now().timestamp() - (__redis_rotation_began | float) }}"
-    seconds: "{{ __redis_rotation.grace_seconds }}"
+    elapsed_seconds: "{{ now().timestamp() - (__redis_rotation_began | float) }}"
+    grace_seconds: "{{ __redis_rotation.grace_seconds }}"
     restarted: "{{ __redis_rotation.has_restarted_applications }}"
   register: __redis_waited
   when: __redis_rotation_has_clients
@@ -44,7 +44,7 @@
   ansible.builtin.debug:
     msg: >-
       [REDIS_ROTATION_OLD_CONNECTIONS]
-      {{ inventory_hostname }}: {{ __redis_waited.left | length }} connections predate the new password and stay open.
-      These clients need the new password to reconnect: {{ __redis_waited.left[:5] | join(', ') }}
-  when: __redis_waited.left | default([]) != []
+      {{ inventory_hostname }}: {{ __redis_waited.old_connections | length }} connections predate the new password and stay open.
+      These clients need the new password to reconnect: {{ __redis_waited.old_connections[:5] | join(', ') }}
+  when: __redis_waited.old_connections | default([]) != []
   tags: [redis, redis_rotate]

@@ -35,8 +35,8 @@
 
 - name: Verify the Sentinel's connections and quorum
   cistern.core.redis_sentinel:
-    phase: prove
-    playing: "{{ __redis_sentinel_rollout.verified_hosts }}"
+    phase: verify
+    hosts_in_play: "{{ __redis_sentinel_rollout.verified_hosts }}"
     sentinel: "{{ __redis_sentinel }}"
   register: __redis_sentinel_verified
   when: not ansible_check_mode

@@ -20,8 +20,8 @@
 # Open connections would hide a wrong password or address.
 - name: Verify that new connections are accepted
   cistern.core.redis_config:
-    phase: prove
-    playing: "{{ __redis_rollout.verified_hosts }}"
+    phase: verify
+    hosts_in_play: "{{ __redis_rollout.verified_hosts }}"
     instance: "{{ __redis_instance }}"
   register: __redis_connections_verified
   when: __redis_server.is_linked and not ansible_check_mode

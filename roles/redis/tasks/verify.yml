@@ -9,7 +9,7 @@
     password: "{{ redis_password }}"
     sentinel_password: "{{ __redis_server.sentinel_password }}"
     deployment: "{{ __redis_server.deployment if __redis_server.is_linked else {} }}"
-    timeout: "{{ __redis_plan.due.verify[inventory_hostname] | default(omit) }}"
+    timeout: "{{ __redis_plan.selected.verify[inventory_hostname] | default(omit) }}"
   register: __redis_verified
-  when: (__redis_verifies and not ansible_check_mode) if __redis_verifies is defined else inventory_hostname in __redis_plan.due.verify
+  when: (__redis_verifies and not ansible_check_mode) if __redis_verifies is defined else inventory_hostname in __redis_plan.selected.verify
   tags: [always, health]

@@ -39,7 +39,7 @@ def test_emptied_backup_does_not_displace_the_good_one(network):
             job.restore(selector, check=check)
         assert refusal.value == Message("RESTORE_BACKUP_SHRUNK", f"redis_restore_to={good}")
         assert str(refusal.value).endswith("cistern_confirm=cache")
-    replaced = job.restore(cistern_confirm="cache")["way_back"]
+    replaced = job.restore(cistern_confirm="cache")["rollback_backup"]
     assert server.call("DBSIZE") == 0
     job.restore(good)
     assert server.call("DBSIZE") == 5000
@@ -48,7 +48,7 @@ def test_emptied_backup_does_not_displace_the_good_one(network):
 
     job.back_up(confirm=["cache"])
     assert job.metrics()["shrunk_ratio"] == 1
-    assert job.restore(check=True)["acted"]
+    assert job.restore(check=True)["performed"]
 
 
 def test_point_in_time_after_the_loss_needs_confirmation(network):
@@ -81,7 +81,7 @@ def test_restores_functions_and_saves_the_replaced_ones(network):
     job.run("take")
     server.call("FUNCTION", "FLUSH")
     server.call("FUNCTION", "LOAD", LIBRARY.format("new"))
-    replaced = job.restore()["way_back"]
+    replaced = job.restore()["rollback_backup"]
     assert list_libraries(server) == ["old"]
     job.restore(replaced)
     assert list_libraries(server) == ["new"]

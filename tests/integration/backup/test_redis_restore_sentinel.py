@@ -90,12 +90,12 @@ class Writer(background.Background):
 
 def test_restores_without_failover_and_rolls_back(cache, jobs, job, primary, replicas, data, assert_serves):
     planned = job.restore(check=True)
-    assert not jobs[replicas[0].name].restore()["acted"]
+    assert not jobs[replicas[0].name].restore()["performed"]
     assert_serves(data.damaged)
 
     with Writer(primary) as writer:
         result = job.restore()
-    result["steps"].remove(Message("RESTORE_ROLLBACK_POINT", f"redis_restore_to={result['way_back']}"))
+    result["steps"].remove(Message("RESTORE_ROLLBACK_POINT", f"redis_restore_to={result['rollback_backup']}"))
     assert result["steps"] == planned["steps"]
     assert primary.is_primary()
     assert writer.failures == []
@@ -103,7 +103,7 @@ def test_restores_without_failover_and_rolls_back(cache, jobs, job, primary, rep
     assert_serves(data.backed_up)
     assert not any(server.configure(check=True)["changed"] for server in cache.instances + cache.sentinels)
 
-    job.restore(result["way_back"])
+    job.restore(result["rollback_backup"])
     assert_serves(data.damaged)
 
 
@@ -166,7 +166,7 @@ def test_next_run_finishes_killed_restore(cache, job, primary, data, assert_serv
     assert_serves(data.backed_up)
     # Partly restored data must not replace the rollback point.
     assert ("RESTORE_ROLLBACK_POINT" in codes_in(result["steps"])) == (saved is None)
-    assert saved in (None, result["way_back"])
+    assert saved in (None, result["rollback_backup"])
 
 
 def test_next_run_restores_after_primary_crash(cache, jobs, job, primary, find_primary, data, assert_serves):

@@ -78,13 +78,13 @@ def test_reports_exactly_the_policy_violations(primary, replica):
     biggest = database["families"]["conversation"]["biggest"][0]
     assert biggest["key"] == HUGE_KEY and biggest["bytes"] > 700_000
     for name, family in database["families"].items():
-        assert sum(family["tenths"]) == family["keys"] - family["without_ttl"] - family["over_ttl"], name
+        assert sum(family["ttl_histogram"]) == family["keys"] - family["without_ttl"] - family["over_ttl"], name
     # Findings about a host depend on the load of the machine.
     key_findings = {finding["id"] for finding in report["advice"] if not finding["host"]}
     assert key_findings == {"ttl_missing", "ttl_over", "types", "big_values"}
 
-    scan = report["walked"]
-    assert (scan["host"], scan["by"]) == (replica.name, "script")
+    scan = report["scan"]
+    assert (scan["host"], scan["method"]) == (replica.name, "script")
     assert count_calls(primary, "scan") == 0
     assert count_calls(replica, "scan") == scan["pages"] >= report["total"]["keys"] / 32
     for server in cache.servers:
@@ -107,8 +107,8 @@ def test_scans_the_primary_at_a_lower_rate_when_the_replica_is_down(primary, rep
     primary.client().mset({f"user_profile:{number}": "x" for number in range(500)})
     replica.service.stop()
     report = LocalCache([primary, replica]).report()
-    scan = report["walked"]
+    scan = report["scan"]
     assert (scan["host"], scan["role"], scan["rate"]) == (primary.name, "primary", 5000)
     assert report["total"]["keys"] == 500
-    assert any(scan["why"] in line for line in format_report(report))
+    assert any(scan["reason"] in line for line in format_report(report))
     assert Message("CACHE_SERVER_UNAVAILABLE", replica.name) in format_report(report)

@@ -47,8 +47,8 @@ def test_restores_all_shards_and_can_roll_back(cluster, jobs, data):
     result = jobs["feed1"].restore()
     cluster.assert_data(data)
     assert cluster.acl_rules() == rules
-    assert Message("RESTORE_ROLLBACK_BACKUP", f"redis_restore_to={result['way_back']}") in result["steps"]
-    jobs["feed1"].restore(result["way_back"])
+    assert Message("RESTORE_ROLLBACK_BACKUP", f"redis_restore_to={result['rollback_backup']}") in result["steps"]
+    jobs["feed1"].restore(result["rollback_backup"])
     assert list(cluster.dump()) == ["stray"]
 
 

@@ -49,10 +49,10 @@ def test_report_and_invalidation_cover_all_shards(cluster, migrated):
     cluster.wait_for_replication()
 
     report = cache.report()
-    scan = report["walked"]
+    scan = report["scan"]
     # A replica does not serve the keys of a slot that its primary is still importing.
     assert report["total"]["keys"] in {len(keys), len(keys) - migrated}, scan
-    assert len(scan["host"].split(", ")) == 3 and codes_in(scan["why"]) == [] and scan["by"] == "script"
+    assert len(scan["host"].split(", ")) == 3 and codes_in(scan["reason"]) == [] and scan["method"] == "script"
 
     planned = cache.invalidate(family="message", check=True)
     assert all_keys(cluster) == keys

@@ -126,7 +126,7 @@ def test_detects_a_broken_replication_login_while_the_link_is_still_up(deploymen
     deployment.variables["redis_config"] = {"masteruser": "nobody"}
     deployment.configure()
     with raises(ModuleFailed, "REDIS_CONNECTION_CHECK_FAILED", primary.address, other.address):
-        replica.configure("prove")
+        replica.configure("verify")
     observed = replica.observe()
     assert replica.is_replica_of(primary) and not observed["differs"]
     assert Message("REDIS_NEW_CONNECTION_REFUSED", primary.address, primary.port) in observed["health"]["instance"]

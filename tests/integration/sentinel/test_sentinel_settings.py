@@ -193,7 +193,7 @@ def test_verification_fails_when_peers_are_unreachable(cache, monkeypatch):
         peer.service.stop()
     try:
         with raises(ModuleFailed, "REDIS_CONNECTION_CHECK_FAILED", *([peer.address, peer.port] for peer in peers)):
-            sentinel.configure("prove")
+            sentinel.configure("verify")
     finally:
         for peer in peers:
             peer.service.start()

@@ -50,7 +50,7 @@ def test_report_scans_the_replica(cache, playbook, tmp_path):
     primary.redis().set("message:0", "x")
     wait_for(lambda: replica.redis().keys() == ["message:0"], 120)
     report = run_report(playbook, primary, tmp_path)
-    assert (report["walked"]["host"], report["walked"]["rate"], report["total"]["keys"]) == (replica.name, 40_000, 1)
+    assert (report["scan"]["host"], report["scan"]["rate"], report["total"]["keys"]) == (replica.name, 40_000, 1)
     assert set(report["instances"]) == {"cache1", "cache2"}
 
 
@@ -65,4 +65,4 @@ def test_report_covers_every_database_on_redis_8(all_instances, playbook, tmp_pa
         for each in report["databases"]
     }
     assert counts == {0: {"message": 100}, 3: {"user_profile": 1}}
-    assert (report["walked"]["host"], report["walked"]["role"]) == ("media1", "primary")
+    assert (report["scan"]["host"], report["scan"]["role"]) == ("media1", "primary")

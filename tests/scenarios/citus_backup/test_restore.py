@@ -112,7 +112,7 @@ def test_restores_exactly_to_restore_point_and_rolls_back(base_backups, playbook
     assert playbook.run().changed == 0
 
     with citus_load.Load(coordinator.place(), writers=1, rate=10) as clients:
-        restore(playbook, "former")
+        restore(playbook, "previous")
         clients.wait_steady(writes=5)
     coordinator.execute(f"DELETE FROM messages WHERE message_id >= {clients.first}")
     assert chat_tables.checksum_messages(coordinator) == damaged

@@ -12,7 +12,7 @@ import pytest
 from cluster_load import ClusterLoad
 from waiting import wait_for
 
-PASSWORD = "a password of somebody else's"
+PASSWORD = "another administrator's password"
 PORTS = range(7001, 7009)
 # Mask the packaged service, which would otherwise start on the default port.
 VALKEY = """

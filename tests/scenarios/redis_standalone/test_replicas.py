@@ -35,11 +35,12 @@ def test_audit_reports_users_denials_and_latency(all_instances, playbook, tmp_pa
     instance.redis().eval(BLOCK_FOR_200_MS, 0)
     run = playbook.run({"redis_audit_json": str(path)}, LIMIT, name="redis_audit")
     report = json.loads(path.read_text())["feed"]
-    assert report["instances"] == 2 and report["differ"] == []
+    assert report["instances"] == 2 and report["inconsistent_users"] == []
     assert {"cart", "chat", "default"} <= {user["name"] for user in report["users"]}
-    assert ("cart", "flushall") in {(denial["user"], denial["what"]) for denial in report["refused"]}
-    assert report["loses"]["keys"] and "get" not in report["loses"]
-    assert "+flushall" in report["proposed"]["cart"].split() and report["latency"][instance.name]["command"] >= 100
+    assert ("cart", "flushall") in {(denial["user"], denial["object"]) for denial in report["denied"]}
+    assert report["would_deny"]["keys"] and "get" not in report["would_deny"]
+    assert "+flushall" in report["suggested_rules"]["cart"].split()
+    assert report["latency"][instance.name]["command"] >= 100
     assert run.changed == 0 and instance.vars["redis_password"] not in run.output + path.read_text()
 
 

@@ -182,7 +182,7 @@ def run_module(monkeypatch, tmp_path):
         class Fake:
             def __init__(self, **_options):
                 self.params = {"unit": "backup@take.service", "result": str(tmp_path / "take.json")}
-                self.params.update(moment=None, confirm=[])
+                self.params.update(timestamp=None, confirm=[])
                 self.check_mode = check_mode
 
             def exit_json(self, **result):
@@ -228,7 +228,13 @@ def test_check_mode_reports_step_without_starting_unit(run_module):
 @pytest.mark.parametrize("mine", [True, False])
 def test_reports_changed_only_on_elected_instance(run_module, mine):
     found = run_module(fake_unit(ok=True, text="what it did", took=mine, snapshot={"id": "1"}, at=1))
-    assert found == {"failed": False, "changed": mine, "steps": ["what it did"], "took": mine, "snapshot": {"id": "1"}}
+    assert found == {
+        "failed": False,
+        "changed": mine,
+        "steps": ["what it did"],
+        "performed": mine,
+        "snapshot": {"id": "1"},
+    }
 
 
 def test_module_fails_with_job_error_message(run_module):

@@ -139,7 +139,7 @@ def test_defers_annotation_until_first_backup(tmp_path, cluster):
 
 
 @pytest.mark.parametrize(
-    "name", ["a=b", "before migration", "latest", "former", "x" * 64, "-x", "ü", "a\nb", "2026-11-28 20:15"]
+    "name", ["a=b", "before migration", "latest", "previous", "former", "x" * 64, "-x", "ü", "a\nb", "2026-11-28 20:15"]
 )
 def test_rejects_invalid_point_name(tmp_path, cluster, name):
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))

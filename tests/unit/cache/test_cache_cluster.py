@@ -212,11 +212,11 @@ def scan_result(*keys, slots, primary, seconds=1.0):
     facts = {**healthy_observations()["instance"], "role": "replica"}
     return {
         "role": "replica",
-        "walked": True,
-        "why": "it is a replica",
+        "scanned": True,
+        "reason": "it is a replica",
         "facts": facts,
         "shard": {"primary": primary, "members": [], "slots": slots},
-        "found": {"walk": {**scan_stats, "by": "script"}, "databases": [{"db": 0, **tally.summary()}]},
+        "keyspace": {"scan": {**scan_stats, "method": "script"}, "databases": [{"db": 0, **tally.summary()}]},
     }
 
 
@@ -238,20 +238,20 @@ def test_report_merges_one_scan_per_shard():
     assert report["total"] == {"keys": 5, "bytes": 830, "without_ttl": 1}
     [database] = report["databases"]
     family = database["families"]["user_profile"]
-    assert (family["keys"], family["bytes"], family["wrong_type"], sum(family["tenths"])) == (2, 800, 1, 1)
+    assert (family["keys"], family["bytes"], family["wrong_type"], sum(family["ttl_histogram"])) == (2, 800, 1, 1)
     assert family["types"] == {"string": 1, "hash": 1}
     assert [each["key"] for each in family["biggest"]] == ["user_profile:2", "user_profile:1"]
     assert database["unknown"]["patterns"] == [{"pattern": "x:<n>", "keys": 3, "bytes": 30, "example": "x:1"}]
-    scan = report["walked"]
-    assert (scan["host"], codes_in(scan["why"]), scan["seconds"]) == ("a, b, d", [], 3)
-    assert Text("a, b, d", scan["why"], "3.0 s") in cache_pages.format_report(report)
-    assert scan["why"] in cache_html.render_page(report, TEMPLATE)
+    scan = report["scan"]
+    assert (scan["host"], codes_in(scan["reason"]), scan["seconds"]) == ("a, b, d", [], 3)
+    assert Text("a, b, d", scan["reason"], "3.0 s") in cache_pages.format_report(report)
+    assert scan["reason"] in cache_html.render_page(report, TEMPLATE)
 
 
 def test_report_lists_the_slots_that_were_not_scanned():
-    unreachable = {"walked": False, "why": "the server does not answer"}
+    unreachable = {"scanned": False, "reason": "the server does not answer"}
     report = cache_pages.build_report("feed", POLICY, shard_results(d=unreachable))
-    assert report["walked"]["why"] == Message("CACHE_SLOTS_NOT_SCANNED", 5461, "10923-16383")
+    assert report["scan"]["reason"] == Message("CACHE_SLOTS_NOT_SCANNED", 5461, "10923-16383")
 
 
 @pytest.mark.parametrize(
@@ -268,7 +268,7 @@ def test_finds_slots_that_no_shard_reported(found, text):
 
 
 def test_cache_metrics_have_a_shard_label():
-    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["found"]
+    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["keyspace"]
     lines = metrics.text(found, {**POLICY, "deployment": "feed"}, 1, "feed1").splitlines()
     assert 'cistern_cache_family_keys{deployment="feed",family="user_profile",shard="feed1"} 1.0' in lines
     assert 'cistern_cache_scan_keys{deployment="feed",shard="feed1"} 1.0' in lines

@@ -146,8 +146,8 @@ def test_role_runs_on_hosts_with_any_family(warms, needed):
 def test_copies_the_data_files_of_all_families():
     files = derive("data_files", {**FILE, "every": "1h"}, FILE, QUERY)["files"]
     assert files == [{"family": name, **FILE} for name in ("f0", "f1")]
-    assert any("jsonl" in path for path in derive("units", QUERY)["sweep"])
-    assert not any("jsonl" in path for path in derive("units", QUERY, FILE)["sweep"])
+    assert any("jsonl" in path for path in derive("units", QUERY)["remove_unlisted"])
+    assert not any("jsonl" in path for path in derive("units", QUERY, FILE)["remove_unlisted"])
 
 
 @pytest.mark.parametrize(
@@ -188,7 +188,7 @@ def test_warming_trusts_the_citus_ca_variable():
 def test_missing_database_ca_is_an_error_only_when_applying():
     """The Citus CA does not exist until site.yml has applied the Citus role once."""
     warm, ca = {**QUERY, "every": "1h"}, "/missing/ca.crt"
-    assert derive("observation", warm, ca=ca)["due"] == {"cache": {"has_files": False}}
+    assert derive("observation", warm, ca=ca)["needs_changes"] == {"cache": {"has_files": False}}
     assert derive("units", warm, ca=ca, ansible_check_mode=True)
     with pytest.raises(AnsibleError, match="missing/ca.crt"):
         derive("units", warm, ca=ca)

@@ -1,7 +1,7 @@
 """The cache report: advice, key statistics, the choice of the instance to scan, and the output formats.
 
 Each file in cases/cache/advice is one case. `instance`, `families` and `unknown` override a healthy cache. `advice`
-lists the findings, most important first; `severity`, `title`, `evidence` and `do` describe the first. Each text is
+lists the findings, most important first; `severity`, `title`, `evidence` and `actions` describe the first. Each text is
 given as the list of values that it contains.
 """
 
@@ -35,7 +35,7 @@ from messages import Message, raises
 
 ROOT = Path(__file__).resolve().parents[3]
 TEMPLATE = ROOT / "roles/cache/templates/cache_report.html.j2"
-CASES = Cases("cache/advice", "instance", "families", "unknown", "advice", "severity", "title", "evidence", "do")
+CASES = Cases("cache/advice", "instance", "families", "unknown", "advice", "severity", "title", "evidence", "actions")
 FAMILY = {"key": "user_profile:{user_id}", "type": "string", "ttl": 1800, "description": "Profiles"}
 POLICY = {"deployment": "cache", "families": {"user_profile": FAMILY}}
 
@@ -95,7 +95,7 @@ def healthy_observations():
             "slow_log": {"entries": 0, "newest": []},
             "latency": {"ping_usec": 80, "events": [], "threshold": 0, "doctor": ""},
         },
-        "families": {"user_profile": {**family, "tenths": [100] * 10}},
+        "families": {"user_profile": {**family, "ttl_histogram": [100] * 10}},
         "unknown": unknown,
     }
 
@@ -119,9 +119,9 @@ def test_cache_advice_matches_case_file(path):
         assert found[0]["severity"] == case["severity"]
     if "title" in case:
         assert found[0]["title"] == Text(*case["title"])
-    for key in case.keys() & {"evidence", "do"}:
+    for key in case.keys() & {"evidence", "actions"}:
         assert found[0][key] == [Text(*values) for values in case[key]]
-    assert all(finding["evidence"] and finding["do"] and finding["title"] for finding in found)
+    assert all(finding["evidence"] and finding["actions"] and finding["title"] for finding in found)
 
 
 MIB = 1 << 20
@@ -254,7 +254,7 @@ def summarize_keys(*keys):
 
 def test_key_with_zero_ttl_does_not_count_as_persistent():
     family = summarize_keys((b"user_profile:1", 0, 100, "string"), (b"user_profile:2", -1, 100, "string"))["families"]
-    assert family["user_profile"]["tenths"] == [1, *[0] * 9] and family["user_profile"]["without_ttl"] == 1
+    assert family["user_profile"]["ttl_histogram"] == [1, *[0] * 9] and family["user_profile"]["without_ttl"] == 1
     assert family["user_profile"]["samples"]["without_ttl"] == ["user_profile:2"]
 
 
@@ -269,7 +269,7 @@ def test_counts_keys_that_violate_the_ttl_or_type_of_their_family():
     )
     family = found["families"]["user_profile"]
     assert (family["keys"], family["over_ttl"], family["without_ttl"], family["wrong_type"]) == (5, 1, 1, 1)
-    assert family["tenths"] == [1, 0, 0, 0, 0, 0, 0, 0, 0, 2]
+    assert family["ttl_histogram"] == [1, 0, 0, 0, 0, 0, 0, 0, 0, 2]
     assert family["biggest"][0] == {"key": "user_profile:5", "bytes": 700}
     assert family["samples"] == {
         "over_ttl": ["user_profile:4"],
@@ -467,7 +467,7 @@ def test_hit_count_excludes_lookups_by_the_scan():
 
 def test_metrics_sum_the_scan_results_of_all_databases():
     one = summarize_keys((b"user_profile:1", -1, 100, "string"), (b"x", 1, 9, "set"))
-    found = {"walk": {"keys": 2, "seconds": 0.5}, "databases": [one, one]}
+    found = {"scan": {"keys": 2, "seconds": 0.5}, "databases": [one, one]}
     lines = metrics.text(found, POLICY, 1000.7).splitlines()
     assert 'cistern_cache_family_bytes{deployment="cache",family="user_profile"} 200.0' in lines
     assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="user_profile"} 2.0' in lines
@@ -579,7 +579,7 @@ def test_module_reports_that_redis_py_is_missing(monkeypatch, name):
             self.exit_json = self.fail_json = self.end
 
         def end(self, **summary):
-            reported.append(summary.get("why") or summary["msg"])
+            reported.append(summary.get("reason") or summary["msg"])
             raise SystemExit
 
     monkeypatch.setattr(module, "AnsibleModule", Fake)
@@ -593,15 +593,15 @@ def test_module_reports_that_redis_py_is_missing(monkeypatch, name):
 
 
 def build_report(case):
-    walk = {"keys": 1000, "pages": 32, "seconds": 0.1, "rate": 20000, "server_seconds": 0.004, "by": "script"}
+    walk = {"keys": 1000, "pages": 32, "seconds": 0.1, "rate": 20000, "server_seconds": 0.004, "method": "script"}
     walk["page_seconds"] = 1e-4
     found = build_observations(case)
     summary = {
-        "redis1": {"why": "", "role": "primary", "walked": False, "facts": found["instances"]["redis1"]},
-        "redis2": {"why": "redis2 is a replica", "role": "replica", "walked": True, "facts": {}},
-        "redis3": {"why": "[HOST_UNREACHABLE] SSH timed out"},
+        "redis1": {"reason": "", "role": "primary", "scanned": False, "facts": found["instances"]["redis1"]},
+        "redis2": {"reason": "redis2 is a replica", "role": "replica", "scanned": True, "facts": {}},
+        "redis3": {"reason": "[HOST_UNREACHABLE] SSH timed out"},
     }
-    summary["redis2"]["found"] = {"walk": walk, "databases": found["databases"]}
+    summary["redis2"]["keyspace"] = {"scan": walk, "databases": found["databases"]}
     return cache_pages.build_report("cache", POLICY, summary)
 
 
@@ -632,22 +632,22 @@ class Page(html.parser.HTMLParser):
 
 
 def test_ttl_histogram_buckets_are_tenths_of_the_family_ttl():
-    found = cache_html.build_histogram({"ttl": 100, "tenths": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0})
+    found = cache_html.build_histogram({"ttl": 100, "ttl_histogram": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0})
     assert [each["label"] for each in found[:2]] == [Text("0 s", "10 s"), Text("10 s", "20 s")]
     assert [(each["keys"], each["height"]) for each in found] == [*[(0, 0), (4, 20), *[(0, 0)] * 8], *[(8, 40), (0, 0)]]
 
 
 def test_small_histogram_buckets_have_a_minimum_height():
     found = cache_html.build_histogram(
-        {"ttl": 10, "tenths": [1, 100, 300, *[0] * 7], "over_ttl": 0, "without_ttl": 3000}
+        {"ttl": 10, "ttl_histogram": [1, 100, 300, *[0] * 7], "over_ttl": 0, "without_ttl": 3000}
     )
     assert [each["height"] for each in found] == [2, 2, 4, *[0] * 8, 40]
-    found = cache_html.build_histogram({"ttl": 10, "tenths": [1, 3, *[0] * 8], "over_ttl": 0, "without_ttl": 0})
+    found = cache_html.build_histogram({"ttl": 10, "ttl_histogram": [1, 3, *[0] * 8], "over_ttl": 0, "without_ttl": 0})
     assert [each["height"] for each in found[:3]] == [13.3, 40, 0]
 
 
 def test_memory_bar_is_divided_by_family_size():
-    family = {"keys": 1, "tenths": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
+    family = {"keys": 1, "ttl_histogram": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
     found = cache_html.build_chart_segments(
         {
             "families": {
@@ -672,7 +672,7 @@ def test_terminal_histogram_uses_block_characters():
 
 
 def test_ten_largest_families_get_their_own_colour():
-    family = {"keys": 1, "tenths": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
+    family = {"keys": 1, "ttl_histogram": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
     many = {f"f{number:02}": {**family, "bytes": 20 - number} for number in range(12)}
     unknown_keys = {"keys": 1, "bytes": 10}
     found = cache_html.build_chart_segments({"families": many, "unknown": unknown_keys, "bytes": 200})
@@ -682,11 +682,11 @@ def test_ten_largest_families_get_their_own_colour():
 
 
 def test_scan_summary_handles_zero_duration():
-    scan = {"keys": 7, "seconds": 0, "page_seconds": 0, "role": "primary", "host": "a", "why": "it is alone"}
-    assert cache_pages.scan_text(scan) == Text("a", scan["why"], "0.0 s", 0)
+    scan = {"keys": 7, "seconds": 0, "page_seconds": 0, "role": "primary", "host": "a", "reason": "it is alone"}
+    assert cache_pages.scan_text(scan) == Text("a", scan["reason"], "0.0 s", 0)
     assert cache_pages.scan_text(scan) != cache_pages.scan_text({**scan, "role": "replica"})
     scan = {**scan, "seconds": 2, "page_seconds": 0.0005, "role": "replica"}
-    assert cache_pages.scan_text(scan) == (Text("a", scan["why"], "2.0 s", 4, "500 µs"))
+    assert cache_pages.scan_text(scan) == (Text("a", scan["reason"], "2.0 s", 4, "500 µs"))
 
 
 HOSTILE = "</style><script>alert('1')</script>\"&"
@@ -702,11 +702,11 @@ def test_html_report_is_well_formed_and_escapes_key_names():
     assert page.open == [] and not page.names & {"script", "link", "img", "iframe"}
     text = "".join(page.text)
     assert text.count(HOSTILE) >= 5
-    assert report["instances"]["redis3"]["why"] in text
+    assert report["instances"]["redis3"]["reason"] in text
 
 
 def test_html_report_of_an_empty_cache_is_well_formed():
-    family = {"keys": 0, "bytes": 0, "biggest": [], "types": {}, "tenths": [0] * 10}
+    family = {"keys": 0, "bytes": 0, "biggest": [], "types": {}, "ttl_histogram": [0] * 10}
     report = build_report({"families": {"user_profile": family}})
     page = Page(cache_html.render_page(report, TEMPLATE))
     assert page.open == [] and report["advice"] == []
@@ -723,7 +723,7 @@ def test_maxclients_is_shown_as_unknown_on_redis_6_0():
 @pytest.mark.parametrize("broken", ["page", "directory"])
 def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monkeypatch, tmp_path, broken):
     action = importlib.import_module("ansible_collections.cistern.core.plugins.action.cache_pages")
-    (tmp_path / "file").write_text("in the way")
+    (tmp_path / "file").write_text("conflicting file")
     report = build_report({})
     monkeypatch.setattr(action.cache_pages, "build_report", lambda *_words: report)
     if broken == "page":
@@ -768,8 +768,8 @@ def test_database_number_is_shown_only_if_there_are_several():
     [finding] = advise(single)
     assert finding["id"] == "ttl_missing" and finding["title"] != Text(13)
     assert [each["title"] for each in advise(both)] == [Text(13), Text(14)]
-    assert Text(13) not in cache_pages.format_report({**single, "taken": ""})
-    assert " ".join(cache_pages.format_report({**both, "taken": ""})) == Text(13, "user_profile", 14, "user_profile")
+    assert Text(13) not in cache_pages.format_report({**single, "time": ""})
+    assert " ".join(cache_pages.format_report({**both, "time": ""})) == Text(13, "user_profile", 14, "user_profile")
 
 
 def test_terminal_report_contains_all_values():
@@ -793,7 +793,7 @@ def test_terminal_report_contains_all_values():
                 "bytes": 0,
                 "keys": 0,
                 "biggest": [],
-                "tenths": [0] * 10,
+                "ttl_histogram": [0] * 10,
             },
         },
         "unknown": {
@@ -805,7 +805,7 @@ def test_terminal_report_contains_all_values():
         },
         "instance": {**numbers, "interval": interval, "slow_log": {"entries": 4, "newest": slow}},
     }
-    report = {**build_report(case), "taken": "2026-01-02T03:04:05Z"}
+    report = {**build_report(case), "time": "2026-01-02T03:04:05Z"}
     assert [finding["id"] for finding in report["advice"]] == ["types", "slow", "misses", "connections"]
     expected = [
         Text("cache", "2026-01-02 03:04:05"),
@@ -820,7 +820,7 @@ def test_terminal_report_contains_all_values():
         *[Text("redis1", f"get {number}", f"2{number}.0 ms") for number in range(3)],
     ]
     for number, finding in enumerate(report["advice"], 1):
-        expected += [Text(number, "medium", finding["title"]), *map(Text, finding["evidence"] + finding["do"])]
+        expected += [Text(number, "medium", finding["title"]), *map(Text, finding["evidence"] + finding["actions"])]
     lines = list(cache_pages.format_report(report))
     remaining = iter(lines)
     for line in expected:
@@ -835,4 +835,4 @@ def test_report_is_json_serializable_and_has_a_schema_version():
 
 def test_report_fails_with_the_reasons_if_no_instance_was_scanned():
     with raises(cache_pages.NothingScanned, "CACHE_HOST_EXCLUDED", "redis1", "--limit"):
-        cache_pages.build_report("cache", POLICY, {"redis1": {"why": "[CACHE_HOST_EXCLUDED] excluded by --limit"}})
+        cache_pages.build_report("cache", POLICY, {"redis1": {"reason": "[CACHE_HOST_EXCLUDED] excluded by --limit"}})

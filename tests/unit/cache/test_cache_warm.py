@@ -658,16 +658,16 @@ def test_module_passes_the_timeout_to_the_warming_job(module, monkeypatch):
     found = []
     monkeypatch.setattr(warm_worker, "start", lambda job, _directory: found.append(job["seconds"]) or "a")
     monkeypatch.setattr(warm_worker, "poll", lambda *_: {"ended": False, "reports": []})
-    result = module(Server(None), seconds=70, poll=0, families={"user_profile": family()})
-    assert found == [70] and result["moving"]["follow"] == {"follow": "a"}
+    result = module(Server(None), timeout=70, poll=0, families={"user_profile": family()})
+    assert found == [70] and result["progress"]["follow"] == {"follow": "a"}
 
 
 def test_waiting_for_the_warming_lock_fails_at_the_timeout(module, tmp_path):
     (tmp_path / "redis").mkdir()
     with warm_job.hold_lock(tmp_path / "redis"):
-        result = module(Server(None), seconds=1, poll=0, families={"user_profile": family()})
-        assert not result["failed"] and result["moving"]["message"] == Message("CACHE_WARM_LOCKED")
-        result = module(Server(None), seconds=0, poll=3, families={"user_profile": family()})
+        result = module(Server(None), timeout=1, poll=0, families={"user_profile": family()})
+        assert not result["failed"] and result["progress"]["message"] == Message("CACHE_WARM_LOCKED")
+        result = module(Server(None), timeout=0, poll=3, families={"user_profile": family()})
     assert result["failed"] and result["msg"] == Message("CACHE_WARM_LOCK_TIMEOUT", "cache_warm_timeout")
 
 
@@ -675,7 +675,7 @@ def test_overdue_warming_worker_is_stopped_and_reported(module, monkeypatch):
     stopped = []
     monkeypatch.setattr(warm_worker, "stop", lambda _directory, name: stopped.append(name))
     monkeypatch.setattr(warm_worker, "poll", lambda *_: {"ended": False, "reports": []})
-    result = module(seconds=0, follow="a", families={"user_profile": family()})
+    result = module(timeout=0, follow="a", families={"user_profile": family()})
     assert stopped == ["a"] and result["failed"] and result["msg"] == Message("CACHE_WARM_STOP_TIMEOUT")
 
 

@@ -113,12 +113,12 @@ def test_endpoint_uses_defaults():
     options = citus_schema.options()
     assert coordinator.endpoint(options) == {
         "host": "a",
-        "coordinates": True,
+        "is_coordinator": True,
         "address": "10.0.0.1",
         "port": 5432,
         "state": "present",
     }
-    assert (worker.endpoint(options)["coordinates"], worker.endpoint(options)["port"]) == (False, 6432)
+    assert (worker.endpoint(options)["is_coordinator"], worker.endpoint(options)["port"]) == (False, 6432)
 
 
 @pytest.mark.parametrize(

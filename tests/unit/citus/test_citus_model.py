@@ -16,9 +16,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.citus import SP
 
 # The play also has the host `cache`, which is not a node.
 NODES = [
-    {"host": "db1", "address": "10.0.0.1", "port": 5432, "state": "present", "coordinates": True},
-    {"host": "db2", "address": "10.0.0.2", "port": 6432, "state": "present", "coordinates": False},
-    {"host": "db3", "address": "10.0.0.3", "port": 5432, "state": "absent", "coordinates": False},
+    {"host": "db1", "address": "10.0.0.1", "port": 5432, "state": "present", "is_coordinator": True},
+    {"host": "db2", "address": "10.0.0.2", "port": 6432, "state": "present", "is_coordinator": False},
+    {"host": "db3", "address": "10.0.0.3", "port": 5432, "state": "absent", "is_coordinator": False},
 ]
 CHECK = {"nodes": NODES, "coordinator": NODES[0], "roles": ["chat_app", "chat_app_b"], "names": [], "claims": {}}
 HOSTS = ["db1", "db2", "db3", "cache"]
@@ -45,7 +45,7 @@ def observed(is_due=False, why="", role=ROLE, **more):
         "facts": {"packages": {}, "files": {}},
         "database": {"exists": True, "owner": "chat_app", "role": role, "extensions": {}},
     }
-    return {"__citus_observed": {"node": {**node, **more}, "due": {"node": is_due}}}
+    return {"__citus_observed": {"node": {**node, **more}, "needs_changes": {"node": is_due}}}
 
 
 IN_SYNC = {host: observed() for host in HOSTS[:3]}
@@ -60,9 +60,9 @@ def render(variables, files, suffix):
 @pytest.mark.parametrize(
     ("host", "parts"),
     [
-        ("db1", {"node", "due", "cluster", "tables", "node_backup"}),
-        ("db2", {"node", "due", "node_backup"}),
-        ("db3", {"node", "due"}),
+        ("db1", {"node", "needs_changes", "cluster", "tables", "node_backup"}),
+        ("db2", {"node", "needs_changes", "node_backup"}),
+        ("db3", {"node", "needs_changes"}),
         ("cache", set()),
     ],
 )
@@ -150,7 +150,7 @@ def test_signs_only_for_nodes_that_need_a_certificate():
 def test_converts_strings_from_the_command_line():
     variables = resolve(citus_package_hold="false", citus_port="6432", citus_backup=BACKUP)
     request = SPECS["observation"](variables)
-    assert request["due"]["node"]["apt"]["hold"] is False
+    assert request["needs_changes"]["node"]["apt"]["hold"] is False
     assert json.loads(render(variables, request["node_backup"]["files"], ".json").partition("\n")[2])["port"] == 6432
 
 
@@ -165,7 +165,7 @@ def test_restore_blocks_clients_but_not_nodes():
 
 
 def test_restore_problems_name_their_host():
-    result = {"points": [], "away": "", "disk": {}, "backups": {}, "journal": {}}
+    result = {"points": [], "repository_error": "", "disk": {}, "backups": {}, "journal": {}}
     registers = {
         host: {"__citus_restore_observed": result, "__citus_restore_fetched": {"problem": problem}}
         for host, problem in (("db1", ""), ("db2", "no room"))

@@ -220,7 +220,7 @@ def test_returns_progress_while_shards_move(monkeypatch, server):
     want, done = server
     fake_progress(monkeypatch, {})
     result = citus_node.converge_nodes(Module(), None, {**want, "poll": 0})
-    assert result["moving"]["message"] == "1 of 4"
+    assert result["progress"]["message"] == "1 of 4"
     assert result["steps"][-1] == Message("CITUS_MOVE_WAIT")
     assert done == [(SHORT["w3"], False), ("start", None)]
 
@@ -252,7 +252,7 @@ def test_task_error_omits_context():
 
 
 def test_merges_results_of_repeated_polls():
-    first = {"steps": ["add w1", "wait"], "changed": True, "diff": [1], "moving": {"message": "1 of 4"}}
+    first = {"steps": ["add w1", "wait"], "changed": True, "diff": [1], "progress": {"message": "1 of 4"}}
     second = {"steps": ["wait", "remove w3"], "changed": False, "notes": ["x"], "diff": []}
     assert merge_results(merge_results({"steps": [], "changed": False}, first), second) == {
         "steps": ["add w1", "wait", "remove w3"],

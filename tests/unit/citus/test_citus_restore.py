@@ -83,7 +83,7 @@ def test_interrupted_rollback_can_be_repeated_or_restore_resumed(make_node, phas
             node.go(*phases)
             if not node.kill(steps, "roll_back"):
                 break
-            node.go(*then, goes_on=True)
+            node.go(*then, is_resumed=True)
             assert node.serves() and node.has() == has, (then, steps)
             steps += 1
         assert steps > 3
@@ -99,7 +99,7 @@ def test_rollback_ignores_previous_data_of_older_restore(node):
 def test_resumed_restore_skips_finished_node(node):
     node.go()
     (node.data / "moment").write_text("noon, and what was written since", "utf-8")
-    node.go(goes_on=True)
+    node.go(is_resumed=True)
     assert node.has() == ("noon, and what was written since", ["now"]) and node.serves()
     # A new restore may select the same restore point again.
     node.go()

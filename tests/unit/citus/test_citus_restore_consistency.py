@@ -17,7 +17,9 @@ POINTS = [
 ]
 BACKUP = {"label": "20261128-110000F", "at": NOON - 3600, "timeline": 1, "lsn": "0/2000000", "bytes": 9}
 FOUND = {"points": POINTS, "backups": dict.fromkeys(HOSTS, [BACKUP])}
-WHERE = [{"host": host, "address": host, "port": 5432, "coordinates": host == "db1", "stanza": host} for host in HOSTS]
+WHERE = [
+    {"host": host, "address": host, "port": 5432, "is_coordinator": host == "db1", "stanza": host} for host in HOSTS
+]
 
 
 class Cluster:
@@ -36,9 +38,9 @@ class Cluster:
         role = next(filter(None, [node.role() for node in self.nodes.values()]), "")
         assert plan["errors"] == []
         problems, ended = [], []
-        for phase in ("fetch", "close", "replace", "prove", "finish"):
+        for phase in ("fetch", "close", "replace", "verify", "finish"):
             so_far = list(problems)
-            hosts = ["db1"] if phase == "prove" else HOSTS
+            hosts = ["db1"] if phase == "verify" else HOSTS
             for host in hosts if phase == "finish" or not so_far else ():
                 node = self.nodes[host]
                 node.act(self._monkeypatch)
@@ -78,7 +80,7 @@ def make_cluster(tmp_path, monkeypatch):
 def test_restores_all_nodes_to_same_point(make_cluster):
     cluster = make_cluster()
     assert cluster.play("noon") == [] and cluster.is_consistent() and cluster.moments() == {"noon"}
-    assert cluster.play("former") == [] and cluster.is_consistent() and cluster.moments() == {"now"}
+    assert cluster.play("previous") == [] and cluster.is_consistent() and cluster.moments() == {"now"}
 
 
 @pytest.mark.parametrize(("fails", "error"), [("fetch", Refused("no room")), ("start", RuntimeError("it ended"))])
@@ -102,12 +104,12 @@ def test_rerun_after_interruption_makes_nodes_consistent(make_cluster):
     assert steps > 25
 
 
-@pytest.mark.parametrize("what", ["start", "prove"])
+@pytest.mark.parametrize("what", ["start", "verify"])
 def test_failure_during_rerun_keeps_nodes_consistent(make_cluster, what):
     steps = 1
     while (cluster := make_cluster()).kill(steps, "noon"):
         cluster.nodes["db2"].fails = {"start": RuntimeError("it ended")} if what == "start" else {}
-        cluster.lacks = ["nodes do not reach each other"] if what == "prove" else []
+        cluster.lacks = ["nodes do not reach each other"] if what == "verify" else []
         cluster.play("latest")
         assert len(cluster.moments()) < 2, steps
         cluster.nodes["db2"].fails, cluster.lacks = {}, []

@@ -92,7 +92,7 @@ def test_observe_lists_restore_points_in_check_mode_too(module, programs):
 def test_observe_returns_journal_despite_unreachable_repository(module, programs):
     programs.answer = Refused("the repository does not answer")
     found = module(citus_restore, phase="observe")
-    assert (found["away"], found["points"]) == ("the repository does not answer", []) and "journal" in found
+    assert (found["repository_error"], found["points"]) == ("the repository does not answer", []) and "journal" in found
 
 
 def test_runs_only_requested_phase(module, phases):
@@ -103,7 +103,7 @@ def test_runs_only_requested_phase(module, phases):
 
 
 def test_check_mode_reports_same_steps_without_running_them(module, phases):
-    for phase in ("fetch", "close", "replace", "prove", "finish"):
+    for phase in ("fetch", "close", "replace", "verify", "finish"):
         reported = module(citus_restore, True, phase=phase)
         taken, phases.taken = phases.taken, []
         assert reported["steps"] == module(citus_restore, phase=phase)["steps"] and reported["changed"] and taken == []
@@ -146,7 +146,7 @@ def test_phase_error_is_returned_without_failing(module, phases, phase):
 
 def test_verification_problems_are_returned(module, phases):
     phases.problems = ["db2 does not answer", "db3 does not answer"]
-    assert module(citus_restore, phase="prove")["problem"] == "db2 does not answer; db3 does not answer"
+    assert module(citus_restore, phase="verify")["problem"] == "db2 does not answer; db3 does not answer"
 
 
 def test_finish_rolls_back_after_a_problem(module, phases):
@@ -157,7 +157,7 @@ def test_finish_rolls_back_after_a_problem(module, phases):
 
 def test_refuses_rollback_after_other_nodes_admit_clients(module, phases):
     """Those nodes would have the restored data, and this node the previous data."""
-    found = module(citus_restore, phase="finish", problems=["db2: no room"], plan={**PLAN, "let_in": True})
+    found = module(citus_restore, phase="finish", problems=["db2: no room"], plan={**PLAN, "admits_clients": True})
     assert phases.taken == [] and found["failed"]
     assert found["msg"] == Message("RESTORE_FAILED", "db2: no room", "RESTORE_ROLLBACK_REFUSED", "RESTORE_INCOMPLETE")
 

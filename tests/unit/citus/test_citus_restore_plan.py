@@ -27,7 +27,7 @@ def make_default_state():
     backups = {"early": {"at": NOON - 3600, "lsn": "0/2000000"}, "late": {"at": NOON + 18000, "lsn": "0/6000000"}}
     usual_of_all = {"timeline": 1, "bytes": 9, "error": False}
     nodes = {
-        host: {"address": f"192.0.2.{number}", "port": 5432, "coordinates": number == 1, "stanza": host}
+        host: {"address": f"192.0.2.{number}", "port": 5432, "is_coordinator": number == 1, "stanza": host}
         for number, host in enumerate(HOSTS, 1)
     }
     have = {
@@ -47,7 +47,7 @@ def build_arguments(case):
     want, have = (deep_merge(each, case.get(key, {})) for each, key in zip(make_default_state(), ("want", "have")))
     points = [{"name": name, **each} for name, each in drop_removed(have["points"]).items()]
     found = {
-        "away": have.get("away", ""),
+        "repository_error": have.get("repository_error", ""),
         "points": sorted(points, key=lambda each: each["at"], reverse=True),
         "backups": {
             stanza: [{"label": label, **each} for label, each in drop_removed(backups).items()]
@@ -93,13 +93,13 @@ def test_node_plan_includes_all_node_addresses():
         "group": 1,
         "addresses": {"0": ["192.0.2.1", 5432], "1": ["192.0.2.2", 5432], "2": ["192.0.2.3", 6432]},
         "stanza": "db2",
-        "goes_on": False,
-        "let_in": False,
+        "is_resumed": False,
+        "admits_clients": False,
     }
 
 
 @pytest.mark.parametrize(
-    ("journals", "goes_on", "let_in"),
+    ("journals", "is_resumed", "admits_clients"),
     [
         ({}, False, False),
         ({"db2": {"state": "fetched", "point": "noon"}}, False, False),
@@ -110,9 +110,11 @@ def test_node_plan_includes_all_node_addresses():
         ({"db2": {"state": "replaced", "point": "former"}}, True, False),
     ],
 )
-def test_every_plan_reports_whether_restore_is_resumed(journals, goes_on, let_in):
+def test_every_plan_reports_whether_restore_is_resumed(journals, is_resumed, admits_clients):
     found = restore.plan(*build_arguments({"have": {"journals": journals}}))["nodes"]
-    assert {(plan["goes_on"], plan["let_in"]) for plan in found.values()} == {(goes_on, let_in)} and len(found) == 3
+    assert {(plan["is_resumed"], plan["admits_clients"]) for plan in found.values()} == {
+        (is_resumed, admits_clients)
+    } and len(found) == 3
 
 
 @pytest.mark.parametrize(

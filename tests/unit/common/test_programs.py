@@ -35,4 +35,4 @@ def test_units_import_from_the_directory_of_their_program():
 def test_monitoring_removal_deletes_the_metrics_files_that_the_unit_writes():
     unit = (ROLES / "monitoring/templates/etc/systemd/system/cistern-certificates.service.j2").read_text()
     written = set(re.findall(r"\S+\.prom\b", unit))
-    assert written and written <= {path for removal in monitoring.REMOVALS for path in removal["sweep"]}
+    assert written and written <= {path for removal in monitoring.REMOVALS for path in removal["remove_unlisted"]}

@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvar
 from ansible_collections.cistern.core.plugins.plugin_utils.model.firewall import SPECS, UNIT_FILE
 from local_role import render_file, resolve
 
-PORT_RULES = [{"port": 6379, "what": "a, redis_port", "networks": {"ip": ["192.0.2.8"]}}]
+PORT_RULES = [{"port": 6379, "description": "a, redis_port", "networks": {"ip": ["192.0.2.8"]}}]
 HOSTS = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1"}, "app": {}}
 
 
@@ -35,8 +35,12 @@ def test_renders_the_nftables_rules():
 
 
 def test_firewall_is_observed_once_per_machine():
-    assert [SPECS["observation"](resolve_host(host)).get("due") for host in HOSTS] == [{"firewall": {}}, None, None]
-    assert SPECS["observation"](resolve_host("a", [])) == {"due": {"firewall_left": {}}}
+    assert [SPECS["observation"](resolve_host(host)).get("needs_changes") for host in HOSTS] == [
+        {"firewall": {}},
+        None,
+        None,
+    ]
+    assert SPECS["observation"](resolve_host("a", [])) == {"needs_changes": {"firewall_left": {}}}
     assert SPECS["observation"](resolve("firewall", "a", HOSTS)) == {}
 
 

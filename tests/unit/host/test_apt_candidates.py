@@ -107,7 +107,7 @@ def lists():
 
 
 def package(name="cistern-test-15-citus-13.2", version=""):
-    return {"name": name, "version": version, "like": "cistern-test-15-citus"}
+    return {"name": name, "version": version, "suggest_prefix": "cistern-test-15-citus"}
 
 
 @with_apt

@@ -29,7 +29,7 @@ USUAL = {
         "fallback": "10.0.0.1",
         "instance": {**REDIS, "deployment": "sessions", "uri": "redis://127.0.0.1:6380"},
     },
-    "db1": {"fallback": "10.0.0.2", "node": {"port": 5432, "database": "chat", "coordinates": True}},
+    "db1": {"fallback": "10.0.0.2", "node": {"port": 5432, "database": "chat", "is_coordinator": True}},
     "watch1": {"fallback": "10.0.0.3", "watches": True},
 }
 

@@ -7,13 +7,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import audit
 DEPLOYMENTS = {
     "cache": {"mode": "sentinel", "nodes": [{"host": "a"}, {"host": "b"}, {"host": "c"}], "sentinels": [{"host": "d"}]}
 }
-DEFAULT = {"name": "default", "on": True, "open": False, "rules": "~* &* +@all", "connected": []}
-CART = {"name": "cart", "on": True, "open": False, "rules": "~cart:* +get", "connected": ["10.0.0.9"]}
-REFUSED = {"user": "cart", "reason": "command", "what": "set", "count": 2, "from": "10.0.0.9"}
+DEFAULT = {"name": "default", "enabled": True, "nopass": False, "rules": "~* &* +@all", "connected": []}
+CART = {"name": "cart", "enabled": True, "nopass": False, "rules": "~cart:* +get", "connected": ["10.0.0.9"]}
+REFUSED = {"user": "cart", "reason": "command", "object": "set", "count": 2, "from": "10.0.0.9"}
 
 
 def result(*users, **more):
-    return {"users": [DEFAULT, *users], "refused": [], "calls": {}, "loses": {}, "latency": {}, **more}
+    return {"users": [DEFAULT, *users], "denied": [], "calls": {}, "would_deny": {}, "latency": {}, **more}
 
 
 def report(**audited):
@@ -21,10 +21,10 @@ def report(**audited):
 
 
 def test_merges_audit_results_of_all_instances_of_a_deployment():
-    found = report(a=result(CART, refused=[REFUSED]), b=result(CART, refused=[REFUSED]), c={"unreachable": True})
-    assert (found["instances"], found["silent"], found["differ"]) == (2, ["c"], [])
+    found = report(a=result(CART, denied=[REFUSED]), b=result(CART, denied=[REFUSED]), c={"unreachable": True})
+    assert (found["instances"], found["unresponsive"], found["inconsistent_users"]) == (2, ["c"], [])
     assert [user["name"] for user in found["users"]] == ["cart", "default"]
-    [refused] = found["refused"]
+    [refused] = found["denied"]
     assert (refused["count"], refused["instances"]) == (4, ["a", "b"])
 
 
@@ -33,14 +33,14 @@ def test_audit_ignores_certificate_denials_of_servers_and_services():
     that its user is missing.
     """
     names = ("b", "d", "programs of a", "cart")
-    shown = [{**REFUSED, "reason": "tls-cert", "what": "", "user": name} for name in names]
-    assert [each["user"] for each in report(a=result(refused=shown))["refused"]] == ["cart"]
+    shown = [{**REFUSED, "reason": "tls-cert", "object": "", "user": name} for name in names]
+    assert [each["user"] for each in report(a=result(denied=shown))["denied"]] == ["cart"]
 
 
 def test_audit_lists_users_that_differ_between_instances():
     other = {**CART, "rules": "~* +@all"}
-    assert report(a=result(CART), b=result(other), c=result(CART))["differ"] == ["cart"]
-    assert report(a=result(CART), b=result(), c=result(CART))["differ"] == ["cart"]
+    assert report(a=result(CART), b=result(other), c=result(CART))["inconsistent_users"] == ["cart"]
+    assert report(a=result(CART), b=result(), c=result(CART))["inconsistent_users"] == ["cart"]
 
 
 def test_audit_remembers_when_each_user_was_last_connected():
@@ -60,10 +60,16 @@ def test_audit_remembers_when_each_user_was_last_connected():
     assert [re.findall(r"\d[\d.-]+\d", line) for line in shown] == [["2026-12-01"], ["10.0.0.9"], ["2026-12-02"]]
 
 
+def test_audit_keeps_dates_from_report_of_earlier_version():
+    found = audit.combine_audits(DEPLOYMENTS, {"a": result()})
+    audit.update_last_seen(found, {"cache": {"seen": {"default": "2026-12-01"}}}, "2026-12-09")
+    assert found["cache"]["last_seen"] == {"default": "2026-12-01"}
+
+
 def test_audit_proposes_acl_rules_for_clients_of_the_default_user():
     """The rules include connection and transaction commands. Those that Sentinel also sends are listed separately."""
     connected_default = {**DEFAULT, "connected": ["10.0.0.9"]}
-    calls = {"calls": {"set": 3, "get": 9, "publish": 4}, "loses": {"publish": 4, "keys": 1, "script|load": 1}}
+    calls = {"calls": {"set": 3, "get": 9, "publish": 4}, "would_deny": {"publish": 4, "keys": 1, "script|load": 1}}
     lines = audit.format_report(
         audit.combine_audits(DEPLOYMENTS, {"a": {**result(**calls), "users": [connected_default]}})
     )
@@ -81,14 +87,14 @@ def test_audit_proposes_acl_rules_for_clients_of_the_default_user():
 def test_audit_proposes_acl_rules_from_denied_requests():
     refused = [
         REFUSED,
-        *({**REFUSED, "reason": "key", "what": f"session:{number}f-2:a b"} for number in (1, 2)),
-        *({**REFUSED, "reason": "key", "what": name} for name in ("17", "item17")),
-        {**REFUSED, "reason": "channel", "what": "news"},
-        {**REFUSED, "reason": "auth", "what": "AUTH"},
+        *({**REFUSED, "reason": "key", "object": f"session:{number}f-2:a b"} for number in (1, 2)),
+        *({**REFUSED, "reason": "key", "object": name} for name in ("17", "item17")),
+        {**REFUSED, "reason": "channel", "object": "news"},
+        {**REFUSED, "reason": "auth", "object": "AUTH"},
         # No rules are proposed for deleted users, `default` or the collection's own users.
         *({**REFUSED, "user": name} for name in ("gone", "default", "cistern-report")),
     ]
     users = [CART, {**CART, "name": "cistern-report"}]
-    found = report(a=result(*users, refused=refused))
-    assert found["proposed"] == {"cart": "&news +set ~17 ~item* ~session:*:a?b"}
+    found = report(a=result(*users, denied=refused))
+    assert found["suggested_rules"] == {"cart": "&news +set ~17 ~item* ~session:*:a?b"}
     assert "    cart: &news +set ~17 ~item* ~session:*:a?b" in audit.format_report({"cache": found})

@@ -4,7 +4,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection import select_hosts_to_change
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 
-NO_DRIFT = {"facts": {}, "due": {"instance": False, "sentinel": False}}
+NO_DRIFT = {"facts": {}, "needs_changes": {"instance": False, "sentinel": False}}
 # a and b replicate and are monitored by Sentinels on a and w. c shares the machine of b. d is standalone.
 HOSTS = {"a": ("cache", 1), "b": ("cache", 2), "c": ("sessions", 2), "d": ("queue", 3)}
 MONITORED = {"cache": {"sentinels": [{"host": "a"}, {"host": "w"}]}, "sessions": {"sentinels": []}}
@@ -27,7 +27,7 @@ def test_selects_no_hosts_without_drift():
 
 
 def with_drift(**due):
-    return {"facts": {}, "due": {**NO_DRIFT["due"], **due}}
+    return {"facts": {}, "needs_changes": {**NO_DRIFT["needs_changes"], **due}}
 
 
 @pytest.mark.parametrize(

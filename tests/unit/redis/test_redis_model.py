@@ -161,17 +161,17 @@ UNREACHABLE = {"unreachable": True}
     ("results", "expected"),
     [
         ({}, {}),
-        ({"a": {"due": {"instance": True}}}, {"redis": [*"abc"], "cache": [*"abc"]}),
-        ({"c": {"due": {"cache": True}}}, {"redis": [*"abc"], "cache": [*"abc"]}),
-        ({"d": {"due": {"firewall": True}}}, {"firewall": ["d"], "redis": ["d"], "cache": ["d"]}),
+        ({"a": {"needs_changes": {"instance": True}}}, {"redis": [*"abc"], "cache": [*"abc"]}),
+        ({"c": {"needs_changes": {"cache": True}}}, {"redis": [*"abc"], "cache": [*"abc"]}),
+        ({"d": {"needs_changes": {"firewall": True}}}, {"firewall": ["d"], "redis": ["d"], "cache": ["d"]}),
         ({"d": UNREACHABLE}, {"redis": ["d"], "cache": ["d"]}),
-        ({"y": {"due": {"node": True}}}, {"citus": [*"xy"]}),
-        ({"x": {"due": {"node": True}}, "y": UNREACHABLE}, {}),
-        ({"x": {"due": {"node": True}}, "y": {}}, {"citus": ["x"]}),  # --limit excludes y
+        ({"y": {"needs_changes": {"node": True}}}, {"citus": [*"xy"]}),
+        ({"x": {"needs_changes": {"node": True}}, "y": UNREACHABLE}, {}),
+        ({"x": {"needs_changes": {"node": True}}, "y": {}}, {"citus": ["x"]}),  # --limit excludes y
     ],
 )
 def test_site_applies_roles_to_whole_machines_deployments_and_clusters(results, expected):
-    registers = {host: {"__observed": results.get(host, {"due": {"instance": False}})} for host in SITE}
+    registers = {host: {"__observed": results.get(host, {"needs_changes": {"instance": False}})} for host in SITE}
     variables = resolve_checked(SITE, registers=registers, groups={"redis": [*"abcd"], "citus": [*"xy"]})
     assert site.select_changing_hosts(variables) == expected
 
@@ -205,6 +205,6 @@ def test_ca_variables_replace_the_directory():
 @pytest.mark.parametrize(("differs", "status"), [(True, "changes pending"), (False, "healthy")])
 def test_summary_does_not_report_health_for_changes_that_check_mode_has_not_made(differs, status):
     facts = {"packages": {"redis-server": {"version": "5:7.0.15-1"}}}
-    registers = {"a": {"__redis_observed": {"facts": facts, "instance": {}, "due": {"instance": differs}}}}
+    registers = {"a": {"__redis_observed": {"facts": facts, "instance": {}, "needs_changes": {"instance": differs}}}}
     inventory = resolve_checked({"a": {}}, registers=registers, ansible_check_mode=True).inventory
     assert summary.describe(inventory, [])[0].endswith(status)

@@ -36,7 +36,7 @@ class Server:
 
 def params(**more):
     first = {"password": "the new one", "link_password": None, "default_user": True, "users": [CHAT, EXPORTER]}
-    return {**first, "phase": "accept", "known": 0, "seconds": 60, "restarted": False, **more}
+    return {**first, "phase": "accept", "elapsed_seconds": 0, "grace_seconds": 60, "restarted": False, **more}
 
 
 def test_rotation_adds_the_new_password_to_managed_users_and_is_idempotent():
@@ -113,9 +113,9 @@ def test_grace_period_ends_early_only_if_all_applications_were_restarted(
         result.update(found)
         raise ModuleExit
 
-    module_params = params(restarted=restarted, known=10)
+    module_params = params(restarted=restarted, elapsed_seconds=10)
     with pytest.raises(ModuleExit):
         redis_password.wait_for_clients(
             types.SimpleNamespace(params=module_params, check_mode=False, exit_json=exit_json), server
         )
-    assert (clock[0], len(result["left"])) == (seconds, left)
+    assert (clock[0], len(result["old_connections"])) == (seconds, left)

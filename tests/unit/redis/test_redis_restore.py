@@ -45,8 +45,8 @@ def usual():
             "sentinels": [{**node, "port": 26379} for node in nodes],
         },
         "snapshot": {"id": "3810fb4c", "at": 1795867200, "keys": 7, "bytes": 900, "redis": "7.0.15"},
-        "only": [],
-        "without": [],
+        "include_patterns": [],
+        "exclude_patterns": [],
         "source": None,
     }
     replica = {
@@ -443,7 +443,9 @@ def test_restore_into_an_empty_server_saves_no_rollback_point(run_restore):
 
 def test_temporary_server_gets_the_replication_credentials_and_key_filters(run_restore):
     login = {"masteruser": "replica", "masterauth": "geheim"}
-    world, error = run_restore(change={"want": {"only": ["a"], "without": ["b"]}, "have": {"settings": login}})
+    world, error = run_restore(
+        change={"want": {"include_patterns": ["a"], "exclude_patterns": ["b"]}, "have": {"settings": login}}
+    )
     assert error is None
     assert world.commands()[1:4:2] == [("source", "login replica geheim"), ("source", "leave out ['a'] ['b']")]
 

@@ -128,25 +128,30 @@ def test_lists_backups_if_none_is_specified(module):
     source = {"repository": "/srv/other", "repository.password": "geheim"}
     for check in (False, True):
         # Listing works even if no server responds.
-        result = module(ConnectionError("nothing answers"), check, source=source, series="other")
+        result = module(ConnectionError("nothing answers"), check, source=source, source_deployment="other")
         assert module.requests == [("list", {"source": {**source, "series": "other"}})] and module.taken == []
-        assert (result["failed"], result["changed"], result["steps"], result["acted"]) == (False, False, [], True)
+        assert (result["failed"], result["changed"], result["steps"], result["performed"]) == (False, False, [], True)
         assert [each["keys"] for each in result["snapshots"]] == [7, 7]
 
 
 def test_restore_is_skipped_on_hosts_other_than_the_primary(module):
     result = module({"primary": R2}, backup="latest")
     assert module.requests == [] and module.taken == []
-    assert (result["failed"], result["changed"], result["acted"]) == (False, False, False)
-    assert (result["why"], result["way_back"]) == (Message("RESTORE_ON_OTHER_HOST", "redis2"), "")
+    assert (result["failed"], result["changed"], result["performed"]) == (False, False, False)
+    assert (result["reason"], result["rollback_backup"]) == (Message("RESTORE_ON_OTHER_HOST", "redis2"), "")
     result = module({"primary": None, "settled": False, "why": "a failover is in progress"}, backup="latest")
-    assert (result["acted"], result["why"]) == (False, "a failover is in progress")
+    assert (result["performed"], result["reason"]) == (False, "a failover is in progress")
 
 
 def test_restore_in_check_mode_lists_steps_without_applying_them(module):
-    result = module(check=True, backup="3810fb4c", only=["a"])
+    result = module(check=True, backup="3810fb4c", include_patterns=["a"])
     assert module.taken == [] and module.requests == [("list", {"from": "3810fb4c", "source": None})]
-    assert (result["failed"], result["changed"], result["acted"], result["way_back"]) == (False, True, True, "")
+    assert (result["failed"], result["changed"], result["performed"], result["rollback_backup"]) == (
+        False,
+        True,
+        True,
+        "",
+    )
     assert result["steps"] == [
         Message("RESTORE_FETCH", "3810fb4c", 7, "redis1"),
         Message("RESTORE_SUSPEND_FAILOVER", "redis1"),
@@ -164,7 +169,12 @@ def test_restore_applies_steps_and_returns_the_rollback_point(module):
     result = module(backup="latest")
     taken = ["fetch", "hold", "close", "save", "load", "follow", "compare", "open", "release"]
     assert module.taken == taken and result["steps"] == taken
-    assert (result["failed"], result["changed"], result["acted"], result["way_back"]) == (False, True, True, "4e00c3e7")
+    assert (result["failed"], result["changed"], result["performed"], result["rollback_backup"]) == (
+        False,
+        True,
+        True,
+        "4e00c3e7",
+    )
     assert module.requests == [("list", {"from": "latest", "source": None})]
 
 
@@ -236,7 +246,7 @@ DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online
     ],
 )
 def test_converts_family_names_to_include_and_exclude_patterns(names, only, without):
-    assert select_families(names, DECLARED) == {"only": only, "without": without, "errors": []}
+    assert select_families(names, DECLARED) == {"include_patterns": only, "exclude_patterns": without, "errors": []}
 
 
 @pytest.mark.parametrize(
@@ -254,7 +264,7 @@ def test_converts_family_names_to_include_and_exclude_patterns(names, only, with
 def test_rejects_unknown_key_family(names, error):
     found = select_families(f"unread_count,{names}", DECLARED)
     assert found["errors"] == [Message("RESTORE_UNKNOWN_FAMILY", ["redis_restore_families", *error])]
-    assert (found["only"], found["without"]) == (["unread_count:[^:]+"], [])
+    assert (found["include_patterns"], found["exclude_patterns"]) == (["unread_count:[^:]+"], [])
 
 
 def test_reports_every_unknown_key_family():
@@ -262,7 +272,7 @@ def test_reports_every_unknown_key_family():
 
 
 def test_family_pattern_matches_only_keys_of_the_family():
-    [only] = select_families("pictures", DECLARED)["only"]
+    [only] = select_families("pictures", DECLARED)["include_patterns"]
     keys = ("pictures:7.png", "pictures:7xpng", "pictures:7:8.png", "x:pictures:7.png")
     assert [key for key in keys if re.fullmatch(only, key)] == ["pictures:7.png"]
 

@@ -49,8 +49,8 @@ def usual():
         "me": F1,
         "hosts": HOSTS,
         "snapshot": {"id": "6b0ac240", "at": 1795867200, "keys": 30, "parts": parts, "lacks": []},
-        "only": [],
-        "without": [],
+        "include_patterns": [],
+        "exclude_patterns": [],
         "source": None,
     }
     nodes = {
@@ -101,7 +101,7 @@ def test_cluster_restore_plan_matches_case_file(path):
 def test_send_step_mentions_key_filters():
     want, _have = usual()
     step = {"do": "send", "part": 0}
-    assert describe(step, {**want, "without": ["session:.*"]}) != describe(step, want)
+    assert describe(step, {**want, "exclude_patterns": ["session:.*"]}) != describe(step, want)
 
 
 def test_cluster_restore_case_files_exist():

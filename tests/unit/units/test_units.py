@@ -37,7 +37,7 @@ def usual():
             "a.service": {"name": "a.service", "files": [SERVICE], "reloads": [], "ready": "", "absent": False},
             "a.timer": {"name": "a.timer", "files": [TIMER], "reloads": [], "ready": "", "absent": False},
         },
-        "sweep": [],
+        "remove_unlisted": [],
     }
     have = {
         "files": {path: dict(found) for path in (USERS, SERVICE, TIMER)},
@@ -63,7 +63,12 @@ def test_unit_case_files_exist():
 
 
 def written(names):
-    want = {"files": [file(f"/usr/local/lib/x/{name}.py") for name in names], "users": [], "units": [], "sweep": []}
+    want = {
+        "files": [file(f"/usr/local/lib/x/{name}.py") for name in names],
+        "users": [],
+        "units": [],
+        "remove_unlisted": [],
+    }
     have = {"files": dict.fromkeys([each["path"] for each in want["files"]]), "users": [], "units": {}}
     have.update(swept=[], aside={})
     return summarize_steps(plan(want, have))
@@ -85,7 +90,13 @@ def test_removed_file_does_not_count_toward_grouped_writes():
 
 def test_renaming_an_unmanaged_file_keeps_earlier_copies(tmp_path):
     path = tmp_path / "prometheus.yml"
-    want = {"files": [], "users": [], "units": [], "sweep": [f"{tmp_path}/*"], "mark": str(tmp_path / "mark")}
+    want = {
+        "files": [],
+        "users": [],
+        "units": [],
+        "remove_unlisted": [f"{tmp_path}/*"],
+        "ownership_marker": str(tmp_path / "mark"),
+    }
     lines = []
     for text in ("first", "second", "third"):
         path.write_text(text)
@@ -101,7 +112,13 @@ def test_renaming_an_unmanaged_file_keeps_earlier_copies(tmp_path):
 def test_unmodified_package_conffile_is_overwritten_without_a_copy():
     """Every Debian machine has /etc/debconf.conf, unmodified."""
     path = "/etc/debconf.conf"
-    want = {"files": [{**file(path), "content": "ours"}], "users": [], "units": [], "sweep": [], "mark": "/nonexistent"}
+    want = {
+        "files": [{**file(path), "content": "ours"}],
+        "users": [],
+        "units": [],
+        "remove_unlisted": [],
+        "ownership_marker": "/nonexistent",
+    }
     assert summarize_steps(plan(want, observe(want))) == [Message("FILE_WRITE", path)]
 
 

@@ -9,7 +9,7 @@ from messages import Message, raises
 FILE = {"owner": "root", "group": "root", "mode": "0644", "absent": False}
 RULES, DROP_IN = "/etc/p/rules", "/etc/systemd/system/p.service.d/c.conf"
 UNIT = {"name": "p.service", "files": [DROP_IN], "reloads": [RULES, f"{RULES}/a.yml"]}
-UNIT.update(ready="", intact=[], absent=False)
+UNIT.update(ready="", check_command=[], absent=False)
 RUNNING = {"load": "loaded", "active": "active", "enabled": "enabled", "reload": False, "since": 100, "reloaded": 0}
 RUNNING["intact"] = True
 

@@ -41,16 +41,16 @@ function logEntry(...what) {
   while (list.children.length > 12) list.lastChild.remove();
 }
 
-function showState(text, away) {
+function showState(text, unavailable) {
   const node = $("#state");
-  node.classList.toggle("away", away);
+  node.classList.toggle("unavailable", unavailable);
   if (node.textContent === text) return;
   node.textContent = text;
   logEntry(element("em", { textContent: `${new Date().toLocaleTimeString()}  ${text}` }));
 }
 
-function report({ away, primary, families }) {
-  showState(!away ? `Cache in use, primary ${primary.join(", ")}` : `Cache unavailable, reading from the database (${away})`, Boolean(away));
+function report({ unavailable_reason: reason, primary, families }) {
+  showState(!reason ? `Cache in use, primary ${primary.join(", ")}` : `Cache unavailable, reading from the database (${reason})`, Boolean(reason));
   const rows = Object.entries(families).map(([name, { hits, misses, hit_rate }]) => element("li", {},
     element("span", { textContent: name.replaceAll("_", " ") }),
     element("span", { className: "bar", style: `--part: ${hit_rate * 100}%`, title: `${hits} of ${hits + misses} keys` }),

@@ -16,7 +16,7 @@ from . import metrics, nodes, retention
 from .listing import PREFIX
 
 # The name is an annotation key, so it cannot contain "=". PostgreSQL allows 63 characters.
-NAME = r"(?!(latest|former)$)[A-Za-z0-9][A-Za-z0-9._-]{0,62}"
+NAME = r"(?!(latest|previous|former)$)[A-Za-z0-9][A-Za-z0-9._-]{0,62}"
 # How long to wait for WAL archiving.
 ARCHIVE_SECONDS = 900
 # The timeline, its history, and an LSN that precedes the restore point.

@@ -96,7 +96,7 @@ class _FamilyStats(_KeyStats):
             "key": self.family["key"],
             "ttl": self.family["ttl"],
             "over_ttl": self.over,
-            "tenths": self.tenths,
+            "ttl_histogram": self.tenths,
             "type": wanted,
             "types": self.types,
             "wrong_type": 0 if wanted == "any" else sum(n for kind, n in self.types.items() if kind != wanted),

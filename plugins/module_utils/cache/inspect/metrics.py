@@ -22,13 +22,13 @@ def text(found, policy, now, shard=""):
         for name in policy["families"]:
             value = sum(database["families"][name][field] for database in found["databases"])
             samples.append((metric, about, {**labels, "family": name}, value))
-    scan = found["walk"]
+    scan = found["scan"]
     unknown = sum(database["unknown"]["keys"] for database in found["databases"])
     for metric, about, value in (
         ("cistern_cache_unknown_keys", "Keys that belong to no family.", unknown),
-        ("cistern_cache_scan_keys", "Keys that the last walk saw.", scan["keys"]),
-        ("cistern_cache_scan_duration_seconds", "How long the last walk took.", scan["seconds"]),
-        ("cistern_cache_scan_timestamp_seconds", "When the last walk ended.", int(now)),
+        ("cistern_cache_scan_keys", "Keys that the last scan saw.", scan["keys"]),
+        ("cistern_cache_scan_duration_seconds", "How long the last scan took.", scan["seconds"]),
+        ("cistern_cache_scan_timestamp_seconds", "When the last scan ended.", int(now)),
     ):
         samples.append((metric, about, labels, value))
     return textfile.format_gauges(samples)

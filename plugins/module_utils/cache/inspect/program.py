@@ -62,7 +62,7 @@ def run(job):
     # The shard label must not depend on which instance is scanned or is the primary.
     name = min([job["host"], *(node["host"] for node in nodes)]) if shard else ""
     atomic.write(job["file"], metrics.text(found, job["policy"], time.time(), name))
-    return f"[CACHE_SCAN_KEYS] {election.why}: {found['walk']['keys']} keys in {found['walk']['seconds']:.1f} s"
+    return f"[CACHE_SCAN_KEYS] {election.why}: {found['scan']['keys']} keys in {found['scan']['seconds']:.1f} s"
 
 
 def remove(path):

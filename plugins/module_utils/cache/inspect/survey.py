@@ -8,8 +8,8 @@ from .key_stats import Tally
 def scan_databases(connect, policy, rate, by="script"):
     """Scan the keys of all non-empty databases, and return statistics per database and cache key family.
 
-    The result is {walk: scan statistics, databases: [key statistics]}.
-    `connect(number)` returns a client for a database. `rate` is in keys per second. `by` is "script" or "commands".
+    The result is {scan: scan statistics, databases: [key statistics]}.
+    `connect(number)` returns a client for a database. `rate` is in keys per second. `method` is "script" or "commands".
     """
     client = connect(0)
     scan = Scan(client, rate, by)
@@ -21,14 +21,14 @@ def scan_databases(connect, policy, rate, by="script"):
             tally.add(page)
         found.append({"db": number, **tally.summary()})
     return {
-        "walk": {
+        "scan": {
             "keys": scan.keys,
             "pages": scan.pages,
             "seconds": round(scan.seconds, 3),
             "rate": rate,
             "server_seconds": round(scan.busy, 3),
             "page_seconds": round(scan.busy / scan.pages, 6) if scan.pages else 0,
-            "by": scan.by,
+            "method": scan.by,
         },
         "databases": found,
     }

@@ -21,7 +21,7 @@ class Want(typing.TypedDict):
     free_bytes: dict[str, int]
     seconds: int
     poll: int
-    prove: bool
+    verify: bool
     check: bool
 
 

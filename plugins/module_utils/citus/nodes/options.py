@@ -24,6 +24,6 @@ NODES = {
     "shard_transfer_mode": {"type": "str", "choices": list(TRANSFER_MODES), "default": "auto"},
     "free_bytes": {"type": "dict", "default": {}},
     "seconds": {"type": "int", "default": 3600},
-    "prove": {"type": "bool", "default": False},
+    "verify": {"type": "bool", "default": False},
     "poll": {"type": "int", "default": 5},
 }

@@ -49,7 +49,7 @@ class Restore:
 
     def _is_in_progress(self):
         """Whether the requested restore was already started on this node and is still unfinished on any node."""
-        ended = self._state == "done" and not self.plan.get("goes_on")
+        ended = self._state == "done" and not self.plan.get("is_resumed")
         return not ended and self.journal.get("point") == self.plan["point"]
 
     # -- Phases, in order

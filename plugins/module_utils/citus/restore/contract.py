@@ -20,9 +20,9 @@ class Plan(typing.TypedDict, total=False):
     # The stanza to restore from.
     stanza: str
     # Whether this run resumes a restore that is unfinished on some node.
-    goes_on: bool
+    is_resumed: bool
     # Whether any node already admits clients, which rules out a rollback.
-    let_in: bool
+    admits_clients: bool
     # The role that the application used before the restore, if known.
     role: str
 
@@ -47,7 +47,7 @@ class Journal(typing.TypedDict, total=False):
 # fetching: the download may be incomplete. fetched: the data is ready. closed: the server is stopped or accepts only
 # nodes. replaced: the restored data is in place. done: clients are admitted. Clients are unaffected before `closed`.
 STATES = ("fetching", "fetched", "closed", "replaced", "done")
-# The restore point name that selects the data from before the last restore.
+# The point in plans and journals for citus_restore_to=previous, the data from before the last restore.
 FORMER = "former"
 
 

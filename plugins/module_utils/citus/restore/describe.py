@@ -2,7 +2,7 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, Plan
 
-PHASES = ("observe", "fetch", "close", "replace", "prove", "finish")
+PHASES = ("observe", "fetch", "close", "replace", "verify", "finish")
 
 
 def describe(phase, node, plan: Plan) -> str:
@@ -20,6 +20,6 @@ def describe(phase, node, plan: Plan) -> str:
             f"[RESTORE_REPLACE_DATA] switch to {'the previous' if is_former else 'the restored'} data, keep the "
             f"current data directory, and start {name}"
         ),
-        "prove": "[RESTORE_VERIFY] test connections between nodes, resolve prepared transactions and query every table",
+        "verify": "[RESTORE_VERIFY] test connections between nodes, resolve prepared transactions and query all tables",
         "finish": f"[RESTORE_ALLOW_CLIENTS] admit clients to {name}",
     }[phase]

@@ -27,7 +27,7 @@ def _assess_fetch(step, _want, have):
 
 def _assess_replace(step, want, have):
     drop = have["shrunk"].get(step["point"])
-    if drop and not step["goes_on"]:
+    if drop and not step["is_resumed"]:
         yield Risk(
             f"[RESTORE_BACKUP_SHRUNK] Restore point {step['point']} has {drop['after']} {drop['measure']}, down from "
             f"{drop['before']}.",
@@ -42,6 +42,6 @@ STEP_HAZARDS = {
     "fetch": Hazard(Effect.BLOCKS_WRITES, _assess_fetch),
     "close": Hazard(Effect.BLOCKS_WRITES, safeguard="Clients are admitted again after success and after a rollback."),
     "replace": Hazard(Effect.DESTROYS_DATA, _assess_replace, "The previous data directory is kept."),
-    "prove": HARMLESS,
+    "verify": HARMLESS,
     "finish": HARMLESS,
 }

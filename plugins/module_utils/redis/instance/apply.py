@@ -173,7 +173,7 @@ def _suspend_sentinel_reconfiguration(want: Want):
 
 
 def _write_users(want: Want, path):
-    text = redis_acl_file.replace_managed_users(redis_acl_file.read(path), want["users"], want["former_users"])
+    text = redis_acl_file.replace_managed_users(redis_acl_file.read(path), want["users"], want["remove_users"])
     existing = files.observe([path])[path] or {}
     files.write({**existing, "path": os.path.realpath(path), "content": text})
 
@@ -217,7 +217,7 @@ def _build_file(step: Step, want: Want, have: Have):
             files.write({**want["conf"], "path": original, "content": existing})
     previous_acl_file = (have["running"] or have["on_disk"] or {}).get("aclfile", "")
     before = redis_acl_file.migrate_user_lines(existing, previous_acl_file, have["acl_file"])
-    managed_users = redis_users.list_managed(redis_users.parse_users(before), want["users"], want["former_users"])
+    managed_users = redis_users.list_managed(redis_users.parse_users(before), want["users"], want["remove_users"])
     return {**want["conf"], "content": redis_conf.merge_server_lines(text, before, primary, managed_users)}
 
 

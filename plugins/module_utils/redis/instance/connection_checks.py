@@ -50,9 +50,9 @@ def list_sentinel_connections(want, have):
     for each in want["deployments"]:
         login = have["monitors"].get(each["name"], {}).get("auth-user", "")
         deployment = {**each, "me": want["me"]}
-        for node in _list_peers(deployment, "nodes", want["playing"]):
+        for node in _list_peers(deployment, "nodes", want["hosts_in_play"]):
             connections.append(_build_connection("a Sentinel", node["address"], node["port"], login, each["auth_pass"]))
-        for other in _list_peers(deployment, "sentinels", want["playing"]):
+        for other in _list_peers(deployment, "sentinels", want["hosts_in_play"]):
             connections.append(_build_connection("a Sentinel", other["address"], other["port"], own, want["password"]))
     return connections
 
@@ -112,7 +112,7 @@ def verify_sentinel(want, observe):
     run.
     """
     verify_connections(list_sentinel_connections(want, observe()))
-    complete = [each["name"] for each in want["deployments"] if _are_all_members_in_play(each, want["playing"])]
+    complete = [each["name"] for each in want["deployments"] if _are_all_members_in_play(each, want["hosts_in_play"])]
     began = time.monotonic()
     while True:
         health = redis_health.check_sentinel(want, observe())

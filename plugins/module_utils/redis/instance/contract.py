@@ -38,7 +38,7 @@ class Want(typing.TypedDict):
     template_errors: list[str]
     users: list[User]
     # names of the users to remove, or redis_users.ALL
-    former_users: list[str]
+    remove_users: list[str]
     deployment: Deployment
     # empty without TLS
     certificate: Certificate | None
@@ -51,7 +51,7 @@ class Want(typing.TypedDict):
     restart: bool
     force_restart: bool
     timeout: int
-    playing: list[str]
+    hosts_in_play: list[str]
 
 
 class Have(typing.TypedDict):

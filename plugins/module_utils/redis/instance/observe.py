@@ -171,10 +171,10 @@ def _observe_acl(want: Want, have: Have, text):
     acl_text = redis_acl_file.read(path)
     have["files"] |= files.observe([path])
     have["acl_default"] = redis_acl_file.parse_default_user(acl_text, channels)
-    wanted = redis_acl_file.replace_managed_users(acl_text, want["users"], want["former_users"])
+    wanted = redis_acl_file.replace_managed_users(acl_text, want["users"], want["remove_users"])
     have["acl_users"] = redis_conf.split_lines(wanted) == redis_conf.split_lines(acl_text)
     redis_acl_file.validate_default_user(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
-    unmanaged = set(users) - set(redis_users.list_managed(users, want["users"], want["former_users"]))
+    unmanaged = set(users) - set(redis_users.list_managed(users, want["users"], want["remove_users"]))
     redis_acl_file.validate_no_users_lost(want["conf"]["path"], unmanaged, path)
     have["wrong_default"] = bool(users)
     have["risks"] = redis_acl_file.check_file_mode(path)
@@ -274,7 +274,7 @@ def _observe_users(want: Want, have: Have, text, link: Link):
         have["forgotten"] = has_only_new_password and len((have["acl_default"] or {"digests": ()})["digests"]) > 1
         is_disabling = have["default_on"] and not want["default_user"]
         have["by_default"] = client_list.list_active_addresses(link.client, redis_users.DEFAULT) if is_disabling else []
-    names = redis_users.list_managed([*running, *redis_users.parse_users(text)], want["users"], want["former_users"])
+    names = redis_users.list_managed([*running, *redis_users.parse_users(text)], want["users"], want["remove_users"])
     for name in names:
         key = redis_users.KEY + name
         have["wanted"][key] = have["wanted"].get(key, "") + (

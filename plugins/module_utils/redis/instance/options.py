@@ -26,7 +26,7 @@ INSTANCE = {
     "baseline": {"type": "list", "elements": "str", "default": []},
     "template_errors": {"type": "list", "elements": "str", "default": []},
     "users": {"type": "list", "elements": "dict", "default": [], "options": redis_users.OPTIONS},
-    "former_users": {"type": "list", "elements": "str", "default": []},
+    "remove_users": {"type": "list", "elements": "str", "default": []},
     "deployment": {"type": "dict", "default": {}},
     "certificate": {"type": "dict", "default": {}},
     "default_user": {"type": "bool", "default": True},

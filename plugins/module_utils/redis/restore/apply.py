@@ -139,7 +139,7 @@ class Restore:
         self.source = TemporaryServer(directory, login, settings).__enter__()
         if self._check_keys:
             self._check_keys(sum(count_keys_by_database(self.source.client).values()))
-        self.source.filter_keys(self.want["only"], self.want["without"])
+        self.source.filter_keys(self.want["include_patterns"], self.want["exclude_patterns"])
         self._backup_keyspace = self.source.client.info("keyspace")
         memory = int(self.source.client.info("memory")["used_memory_dataset"])
         validate_capacity(

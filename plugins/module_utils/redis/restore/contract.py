@@ -12,8 +12,8 @@ class Want(typing.TypedDict):
     # the backup, {id, at, keys, bytes, redis, shrunk}; `path` is its RDB file if it comes from another member
     snapshot: dict[str, typing.Any]
     # regular expressions of the keys to include and to exclude; if both are empty, all keys are restored
-    only: list[str]
-    without: list[str]
+    include_patterns: list[str]
+    exclude_patterns: list[str]
     # another deployment's repository, including its secrets; None for the deployment's own
     source: dict[str, typing.Any] | None
     confirm: list[str]

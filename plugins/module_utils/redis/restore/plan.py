@@ -127,7 +127,7 @@ def describe(step: Step, want: Want, hosts, sentinels) -> str:
         "close": f"[RESTORE_BLOCK_WRITES] block writes on {host}",
         "save": f"[RESTORE_SAVE_CURRENT_DATA] back up the current data of {host} for rollback",
         "load": f"[RESTORE_LOAD_FILTERED] load the selected keys of {backup} into {host}"
-        if want["only"] or want["without"]
+        if want["include_patterns"] or want["exclude_patterns"]
         else f"[RESTORE_LOAD] load {backup} into {host}",
         "follow": (
             f"[RESTORE_WAIT_FOR_REPLICAS] wait until {', '.join(replicas)} {'have' if len(replicas) > 1 else 'has'} "

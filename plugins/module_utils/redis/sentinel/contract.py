@@ -42,7 +42,7 @@ class Want(typing.TypedDict):
     phase: str
     check: bool
     forget: bool
-    playing: list[str]
+    hosts_in_play: list[str]
     failed_hosts: list[str]
     # {name, endpoint}: a monitor of that name is removed if that endpoint is its primary.
     retired: list[dict[str, str]]

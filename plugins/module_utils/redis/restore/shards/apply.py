@@ -111,7 +111,7 @@ class Restore:
             keys += found["keys"]
         if self._check_keys:
             self._check_keys(keys)
-        if not (self.want["only"] or self.want["without"]):
+        if not (self.want["include_patterns"] or self.want["exclude_patterns"]):
             validate_capacity(self.want, self.have, memory)
 
     def close(self, _step):
@@ -145,7 +145,7 @@ class Restore:
         with TemporaryServer(
             self._path(step["part"]), ("", self._write_block.password), self.have["settings"]
         ) as source:
-            source.filter_keys(self.want["only"], self.want["without"])
+            source.filter_keys(self.want["include_patterns"], self.want["exclude_patterns"])
             self._expires += source.client.info("keyspace").get("db0", {}).get("expires", 0)
             if conflict := self._sender.functions(source.client, "REPLACE" if step["part"] else "FLUSH"):
                 self.report(

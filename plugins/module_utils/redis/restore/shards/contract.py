@@ -15,8 +15,8 @@ class Want(typing.TypedDict):
     # the backup, {id, at, keys, parts, lacks}; only a cluster backup has `parts` and `lacks` (missing slot ranges)
     snapshot: dict[str, typing.Any]
     # see ../contract.py
-    only: list[str]
-    without: list[str]
+    include_patterns: list[str]
+    exclude_patterns: list[str]
     source: dict[str, typing.Any] | None
     confirm: list[str]
 

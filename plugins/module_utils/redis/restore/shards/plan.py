@@ -117,7 +117,7 @@ def describe(step: Step, want: Want) -> str:
     me = hosts[want["me"]]
     count = len(list_parts(snapshot))
     part = f"part {step.get('part', 0) + 1} of {count} of the backup" if count > 1 else "the backup"
-    filter_note = " that matches the filters" if want["only"] or want["without"] else ""
+    filter_note = " that matches the filters" if want["include_patterns"] or want["exclude_patterns"] else ""
     return {
         "fetch": (
             f"[RESTORE_FETCH] fetch backup {snapshot['id']} ({snapshot.get('keys', '?')} keys) to {me} and verify it"

@@ -4,9 +4,9 @@ want:
     db1: gone
     db2: gone
     db3: gone
-    test3: {address: 192.0.2.13, port: 5432, coordinates: false, stanza: test3}
-    test1: {address: 192.0.2.11, port: 5432, coordinates: true, stanza: test1}
-    test2: {address: 192.0.2.12, port: 5432, coordinates: false, stanza: test2}
+    test3: {address: 192.0.2.13, port: 5432, is_coordinator: false, stanza: test3}
+    test1: {address: 192.0.2.11, port: 5432, is_coordinator: true, stanza: test1}
+    test2: {address: 192.0.2.12, port: 5432, is_coordinator: false, stanza: test2}
 steps:
   test1: evening by late of db1 as group 0
   test3: evening by late of db2 as group 1

@@ -1,4 +1,4 @@
-want: {only: ['user_profile:[^:]+']}
+want: {include_patterns: ['user_profile:[^:]+']}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]
   - [RESTORE_SUSPEND_FAILOVER, redis1]
