@@ -62,6 +62,12 @@ changed:
     ``redis_replace`` -> ``redis_cluster_replaces``, ``redis_restore_from`` -> ``redis_restore_to``, ``redis_rotate_seconds`` ->
     ``redis_rotate_grace_seconds``.
   - >-
+    **Breaking:** ``doctor_timeout`` replaces ``doctor_seconds``, ``redis_tls_clients: mtls`` replaces ``both``, ``previous_password``
+    replaces ``former_password`` in ``redis_users``, and ``citus_restore_to=previous`` replaces ``former``. Select an existing restore point
+    named ``previous`` by its time. Renamed keys of ``doctor_thresholds``: ``*_share`` -> ``*_ratio``, ``clock_seconds`` ->
+    ``clock_skew_seconds``, ``replica_behind_mb`` -> ``replica_lag_mb``, ``replica_silent_seconds`` -> ``replica_last_contact_seconds``. The
+    old names and values fail with ``VAR_REPLACED``.
+  - >-
     **Breaking:** Renamed playbooks: ``cache_check`` -> ``cache_validate``, ``citus_check`` -> ``citus_validate``, ``monitoring_check`` ->
     ``monitoring_validate``, ``redis_check`` -> ``redis_validate``, ``redis_drill`` -> ``redis_restore_test``. The inventory group
     ``redis_drill`` is now ``redis_restore_test``, and the Makefile target ``oracle`` is now ``conformance``.
@@ -110,6 +116,33 @@ changed:
     ``says`` -> ``reply``, ``serve`` -> ``still serving``, ``serves`` -> ``slots``, ``the other slots`` -> ``other slots``, ``to be reached
     by`` -> ``restrict to``, ``were served by`` -> ``last owner``, ``where`` -> ``run the fix on``, ``why`` -> ``error``, ``without`` ->
     ``without a TTL``, ``knows`` -> ``members`` or ``discovered``.
+  - >-
+    **Breaking:** The cache report's JSON has schema 2: ``by`` -> ``method``, ``cpu_share`` -> ``cpu_ratio``, ``do`` -> ``actions``,
+    ``taken`` -> ``time``, ``tenths`` -> ``ttl_histogram``, ``walked`` -> ``scan``, ``why`` -> ``reason``. Renamed keys in the audit's JSON
+    and in the results of ``redis_audit``: ``differ`` -> ``inconsistent_users``, ``loses`` -> ``would_deny``, ``on`` -> ``enabled``,
+    ``open`` -> ``nopass``, ``proposed`` -> ``suggested_rules``, ``refused`` -> ``denied``, ``seen`` -> ``last_seen``, ``shared`` ->
+    ``shared_commands``, ``silent`` -> ``unresponsive``, ``what`` -> ``object``. In the example application: ``away`` ->
+    ``unavailable_reason``, ``what`` -> ``msg``, ``where`` -> ``loc``.
+  - >-
+    **Breaking:** Renamed module options and phases. ``apt_candidates``: ``like`` -> ``suggest_prefix``; ``cache_pages``: ``told`` ->
+    ``results``; ``cache_report``: ``seconds`` -> ``sample_seconds``; ``cache_warm``: ``memory`` -> ``maxmemory_ratio``; ``cache_warm``,
+    ``citus_node``, ``citus_rebalance``, ``redis_cluster``: ``seconds`` -> ``timeout``; ``citus_node``, ``citus_restore``, ``redis_config``,
+    ``redis_sentinel``: ``prove`` -> ``verify``; ``citus_password``: ``alone`` -> ``replace``, ``beside`` -> ``add``, ``seconds`` ->
+    ``grace_seconds``; ``redis_backup``: ``moment`` -> ``timestamp``; ``redis_backup_export``: ``moment`` -> ``recovery_time``;
+    ``redis_config``: ``former_users`` -> ``remove_users``; ``redis_config``, ``redis_sentinel``: ``playing`` -> ``hosts_in_play``;
+    ``redis_password``: ``known`` -> ``elapsed_seconds``, ``seconds`` -> ``grace_seconds``; ``redis_restore``: ``only`` ->
+    ``include_patterns``, ``series`` -> ``source_deployment``, ``without`` -> ``exclude_patterns``; ``systemd_units``: ``intact`` ->
+    ``check_command``, ``mark`` -> ``ownership_marker``, ``sweep`` -> ``remove_unlisted``, ``waits`` -> ``requires_packages``, ``where`` ->
+    ``only_if_exists``.
+  - >-
+    **Breaking:** Renamed module results. ``cache_report``: ``found`` -> ``keyspace``, ``walked`` -> ``scanned``, ``why`` -> ``reason``;
+    ``cache_warm``, ``citus_node``, ``citus_rebalance``, ``redis_cluster``: ``moving`` -> ``progress``; ``cache_warm_files``: ``wanted`` ->
+    ``to_transfer``; ``citus_check``: ``coordinates`` -> ``is_coordinator``; ``citus_password``, ``redis_password``: ``left`` ->
+    ``old_connections``; ``citus_restore``: ``away`` -> ``repository_error``; ``client_certificate``: ``why`` -> ``renewal_reason``;
+    ``firewall_check``: ``what`` -> ``description``; ``observe``: ``due`` -> ``needs_changes``; ``redis_backup``: ``took`` -> ``performed``;
+    ``redis_check``: ``due`` -> ``selected``; ``redis_password``: ``former`` -> ``users_with_old_password``; ``redis_restore``: ``acted`` ->
+    ``performed``, ``transfer.moment`` -> ``transfer.recovery_time``, ``way_back`` -> ``rollback_backup``, ``why`` -> ``reason``;
+    ``redis_sentinel``: ``former`` -> ``has_old_password``; ``systemd_units``: ``unseen`` -> ``versions_unknown_reason``.
   - >-
     The first run after an upgrade restarts the exporters, Prometheus and Alertmanager once. It also triggers ``app_env_restart`` once,
     because the comments in the ``.env`` file are reworded.

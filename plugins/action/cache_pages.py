@@ -55,7 +55,7 @@ class ActionModule(ReportingAction):
 
 
 def _get_scan_result(result):
-    """Return a host's key scan result, or {reason: reason} if the host was skipped, unreachable or failed."""
+    """Return a host's key scan result, or {reason} if the host was skipped, unreachable or failed."""
     if not result or result.get("skipped"):
         return {"reason": "[CACHE_HOST_EXCLUDED] --limit excludes the host"}
     if result.get("unreachable"):

@@ -17,6 +17,6 @@ options:
     type: str
     choices: [auto, force_logical, block_writes]
     default: auto
-  seconds: {description: Timeout for the shard moves in seconds., type: int, default: 3600}
+  timeout: {description: Timeout for the shard moves in seconds., type: int, default: 3600}
   poll: {description: Seconds after which the module returns to report progress., type: int, default: 5}
 """

@@ -154,7 +154,7 @@ def converge_nodes(module, connection, want: Want):
 
     Return {steps, notes, health, diff, moving}.
     """
-    hosts, until = map_host_names(want), time.monotonic() + want["seconds"]
+    hosts, until = map_host_names(want), time.monotonic() + want["timeout"]
     result: dict = {"steps": []}
     for _round in range(ROUNDS):
         have = observe(connection, want)

@@ -29,8 +29,9 @@ options:
   phase:
     description:
       - V(replace) sets the role's password and removes that of the other role. V(add) keeps both passwords valid.
-      - V(wait) gives clients time to switch to the new password. It waits all of O(grace_seconds), because short
-        connections can go unnoticed. With O(restarted), it ends once the other role has had no sessions for 10 seconds.
+      - V(wait) gives clients time to switch to the new password. It waits for the full O(grace_seconds), because
+        short-lived connections can go unnoticed.
+        With O(restarted), it ends once the other role has had no sessions for 10 seconds.
       - V(observe) reports which role is in use.
     type: str
     choices: [observe, replace, add, wait]

@@ -49,7 +49,7 @@ EXAMPLES = r"""
 - name: Rebalance the shards
   cistern.core.citus_rebalance:
     database: chat
-    seconds: 7200
+    timeout: 7200
   become: true
 
 - name: Cancel the running rebalance
@@ -74,7 +74,7 @@ SPEC = {
     "stop": {"type": "bool", "default": False},
     "strategy": {"type": "str", "default": ""},
     "shard_transfer_mode": {"type": "str", "choices": list(TRANSFER_MODES), "default": "auto"},
-    "seconds": {"type": "int", "default": 3600},
+    "timeout": {"type": "int", "default": 3600},
     "poll": {"type": "int", "default": 5},
 }
 # Shard sizes change during a rebalance, so another round may be needed.
@@ -105,7 +105,7 @@ def apply(connection, step: Step, want: Want, until):
 
 def run_rebalance(module, connection, want: Want):
     """Start, monitor or cancel a shard rebalance. Return the module's result, {steps, notes, moves, moving}."""
-    hosts, until = map_host_names(want), time.monotonic() + want["seconds"]
+    hosts, until = map_host_names(want), time.monotonic() + want["timeout"]
     result: dict = {"steps": [], "moves": []}
     for _round in range(ROUNDS):
         have = observe(connection, want)

@@ -28,7 +28,7 @@ options:
     description:
       - V(observe) reports the progress of any restore, and the available restore points.
       - V(fetch) restores into a separate directory, V(close) stops the server, V(replace) starts it with the restored
-        data, V(verify) verifies the cluster on the coordinator, and V(finish) admits clients or rolls back.
+        data, V(verify) tests the cluster on the coordinator, and V(finish) admits clients or rolls back.
     type: str
     choices: [observe, fetch, close, replace, verify, finish]
     required: true

@@ -71,7 +71,7 @@ options:
     default: ''
   stop: {description: Only stop a running slot migration after its current slots., type: bool, default: false}
   poll: {description: Seconds between progress reports of a slot migration., type: int, default: 10}
-  seconds: {description: Time limit for slot migration in seconds., type: int, default: 86400}
+  timeout: {description: Time limit for slot migration in seconds., type: int, default: 86400}
   total: {description: Total number of slots to migrate. Set by the action plugin., type: int, default: 0}
 """
 EXAMPLES = r"""
@@ -110,7 +110,7 @@ SPEC = {
     "balance": {"type": "str", "choices": ["", *redis_rebalance.METRICS], "default": ""},
     "stop": {"type": "bool", "default": False},
     "poll": {"type": "int", "default": 10},
-    "seconds": {"type": "int", "default": 86400},
+    "timeout": {"type": "int", "default": 86400},
     "total": {"type": "int", "default": 0},
     **safety.CONFIRM_OPTION,
 }
@@ -157,11 +157,11 @@ class Convergence:
     def take(self) -> None:
         """Apply the planned cluster changes until none is left or it is time to report slot migration progress."""
         total = self.options["total"]
-        deadline = time.monotonic() + min(self.options["poll"], self.options["seconds"])
+        deadline = time.monotonic() + min(self.options["poll"], self.options["timeout"])
         if total and not self.running.exists():
             self.close_open_slots()
             return
-        if total and not self.options["seconds"]:
+        if total and not self.options["timeout"]:
             raise Failed("[CLUSTER_MIGRATION_TIMEOUT] slot migration exceeded its time limit")
         if not self.check_mode:
             self.running.touch()

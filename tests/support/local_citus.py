@@ -130,7 +130,7 @@ class LocalCitus(contextlib.ExitStack):
         workers = [
             {**node.inventory_entry(), "state": "absent" if node is absent else "present"} for node in self.workers
         ]
-        moves = {"nodes": workers, "seconds": TIMEOUT_SECONDS, "poll": TIMEOUT_SECONDS}
+        moves = {"nodes": workers, "timeout": TIMEOUT_SECONDS, "poll": TIMEOUT_SECONDS}
         defaults = {
             "citus_node": {**moves, "coordinator": self.coordinator.inventory_entry()},
             "citus_rebalance": {**moves, "nodes": [node.inventory_entry() for node in self.nodes]},

@@ -19,12 +19,12 @@ class PollingAction(ReportingAction):
         return self.poll_until_done(args, task_vars)
 
     def poll_until_done(self, args, task_vars):
-        """Run the module until its work finishes, and return the merged result. The option `seconds` is the timeout."""
+        """Run the module until its work finishes, and return the merged result. `timeout` is in seconds."""
         began, last_message = time.monotonic(), None
-        limit, total = int(args.get("seconds", self.DEFAULT_TIMEOUT_SECONDS)), {"steps": [], "changed": False}
+        limit, total = int(args.get("timeout", self.DEFAULT_TIMEOUT_SECONDS)), {"steps": [], "changed": False}
         notes: list[str] = []
         while True:
-            args["seconds"] = max(0, int(limit - (time.monotonic() - began)))
+            args["timeout"] = max(0, int(limit - (time.monotonic() - began)))
             result = self._execute_module(module_args=args, task_vars=task_vars)
             total = merge_results(total, result)
             moving = result.get("progress")

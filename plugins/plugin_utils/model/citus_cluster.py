@@ -153,7 +153,7 @@ class ClusterModel(Model):
             "coordinator": select_endpoint(self.coordinator),
             "nodes": [{**select_endpoint(node), "state": node["state"]} for node in self.nodes[1:]],
             "rebalance": self["citus_rebalance"],
-            "seconds": self["citus_shard_move_timeout"],
+            "timeout": self["citus_shard_move_timeout"],
         }
 
     def build_topology_args(self):

@@ -17,7 +17,7 @@ class Host(typing.NamedTuple):
     """One inventory host's monitoring variables and monitored servers. `watches` is true if it runs Prometheus.
 
     `instance` is {deployment, uri, max_clients, snapshots} for Redis, `sentinel` is the Sentinel's URI, and `node` is
-    {port, database, coordinates} for PostgreSQL; each is None if absent. `shown` is the path of the Redis exporter's
+    {port, database, backup} for PostgreSQL; each is None if absent. `shown` is the path of the Redis exporter's
     client certificate and key without their extensions, or "".
     """
 

@@ -16,7 +16,7 @@
     nodes: "{{ __citus_node.endpoints }}"
     stop: "{{ citus_rebalance_stop | default(false) }}"
     strategy: "{{ citus_rebalance_strategy | default('') }}"
-    seconds: "{{ citus_shard_move_timeout }}"
+    timeout: "{{ citus_shard_move_timeout }}"
   when: __citus_node.is_coordinator
   tags: [citus, citus_rebalance]
 

@@ -43,7 +43,7 @@ def test_restores_all_shards_and_can_roll_back(cluster, jobs, data):
     rules = cluster.acl_rules()
     assert run_together(jobs, "verify") == 3
     cluster.client().set("stray", 1)
-    assert jobs["feed2"].restore()["why"] == Message("RESTORE_ON_OTHER_HOST", "feed1")
+    assert jobs["feed2"].restore()["reason"] == Message("RESTORE_ON_OTHER_HOST", "feed1")
     result = jobs["feed1"].restore()
     cluster.assert_data(data)
     assert cluster.acl_rules() == rules

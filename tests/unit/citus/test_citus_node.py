@@ -208,7 +208,7 @@ def server(monkeypatch):
     monkeypatch.setattr(citus_node, "observe", lambda _c, _want: have)
     drained = {**have["nodes"], SHORT["w3"]: {**have["nodes"][SHORT["w3"]], "takes": False}}
     monkeypatch.setattr(citus_cluster, "read_nodes", lambda _c: drained)
-    return {**want, "seconds": 10, "poll": 1}, done
+    return {**want, "timeout": 10, "poll": 1}, done
 
 
 def fake_progress(monkeypatch, progress):
@@ -241,7 +241,7 @@ def test_failed_move_cancels_drain(monkeypatch, server, progress, seconds, error
     want, done = server
     fake_progress(monkeypatch, progress)
     with pytest.raises(Ended) as ended:
-        citus_node.converge_nodes(Module(), None, {**want, "seconds": seconds})
+        citus_node.converge_nodes(Module(), None, {**want, "timeout": seconds})
     assert ended.value.args[0]["msg"] == error
     assert done == [(SHORT["w3"], False), ("start", None), ("stop", None), (SHORT["w3"], True)]
 

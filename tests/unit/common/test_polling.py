@@ -15,4 +15,4 @@ def test_passes_the_documented_default_timeout_to_the_module(name):
     calls = []
     action._execute_module = lambda module_args, task_vars: calls.append(dict(module_args)) or {}
     action.poll_until_done({}, {})
-    assert calls[0]["seconds"] == pytest.approx(documented["seconds"]["default"], abs=60)
+    assert calls[0]["timeout"] == pytest.approx(documented["timeout"]["default"], abs=60)

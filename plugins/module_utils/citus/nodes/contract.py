@@ -19,7 +19,7 @@ class Want(typing.TypedDict):
     shard_transfer_mode: str
     # By endpoint.
     free_bytes: dict[str, int]
-    seconds: int
+    timeout: int
     poll: int
     verify: bool
     check: bool

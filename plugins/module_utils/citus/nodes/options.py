@@ -23,7 +23,7 @@ NODES = {
     "rebalance": {"type": "bool", "default": False},
     "shard_transfer_mode": {"type": "str", "choices": list(TRANSFER_MODES), "default": "auto"},
     "free_bytes": {"type": "dict", "default": {}},
-    "seconds": {"type": "int", "default": 3600},
+    "timeout": {"type": "int", "default": 3600},
     "verify": {"type": "bool", "default": False},
     "poll": {"type": "int", "default": 5},
 }

@@ -12,7 +12,7 @@ class Want(typing.TypedDict):
     stop: bool
     strategy: str
     shard_transfer_mode: str
-    seconds: int
+    timeout: int
     poll: int
 
 
