@@ -50,7 +50,7 @@ EXAMPLES = r"""
 - name: Rebalance the shards
   cistern.core.citus_rebalance:
     database: chat
-    seconds: 7200
+    timeout: 7200
   become: true
 
 - name: Cancel the running rebalance
@@ -63,7 +63,7 @@ RETURN = r"""
 steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
 notes: {description: Shard count and size of each node., type: list, returned: on success}
 moves: {description: "Moves with C(tables), C(bytes), C(from) and C(to).", type: list, returned: on success}
-moving:
+progress:
   description: Progress of the shard moves, with C(done), C(total) and C(message). Call again to keep waiting.
   type: dict
   returned: while shards move
@@ -75,7 +75,7 @@ SPEC = {
     "stop": {"type": "bool", "default": False},
     "strategy": {"type": "str", "default": ""},
     "shard_transfer_mode": {"type": "str", "choices": list(TRANSFER_MODES), "default": "auto"},
-    "seconds": {"type": "int", "default": 3600},
+    "timeout": {"type": "int", "default": 3600},
     "poll": {"type": "int", "default": 5},
 }
 # Shard sizes change during a rebalance, so another round may be needed.
@@ -106,7 +106,7 @@ def apply(connection, step: Step, want: Want, until):
 
 def run_rebalance(module, connection, want: Want):
     """Start, monitor or cancel a shard rebalance. Return the module's result, {steps, notes, moves, moving}."""
-    hosts, until = map_host_names(want), time.monotonic() + want["seconds"]
+    hosts, until = map_host_names(want), time.monotonic() + want["timeout"]
     result: dict = {"steps": [], "moves": []}
     for _round in range(ROUNDS):
         have = observe(connection, want)
@@ -128,7 +128,7 @@ def run_rebalance(module, connection, want: Want):
                 )
                 module.fail_json(msg=f"{problem}. The moves were cancelled.", **result)
             if moving:
-                return {**result, "moving": moving}
+                return {**result, "progress": moving}
     return result
 
 

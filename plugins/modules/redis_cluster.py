@@ -71,7 +71,7 @@ options:
     default: ''
   stop: {description: Only stop a running slot migration after its current slots., type: bool, default: false}
   poll: {description: Seconds between progress reports of a slot migration., type: int, default: 10}
-  seconds: {description: Time limit for slot migration in seconds., type: int, default: 86400}
+  timeout: {description: Time limit for slot migration in seconds., type: int, default: 86400}
   total: {description: Total number of slots to migrate. Set by the action plugin., type: int, default: 0}
 """
 EXAMPLES = r"""
@@ -91,7 +91,7 @@ EXAMPLES = r"""
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
 notes: {description: Notices for the operator., type: list, returned: always}
-moving: {description: "Progress, as C(message) and C(follow).", type: dict, returned: during a slot migration}
+progress: {description: "Progress, as C(message) and C(follow).", type: dict, returned: during a slot migration}
 """
 
 SPEC = {
@@ -110,7 +110,7 @@ SPEC = {
     "balance": {"type": "str", "choices": ["", *redis_rebalance.METRICS], "default": ""},
     "stop": {"type": "bool", "default": False},
     "poll": {"type": "int", "default": 10},
-    "seconds": {"type": "int", "default": 86400},
+    "timeout": {"type": "int", "default": 86400},
     "total": {"type": "int", "default": 0},
     **safety.CONFIRM_OPTION,
 }
@@ -157,11 +157,11 @@ class Convergence:
     def take(self) -> None:
         """Apply the planned cluster changes until none is left or it is time to report slot migration progress."""
         total = self.options["total"]
-        deadline = time.monotonic() + min(self.options["poll"], self.options["seconds"])
+        deadline = time.monotonic() + min(self.options["poll"], self.options["timeout"])
         if total and not self.running.exists():
             self.close_open_slots()
             return
-        if total and not self.options["seconds"]:
+        if total and not self.options["timeout"]:
             raise Failed("[CLUSTER_MIGRATION_TIMEOUT] slot migration exceeded its time limit")
         if not self.check_mode:
             self.running.touch()
@@ -211,7 +211,7 @@ class Convergence:
         """Add the slot migration progress to the result, which makes the action plugin call the module again."""
         left = count_moved_slots(self.steps(self.nodes.observe()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
-        self.result["moving"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
+        self.result["progress"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
     def close_open_slots(self):
         """After a stop request, clear the migrating and importing state of all slots except partly migrated ones.

@@ -1,7 +1,7 @@
 """Poll a module until its background work finishes, and print the progress.
 
 Each call is short, and the work continues on the host if the connection is lost. While the work is in progress, the
-module returns `moving`: {message, follow, notes}. `follow` contains the options with which the next call finds the
+module returns `progress`: {message, follow, notes}. `follow` contains the options with which the next call finds the
 work. The optional `notes` are added to those of the final result.
 """
 
@@ -19,15 +19,15 @@ class PollingAction(ReportingAction):
         return self.poll_until_done(args, task_vars)
 
     def poll_until_done(self, args, task_vars):
-        """Run the module until its work finishes, and return the merged result. The option `seconds` is the timeout."""
+        """Run the module until its work finishes, and return the merged result. `timeout` is in seconds."""
         began, last_message = time.monotonic(), None
-        limit, total = int(args.get("seconds", self.DEFAULT_TIMEOUT_SECONDS)), {"steps": [], "changed": False}
+        limit, total = int(args.get("timeout", self.DEFAULT_TIMEOUT_SECONDS)), {"steps": [], "changed": False}
         notes: list[str] = []
         while True:
-            args["seconds"] = max(0, int(limit - (time.monotonic() - began)))
+            args["timeout"] = max(0, int(limit - (time.monotonic() - began)))
             result = self._execute_module(module_args=args, task_vars=task_vars)
             total = merge_results(total, result)
-            moving = result.get("moving")
+            moving = result.get("progress")
             if not moving or result.get("failed"):
                 return {**total, "notes": [*notes, *total.get("notes", [])]} if notes else total
             notes += moving.get("notes", [])
@@ -41,6 +41,6 @@ def merge_results(total, result):
     """Return the latest result, with the steps, diff and changed status of the earlier calls merged in."""
     steps = [*total["steps"], *[step for step in result.get("steps", []) if step not in total["steps"]]]
     diff = total.get("diff") or result.get("diff")
-    last = {key: value for key, value in result.items() if key != "moving"}
+    last = {key: value for key, value in result.items() if key != "progress"}
     changed = total["changed"] or bool(result.get("changed"))
     return {**last, "steps": steps, "changed": changed, **({"diff": diff} if diff else {})}

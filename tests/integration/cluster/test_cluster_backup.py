@@ -43,12 +43,12 @@ def test_restores_all_shards_and_can_roll_back(cluster, jobs, data):
     rules = cluster.acl_rules()
     assert run_together(jobs, "verify") == 3
     cluster.client().set("stray", 1)
-    assert jobs["feed2"].restore()["why"] == Message("RESTORE_ON_OTHER_HOST", "feed1")
+    assert jobs["feed2"].restore()["reason"] == Message("RESTORE_ON_OTHER_HOST", "feed1")
     result = jobs["feed1"].restore()
     cluster.assert_data(data)
     assert cluster.acl_rules() == rules
-    assert Message("RESTORE_ROLLBACK_BACKUP", f"redis_restore_to={result['way_back']}") in result["steps"]
-    jobs["feed1"].restore(result["way_back"])
+    assert Message("RESTORE_ROLLBACK_BACKUP", f"redis_restore_to={result['rollback_backup']}") in result["steps"]
+    jobs["feed1"].restore(result["rollback_backup"])
     assert list(cluster.dump()) == ["stray"]
 
 

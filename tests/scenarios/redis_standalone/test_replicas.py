@@ -35,11 +35,12 @@ def test_audit_reports_users_denials_and_latency(all_instances, playbook, tmp_pa
     instance.redis().eval(BLOCK_FOR_200_MS, 0)
     run = playbook.run({"redis_audit_json": str(path)}, LIMIT, name="redis_audit")
     report = json.loads(path.read_text())["feed"]
-    assert report["instances"] == 2 and report["differ"] == []
+    assert report["instances"] == 2 and report["inconsistent_users"] == []
     assert {"cart", "chat", "default"} <= {user["name"] for user in report["users"]}
-    assert ("cart", "flushall") in {(denial["user"], denial["what"]) for denial in report["refused"]}
-    assert report["loses"]["keys"] and "get" not in report["loses"]
-    assert "+flushall" in report["proposed"]["cart"].split() and report["latency"][instance.name]["command"] >= 100
+    assert ("cart", "flushall") in {(denial["user"], denial["object"]) for denial in report["denied"]}
+    assert report["would_deny"]["keys"] and "get" not in report["would_deny"]
+    assert "+flushall" in report["suggested_rules"]["cart"].split()
+    assert report["latency"][instance.name]["command"] >= 100
     assert run.changed == 0 and instance.vars["redis_password"] not in run.output + path.read_text()
 
 
@@ -69,7 +70,7 @@ def joined(inventory, playbook):
     """The `members` of the deployment after a verbose `run` that added feed3 and a second password for a user."""
     members = instances.read([inventory, JOINED], "feed")
     chat, cart = members["feed1"].vars["redis_users"]
-    change = {"redis_users": [chat, {**cart, "password": NEW_PASSWORD, "former_password": OLD_PASSWORD}]}
+    change = {"redis_users": [chat, {**cart, "password": NEW_PASSWORD, "previous_password": OLD_PASSWORD}]}
     run = playbook.run(change, [*WITH_NEW_REPLICA, "-vvv", "--diff"])
     yield SimpleNamespace(members=members, change=change, run=run)
     instances.close(members)

@@ -22,7 +22,7 @@ def text(found, policy, now, shard=""):
         for name in policy["families"]:
             value = sum(database["families"][name][field] for database in found["databases"])
             samples.append((metric, about, {**labels, "family": name}, value))
-    scan = found["walk"]
+    scan = found["scan"]
     unknown = sum(database["unknown"]["keys"] for database in found["databases"])
     for metric, about, value in (
         ("cistern_cache_unknown_keys", "Number of keys that match no family.", unknown),

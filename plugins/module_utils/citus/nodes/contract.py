@@ -19,9 +19,9 @@ class Want(typing.TypedDict):
     shard_transfer_mode: str
     # By endpoint.
     free_bytes: dict[str, int]
-    seconds: int
+    timeout: int
     poll: int
-    prove: bool
+    verify: bool
     check: bool
 
 
