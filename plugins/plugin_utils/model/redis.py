@@ -60,7 +60,7 @@ def list_locks(variables):
     They cover __redis_lock_targets (deployments or hosts), or else the hosts with changes.
     """
     host = RedisHost(variables)
-    targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.due["active"]
+    targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.selected["active"]
     return list_lock_candidates(host.check["members"], "redis", targets)
 
 

@@ -58,7 +58,7 @@ class RedisHost(Model):
         return result if result.get("id") == self.check.get("id") else {}
 
     @property
-    def due(self):
+    def selected(self):
         return self.plan.get("selected", {})
 
     @property
@@ -96,7 +96,7 @@ class RedisHost(Model):
     @property
     def failed_hosts(self):
         """The hosts that failed during this run. A host that was unreachable from the start does not count."""
-        others = {*self["ansible_play_hosts"], *self.due.get("unreachable", [])}
+        others = {*self["ansible_play_hosts"], *self.selected.get("unreachable", [])}
         return [name for name in self["ansible_play_hosts_all"] if name not in others]
 
     def select_deployments(self, hosts):
@@ -613,14 +613,14 @@ class RedisInstance(RedisHost):
 
         tasks/converge.yml and tasks/settle.yml read them.
         """
-        is_active, moved = not self.is_halted, self.due["moved_primaries"]
+        is_active, moved = not self.is_halted, self.selected["moved_primaries"]
         # Another instance on the machine may have changed the packages since this one was observed.
         missing = packages.list_packages_to_install(
             self.package_names, self.observed["facts"]["packages"], self["redis_version"]
         )
         differs = self.observed["instance"]["differs"] or missing or self.deployment_name in moved
         configured, pending = self.get_result("__redis_configured"), self.list_pending("__redis_configured")
-        has_changes = self.deployment_name in self.changed_deployments or self.deployment_name in self.due["clusters"]
+        has_changes = self.deployment_name in self.changed_deployments or self.deployment_name in self.selected["clusters"]
         has_restarts = (self.is_rolling or self.has_failed_start) and bool(pending)
         return {
             "configures": is_active and bool(differs),
@@ -632,7 +632,7 @@ class RedisInstance(RedisHost):
             "verified_hosts": [
                 host
                 for host in self["ansible_play_hosts"]
-                if host in self.due["instances"] and (self.is_rolling or host not in pending)
+                if host in self.selected["instances"] and (self.is_rolling or host not in pending)
             ],
         }
 

@@ -241,10 +241,10 @@ class Sentinel(RedisHost):
                 [phase, host]
                 for phase in ("move", "restart", "reset")
                 for host in self["ansible_play_hosts"]
-                if host in self.due["sentinels"] and phase in results.get(host, {}).get("phases", [])
+                if host in self.selected["sentinels"] and phase in results.get(host, {}).get("phases", [])
             ],
             # A Sentinel whose restart is postponed may still listen on its previous address.
             "verified_hosts": [
-                host for host in self.due["reached"] if host in self["ansible_play_hosts"] and host not in pending
+                host for host in self.selected["reached"] if host in self["ansible_play_hosts"] and host not in pending
             ],
         }

@@ -16,7 +16,7 @@ def test_failure_reports_changed_only_after_the_first_step_started(monkeypatch, 
     monkeypatch.setattr(citus_password.citus_sql, "connect_with_lock", lambda _module: contextlib.nullcontext())
     monkeypatch.setattr(citus_password.citus_roles, "observe", lambda *_args: {})
     monkeypatch.setattr(citus_password.citus_roles, failing, mock.Mock(side_effect=OSError("connection lost")))
-    arguments = {"phase": "alone", "database": "chat", "roles": ["a", "b"], "role": "a", "password": "secret"}
+    arguments = {"phase": "replace", "database": "chat", "roles": ["a", "b"], "role": "a", "password": "secret"}
     with pytest.raises(ModuleFailed, match="connection lost") as failure:
         run_module("citus_password", arguments)
     assert failure.value.result.get("changed", False) is changed

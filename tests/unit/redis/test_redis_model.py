@@ -149,7 +149,7 @@ def test_replica_reaches_the_revert_without_waiting_for_a_failed_primary(policy,
     }
     variables = resolve_checked(replicated("ab"), "b", registers, ansible_play_hosts=["b"], redis_restart_policy=policy)
     model = RedisInstance(variables)
-    model.plan = {"due": {"moved_primaries": {}, "clusters": [], "instances": ["a", "b"]}}
+    model.plan = {"selected": {"moved_primaries": {}, "clusters": [], "instances": ["a", "b"]}}
     rollout = model.describe_rollout()
     assert rollout["settles"] and not rollout["waits_for_sync"]
 
