@@ -194,7 +194,7 @@ def run_sanity(installation, tests):
     )
 
 
-def test_passes_sanity_tests_without_dependencies(sanity_installation):
+def test_collection_passes_offline_ansible_sanity_tests(sanity_installation):
     run_sanity(sanity_installation, STANDALONE_SANITY_TESTS)
 
 
@@ -208,7 +208,7 @@ def test_sanity_detects_undocumented_action_plugin(sanity_installation):
         added.unlink()
 
 
-def test_passes_sanity_tests_that_need_pypi(sanity_installation, tmp_path):
+def test_collection_passes_ansible_sanity_tests_that_need_pypi(sanity_installation, tmp_path):
     """ansible-test creates an environment per test. Use ensurepip so that it need not download pip."""
     source = (PACKAGES / "ansible_test/_internal/python_requirements.py").read_text(encoding="utf-8")
     version = re.search(r"pip='([\d.]+)'", source)[1].replace(".", "_")

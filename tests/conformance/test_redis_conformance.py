@@ -138,7 +138,7 @@ def render_config(config: dict) -> str:
         return "".join(f"{name} {value}\n" for name, value in config.items() if value is not None)
 
 
-def test_validation_agrees_with_server(server, tmp_path):
+def test_config_validation_agrees_with_redis_server_on_random_configs(server, tmp_path):
     """Every accepted configuration starts, and STRICTER explains every rejected one that starts."""
     host, version = server["host"], server["version"]
     configs = Generator(SCHEMA, find_supported_directives(version), SEED).candidates(COUNT)
@@ -214,7 +214,7 @@ def test_schema_lists_the_same_directives_as_server(server):
     assert not invented
 
 
-def test_schema_defaults_match_server(server):
+def test_directive_schema_defaults_match_redis_server(server):
     overridden = {"port", "unixsocket", "dir", "pidfile"}  # set by the probe
     wrong = {
         name: (line["default"], server["known"].get(name))
@@ -227,7 +227,7 @@ def test_schema_defaults_match_server(server):
     assert not wrong
 
 
-def test_schema_live_flags_match_config_set(server):
+def test_schema_marks_as_live_only_directives_that_config_set_accepts(server):
     """CONFIG SET with the current value fails for exactly those directives that the schema marks as not live."""
     refusal = re.compile("immutable|protected config|Unsupported CONFIG|Unknown option")
     refused = {name for name, reply in server["set"].items() if refusal.search(str(reply))}

@@ -99,7 +99,7 @@ def test_exporters_reject_machines_other_than_prometheus(machine):
 # -- The collection's ACL users
 
 
-def test_service_users_can_run_only_their_required_commands(machine):
+def test_service_acl_users_can_run_only_their_required_redis_commands(machine):
     for name, replies in machine.probe_results["local"].items():
         user, _address, _port, commands = machine.local_probes[name]
         if replies[0].startswith(NO_USERS):

@@ -15,7 +15,7 @@ def hosts(pytestconfig):
     return enabled or pytest.skip("no host runs the example")
 
 
-def test_health_endpoint_reports_cache_and_database_ok(hosts):
+def test_app_health_endpoint_reports_cache_and_database_ok(hosts):
     for name, host_vars in hosts.items():
         url = f"http://{host_vars['ansible_host']}:{host_vars['app_example_port']}/health"
         with urllib.request.urlopen(url, timeout=20) as response:

@@ -33,7 +33,7 @@ def test_backup_and_verification_timers_match_the_schedule(backed_up):
         timers.assert_schedule(backed_up.host, f"{get_unit_name(backed_up)}@{operation}.timer", calendar)
 
 
-def test_repository_is_initialized_and_accessible(backed_up):
+def test_backup_repository_is_initialized_and_accessible(backed_up):
     host, unit = backed_up.host, get_unit_name(backed_up)
     assert host.run(f"systemctl is-active {unit}-repository.service").stdout.strip() == "active"
     done = host.run(f"systemctl start {unit}@list.service")

@@ -33,7 +33,7 @@ def format_setting(value):
     return ", ".join(map(str, value)) if isinstance(value, list) else str(value)
 
 
-def test_server_runs_and_starts_at_boot(node):
+def test_postgresql_runs_on_declared_addresses_and_starts_at_boot(node):
     service = node.host.service(node.unit)
     assert service.is_running
     assert node.host.file(f"{node.directory}/start.conf").content_string.split("\n")[-2] == "auto"
@@ -42,12 +42,12 @@ def test_server_runs_and_starts_at_boot(node):
     assert addresses == set(node.vars["citus_bind"])
 
 
-def test_package_created_no_default_cluster(node):
+def test_package_install_created_no_default_postgresql_cluster(node):
     clusters = [line.split()[1] for line in node.run("pg_lsclusters --no-header").splitlines()]
     assert clusters == [node.vars["citus_cluster"]]
 
 
-def test_settings_match_the_inventory(node):
+def test_postgresql_settings_match_the_inventory(node):
     wanted = dict(COMPUTED)
     for layer in ("citus_config", "citus_group_config", "citus_host_config"):
         wanted.update({name: value for name, value in node.vars[layer].items() if value is not None})
@@ -58,7 +58,7 @@ def test_settings_match_the_inventory(node):
     assert "sslmode=verify-full" in node.value("SELECT current_setting('citus.node_conninfo') AS v")
 
 
-def test_settings_match_the_documented_cis_benchmark_values(node):
+def test_postgresql_settings_match_the_documented_cis_benchmark_values(node):
     layers = [node.vars[layer] for layer in ("citus_config", "citus_group_config", "citus_host_config")]
     wanted = {name: value for name, value in BENCHMARK.items() if not any(name in layer for layer in layers)}
     found = {row["name"]: row["setting"] for row in node.rows("SELECT name, setting FROM pg_settings")}
@@ -173,7 +173,7 @@ def test_password_is_stored_only_as_a_scram_hash(node):
     assert password not in node.run("ps -ewwo args")
 
 
-def test_tables_are_distributed_as_declared(coordinator):
+def test_citus_tables_are_distributed_as_declared(coordinator):
     exists = {row["name"] for row in coordinator.rows("SELECT oid::regclass::text AS name FROM pg_class")}
     actual = {
         row["name"]: row

@@ -29,13 +29,13 @@ def machines(pytestconfig):
     return _machines(pytestconfig)
 
 
-def test_units_run_and_start_at_boot(machine):
+def test_monitoring_units_run_and_start_at_boot(machine):
     for unit in machine.units:
         service = machine.host.service(unit)
         assert service.is_running and service.is_enabled, unit
 
 
-def test_units_listen_only_on_declared_addresses(machine):
+def test_monitoring_units_listen_only_on_declared_addresses(machine):
     rows = [line.split() for line in machine.run("ss --listening --tcp --udp --numeric --no-header").splitlines()]
     for unit, (address, port) in machine.units.items():
         host = f"[{address}]" if ":" in address else address
@@ -65,13 +65,13 @@ def get_first_endpoint(machine):
     return next(iter(machine.units.values()))
 
 
-def test_units_have_low_exposure_scores(machine):
+def test_monitoring_units_have_low_systemd_exposure_scores(machine):
     for unit in machine.units:
         summary = machine.run(f"systemd-analyze security --no-pager {unit} | tail -1")
         assert float(summary.split("level for ")[1].split(":")[1].split()[0]) < 4, f"{unit}: {summary}"
 
 
-def test_all_expected_targets_are_up(prometheus_host, machines):
+def test_all_expected_prometheus_targets_are_up(prometheus_host, machines):
     deadline = time.monotonic() + 60
     while True:
         targets = prometheus_host.targets()
@@ -87,7 +87,7 @@ def test_exporters_can_connect_to_all_servers(prometheus_host):
         assert [labels for labels, value in prometheus_host.query(metric) if value != 1] == []
 
 
-def test_retention_matches_the_inventory(prometheus_host):
+def test_prometheus_retention_matches_the_inventory(prometheus_host):
     flags = prometheus_host.prometheus("status/flags")
     assert parse_days(flags["storage.tsdb.retention.time"]) == parse_days(prometheus_host.vars["monitoring_retention"])
 
@@ -99,7 +99,7 @@ def parse_days(text):
     return pytest.approx(sum(int(number) * days[unit] for number, unit in parts))
 
 
-def test_rules_are_loaded_and_evaluated(prometheus_host):
+def test_prometheus_rules_are_loaded_and_evaluated(prometheus_host):
     groups = prometheus_host.prometheus("rules")["groups"]
     rules = [rule for group in groups for rule in group["rules"]]
     assert len([rule for rule in rules if rule["type"] == "alerting"]) >= 30
@@ -112,7 +112,7 @@ def test_rules_are_loaded_and_evaluated(prometheus_host):
     assert actual == pytest.approx(expected)
 
 
-def test_watchdog_fires_and_alertmanager_is_connected(prometheus_host):
+def test_watchdog_alert_fires_and_alertmanager_is_connected(prometheus_host):
     # Right after it starts, Prometheus has not yet evaluated its rules.
     deadline = time.monotonic() + 60
     while (

@@ -149,15 +149,15 @@ def assert_has_data(expr, counts):
     assert counts[expr], f"no data: {expr}"
 
 
-def test_panel_or_recording_rule_returns_data(name, series_counts):
+def test_dashboard_panel_or_recording_rule_returns_data(name, series_counts):
     assert_has_data(QUERIES[name], series_counts)
 
 
-def test_selector_matches_a_series(selector, series_counts):
+def test_every_promql_selector_matches_a_time_series(selector, series_counts):
     assert_has_data(selector, series_counts)
 
 
-def test_exemptions_are_few_and_all_in_use():
+def test_allowlist_of_empty_queries_is_short_and_has_no_unused_entries():
     expressions = [*QUERIES.values(), *queries.index_selectors()]
     patterns = [pattern for each in EXPECTED_EMPTY.values() for pattern in each]
     assert [pattern for pattern in patterns if not any(re.search(pattern, expr) for expr in expressions)] == []

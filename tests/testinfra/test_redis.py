@@ -13,12 +13,12 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.directives impo
 MINIMUM_VERSIONS = {"cluster-ping-interval": (7, 2)}
 
 
-def test_accepts_the_password(instance):
+def test_redis_accepts_the_configured_password(instance):
     assert instance.redis().ping()
 
 
 @pytest.mark.parametrize("password", ["", "not the password"])
-def test_rejects_missing_or_wrong_password(instance, password):
+def test_redis_rejects_missing_or_wrong_password(instance, password):
     with pytest.raises(
         (redis.AuthenticationError, redis.ResponseError),
         match="NOAUTH|WRONGPASS|Authentication required|invalid username-password",
@@ -26,7 +26,7 @@ def test_rejects_missing_or_wrong_password(instance, password):
         instance.redis(password=password).ping()
 
 
-def test_declared_users_can_log_in(instance):
+def test_declared_acl_users_can_log_in(instance):
     client = instance.redis(single_connection_client=True)
     for user in instance.vars["redis_users"]:
         if user.get("state") == "absent":
@@ -38,13 +38,13 @@ def test_declared_users_can_log_in(instance):
             client.execute_command("AUTH", user["name"], "not the password")
 
 
-def test_listens_only_on_declared_addresses(instance):
+def test_redis_listens_only_on_declared_addresses(instance):
     actual = list_listen_addresses(instance.run, instance.pid())
     wanted = {f"[{address}]" if ":" in address else address for address in instance.vars["redis_bind"]}
     assert actual == {f"{address.lstrip('-')}:{port}" for address in wanted for port in instance.ports()}
 
 
-def test_every_directive_is_in_effect(instance):
+def test_every_declared_directive_is_in_effect_on_the_running_server(instance):
     client = instance.redis()
     version = tuple(map(int, client.info("server")["redis_version"].split(".")))
     supported = {
@@ -83,7 +83,7 @@ def test_config_file_matches_running_configuration(instance):
     }
 
 
-def test_files_have_expected_owners_and_modes(instance):
+def test_redis_files_have_expected_owners_and_modes(instance):
     expected = {
         instance.conf: ("redis", "redis", 0o640),
         instance.vars["redis_data_dir"]: ("redis", "redis", 0o750),
@@ -93,7 +93,7 @@ def test_files_have_expected_owners_and_modes(instance):
     assert {path: (file.user, file.group, file.mode & 0o777) for path, file in found.items()} == expected
 
 
-def test_unit_is_running_and_enabled(instance):
+def test_redis_unit_is_running_and_enabled(instance):
     service = instance.host.service(instance.unit)
     assert service.is_running and service.is_enabled
 
@@ -109,7 +109,7 @@ def test_open_file_limit_covers_maxclients(instance):
     assert allowed >= min(int(instance.redis().config_get("maxclients")["maxclients"]) + 32, machine)
 
 
-def test_unit_is_more_restricted_than_packaged(instance):
+def test_redis_unit_is_sandboxed_more_strictly_than_the_packaged_unit(instance):
     assert exposure.is_lower_than_packaged(instance.run, instance.unit)
 
 
@@ -137,7 +137,7 @@ def test_kernel_settings_are_applied_and_persistent(instance):
         assert "[always]" not in instance.run("cat /sys/kernel/mm/transparent_hugepage/enabled")
 
 
-def test_unit_restarts_indefinitely_after_the_failover_delay(instance):
+def test_redis_unit_always_restarts_after_the_failover_delay(instance):
     properties = read_unit_properties(
         instance.run, instance.unit, "StartLimitIntervalUSec", "TimeoutStartUSec", "Restart", "RestartUSec"
     )
@@ -168,7 +168,7 @@ def parse_time_span(text):
     return sum(float(number) * units[unit] for number, unit in parts)
 
 
-def test_logrotate_keeps_twelve_logs(instance):
+def test_logrotate_keeps_twelve_redis_logs(instance):
     if instance.vars["redis_log_file"]:
         assert count_log_rotations(instance.run, instance.vars["redis_log_file"]) == 12
 
@@ -194,7 +194,7 @@ LEAK_SOURCES = {
 
 
 @pytest.mark.parametrize("place", LEAK_SOURCES)
-def test_password_does_not_leak(instance, place):
+def test_redis_password_does_not_leak(instance, place):
     # Encode the password so that this test does not expose it in the process list.
     pattern = base64.b64encode(instance.vars["redis_password"].encode()).decode()
     found = instance.host.run(

@@ -7,7 +7,7 @@ def read_roles(members):
     return {member.name: member.redis().execute_command("ROLE") for member in members}
 
 
-def test_exactly_one_primary(members):
+def test_deployment_has_exactly_one_primary(members):
     assert [role[0] for role in read_roles(members).values()].count("master") == 1
 
 

@@ -26,12 +26,12 @@ def close_tunnels(pytestconfig):
     suite.close(getattr(pytestconfig, "_sentinels", {}))
 
 
-def test_accepts_the_password(sentinel):
+def test_sentinel_accepts_the_configured_password(sentinel):
     assert sentinel.redis().ping()
 
 
 @pytest.mark.parametrize("password", ["", "not the password"])
-def test_rejects_missing_or_wrong_password(sentinel, password):
+def test_sentinel_rejects_missing_or_wrong_password(sentinel, password):
     with pytest.raises(
         (redis.AuthenticationError, redis.ResponseError),
         match="NOAUTH|WRONGPASS|Authentication required|invalid username-password",
@@ -39,18 +39,18 @@ def test_rejects_missing_or_wrong_password(sentinel, password):
         sentinel.redis(password=password).ping()
 
 
-def test_listens_only_on_declared_addresses(sentinel):
+def test_sentinel_listens_only_on_declared_addresses(sentinel):
     actual = list_listen_addresses(sentinel.run, sentinel.pid())
     wanted = {f"[{address}]" if ":" in address else address for address in sentinel.vars["redis_sentinel_bind"]}
     assert actual == {f"{address.lstrip('-')}:{sentinel.host.sentinel_port}" for address in wanted}
 
 
-def test_monitors_its_deployments(sentinel):
+def test_sentinel_monitors_its_deployments(sentinel):
     names = [suite.parse_fields(each)["name"] for each in sentinel.redis().execute_command("SENTINEL", "MASTERS")]
     assert set(names) >= set(sentinel.monitors)
 
 
-def test_settings_of_each_monitor_are_in_effect(sentinel):
+def test_declared_sentinel_monitor_settings_are_in_effect(sentinel):
     for name, deployment in sentinel.monitors.items():
         master = sentinel.master(name)
         reported = {option: value for option, value in deployment.settings.items() if option in master}
@@ -78,28 +78,28 @@ def test_known_replicas_and_sentinels_match_the_inventory(sentinel):
         assert {each["master-link-status"] for each in replicas.values()} <= {"ok"}
 
 
-def test_has_quorum_for_failover(sentinel):
+def test_sentinel_has_quorum_for_failover(sentinel):
     assert all(sentinel.has_quorum(name) for name in sentinel.monitors)
 
 
-def test_config_file_has_expected_permissions_and_monitors(sentinel):
+def test_sentinel_conf_has_expected_permissions_and_monitors(sentinel):
     assert sentinel.run(f"stat --format '%U:%G %a' {suite.CONF}") == "redis:redis 640"
     lines = sentinel.run(f"cat {suite.CONF}").splitlines()
     monitors = {line.split()[2]: line.split()[5] for line in lines if line.startswith("sentinel monitor ")}
     assert monitors.items() >= {name: str(deployment.quorum) for name, deployment in sentinel.monitors.items()}.items()
 
 
-def test_unit_is_running_and_enabled(sentinel):
+def test_sentinel_unit_is_running_and_enabled(sentinel):
     service = sentinel.host.host.service(suite.UNIT)
     assert service.is_running and service.is_enabled
     assert sentinel.run(f"stat --format %U /proc/{sentinel.pid()}") == "redis"
 
 
-def test_unit_is_more_restricted_than_packaged(sentinel):
+def test_sentinel_unit_is_sandboxed_more_strictly_than_the_packaged_unit(sentinel):
     assert exposure.is_lower_than_packaged(sentinel.run, suite.UNIT)
 
 
-def test_hook_scripts_are_installed_only_when_declared(sentinel):
+def test_sentinel_hook_scripts_are_installed_only_when_declared(sentinel):
     for variable, option, name in (
         ("redis_sentinel_notification_script", "notification-script", "notification"),
         ("redis_sentinel_reconfig_script", "client-reconfig-script", "reconfig"),
@@ -112,18 +112,18 @@ def test_hook_scripts_are_installed_only_when_declared(sentinel):
         assert not wanted or (file.user, file.mode & 0o777) == ("root", 0o755)
 
 
-def test_unit_restarts_indefinitely(sentinel):
+def test_sentinel_unit_always_restarts_without_a_start_limit(sentinel):
     properties = read_unit_properties(sentinel.run, suite.UNIT, "StartLimitIntervalUSec", "Restart", "RestartUSec")
     assert properties == {"StartLimitIntervalUSec": "0", "Restart": "always", "RestartUSec": "1s"}
 
 
-def test_logrotate_keeps_twelve_logs(sentinel):
+def test_logrotate_keeps_twelve_sentinel_logs(sentinel):
     if sentinel.vars["redis_sentinel_log_file"]:
         assert count_log_rotations(sentinel.run, sentinel.vars["redis_sentinel_log_file"]) == 12
 
 
 @pytest.mark.parametrize("place", LEAK_SOURCES)
-def test_password_does_not_leak(sentinel, place):
+def test_sentinel_password_does_not_leak(sentinel, place):
     # Encode the password so that this test does not expose it in the process list.
     pattern = base64.b64encode(sentinel.vars["redis_sentinel_password"].encode()).decode()
     found = sentinel.host.host.run(

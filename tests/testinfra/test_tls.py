@@ -54,7 +54,7 @@ def test_certificate_is_not_trusted_by_system_cas(tls_instance):
         handshake(tls_instance, tls_instance.port, ca=ssl.get_default_verify_paths().openssl_cafile)
 
 
-def test_rejects_plain_text_connections(tls_instance):
+def test_redis_rejects_plain_text_connections(tls_instance):
     for port in {int(tls_instance.vars["redis_port"]), tls_instance.port}:
         reply = b""
         with (
@@ -68,7 +68,7 @@ def test_rejects_plain_text_connections(tls_instance):
 
 
 @pytest.mark.filterwarnings("ignore:ssl.TLSVersion:DeprecationWarning")
-def test_rejects_tls_1_1(tls_instance):
+def test_redis_rejects_tls_1_1(tls_instance):
     old = ssl.TLSVersion.TLSv1_1
     # Security level 0 lets the client offer TLS 1.1, so the rejection comes from the server.
     with pytest.raises(ssl.SSLError, match="alert protocol version"):

@@ -57,7 +57,7 @@ def _is_package(parts):
     return PLUGINS.joinpath(*parts).is_dir()
 
 
-def test_packages_import_only_allowed_domains():
+def test_plugin_packages_import_only_their_allowed_dependencies():
     violations = []
     for path, parts in modules().items():
         if parts[0] not in SHARED or len(parts) < 3:
@@ -72,7 +72,7 @@ def test_packages_import_only_allowed_domains():
     assert violations == []
 
 
-def test_base_packages_import_no_domain():
+def test_base_plugin_packages_import_no_feature_package():
     base_packages = {"module_utils/host": {"host"}, "plugin_utils/common": {"common", "host", "ansible_compat"}}
     violations = [
         ("/".join(parts), "/".join(target))
@@ -113,7 +113,7 @@ def test_union_annotations_are_postponed_for_python_3_9():
     assert violations == []
 
 
-def test_shared_code_is_in_packages():
+def test_shared_plugin_code_is_in_subpackages_instead_of_top_level_modules():
     assert {path.stem for kind in SHARED for path in (PLUGINS / kind).glob("*.py")} <= {"__init__", "ansible_compat"}
 
 
@@ -157,7 +157,7 @@ def find_cycle(edges):
     return next((found for node in sorted(edges) if (found := walk(node, []))), [])
 
 
-def test_detects_a_cycle_in_a_graph():
+def test_import_cycle_check_detects_a_cycle():
     assert find_cycle({"a": {"b"}, "b": {"c"}, "c": {"b"}}) == ["b", "c"]
     assert find_cycle({"a": {"b", "c"}, "b": {"c"}}) == []
 
@@ -168,7 +168,7 @@ PLANNERS = sorted(PLUGINS.glob("module_utils/**/plan.py"))
 
 
 @pytest.mark.parametrize("path", PLANNERS, ids=lambda path: str(path.parent.relative_to(PLUGINS / "module_utils")))
-def test_planner_has_typed_input_and_output(path):
+def test_every_plan_function_has_typed_input_and_output(path):
     """mypy checks the observed state against these types. They must not contain live connections."""
     shapes = ast.parse(path.with_name("contract.py").read_text(encoding="utf-8"))
     named = {node.name for node in shapes.body if isinstance(node, ast.ClassDef)}

@@ -49,7 +49,7 @@ def load(path):
     return yaml.safe_load(path.read_text(encoding="utf-8"))
 
 
-def test_finds_roles_templates_playbooks_modules_and_scenarios():
+def test_consistency_checks_find_roles_templates_playbooks_modules_and_scenarios():
     assert (
         len(ROLES) >= 2 and len(TEMPLATES) >= 12 and len(PLAYBOOKS) >= 3 and len(MODULES) >= 2 and SCENARIOS and SHARED
     )
@@ -161,7 +161,7 @@ def test_boolean_and_integer_variables_are_cast_before_use(kind):
     assert {path: lines for path, lines in found.items() if lines} == {}
 
 
-def test_detects_variable_use_without_a_cast():
+def test_cast_check_detects_a_variable_used_without_bool_or_int_filter():
     assert raw_uses('absent: "{{ not redis_tune_kernel }}"', "bool") and raw_uses("{{ redis_port or 1 }}", "int")
     assert not raw_uses("{{ redis_tune_kernel | bool and x }} {{ redis_port }}", "bool")
 

@@ -47,7 +47,7 @@ def play(tmp_path):
     return run
 
 
-def test_repository_has_the_expected_environments():
+def test_repository_has_dev_lab_production_and_staging_inventories():
     assert ENVIRONMENTS == ["dev", "lab", "production", "staging"]
 
 

@@ -106,7 +106,7 @@ def test_search_finds_step_types_in_every_form(source, types):
     assert find_step_types(source) == types
 
 
-def test_every_step_type_is_classified():
+def test_every_plan_step_type_has_a_data_loss_classification():
     unclassified, count = {}, 0
     for path in SOURCES:
         name, types = str(path.relative_to(ROOT)), set()
@@ -122,12 +122,12 @@ def test_every_step_type_is_classified():
 
 
 @pytest.mark.parametrize("path", TABLES, ids=lambda path: str(path.relative_to(ROOT)))
-def test_every_hazard_has_an_assessment_or_a_safeguard(path):
+def test_every_destructive_step_has_a_risk_assessment_or_a_safeguard(path):
     for step_type, hazard in load_table(path).items():
         assert bool(hazard.effects) == bool(hazard.assess or hazard.safeguard), step_type
 
 
-def test_guard_rejects_an_unclassified_step():
+def test_data_loss_guard_rejects_an_unclassified_step():
     with pytest.raises(KeyError):
         safety.guard([{"do": "unknown"}], HAZARDS, {}, {})
 
@@ -136,7 +136,7 @@ def test_guard_rejects_an_unclassified_step():
     ("confirm", "refused"),
     [([], ["db1", "db2"]), (["db1"], ["db2"]), (["db", "db10", "all", "true", "*", ""], ["db1", "db2"])],
 )
-def test_guard_reports_every_unconfirmed_target(confirm, refused):
+def test_data_loss_guard_reports_every_unconfirmed_target(confirm, refused):
     steps = [{"do": "read"}, {"do": "erase", "on": "db1"}, {"do": "erase", "on": "db2"}]
     with pytest.raises(LosesData) as raised:
         safety.guard(steps, HAZARDS, {"confirm": confirm}, {})
@@ -144,11 +144,11 @@ def test_guard_reports_every_unconfirmed_target(confirm, refused):
     assert found == [("TEST_LOSS", f"cistern_confirm={target}") for target in refused]
 
 
-def test_guard_returns_confirmed_risks():
+def test_data_loss_guard_allows_and_returns_confirmed_risks():
     risks = safety.guard([{"do": "erase", "on": "db2"}], HAZARDS, {"confirm": ["db1", " db2"]}, {})
     assert [risk.target for risk in risks] == ["db2"]
 
 
-def test_a_risk_without_a_target_cannot_be_confirmed():
+def test_data_loss_risk_without_a_target_cannot_be_confirmed():
     with pytest.raises(LosesData):
         safety.guard([{"do": "erase", "on": None}], HAZARDS, {"confirm": ["", "None"]}, {})

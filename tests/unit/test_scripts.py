@@ -14,6 +14,6 @@ def test_drill_scripts_can_be_imported(name):
     subprocess.run([sys.executable, "-c", f"import {name}"], cwd=DRILLS, check=True)
 
 
-def test_verify_rejects_inventory_without_servers():
+def test_verify_script_rejects_an_inventory_without_servers():
     command = [sys.executable, "-m", "pytest", DRILLS.parent / "testinfra", "--ansible-inventory=unrelated,"]
     assert subprocess.run(command, check=False).returncode == pytest.ExitCode.USAGE_ERROR

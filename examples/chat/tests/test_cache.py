@@ -78,7 +78,7 @@ async def check_invalidation_during_load(one, other, drop):
     assert table.loads == 2
 
 
-def test_invalidation_during_load_leaves_no_stale_value(run):
+def test_invalidation_during_a_database_load_leaves_no_stale_cache_value(run):
     async def by_the_application(cache):
         async with cache.change("messages_read", user_id=ONE):
             pass
@@ -93,7 +93,7 @@ def test_playbook_invalidation_during_load_leaves_no_stale_value(run, caches, po
     run(lambda one, other: check_invalidation_during_load(one, other, by_the_operator), 2)
 
 
-def test_does_not_read_from_server_with_paused_writes(run, caches):
+def test_app_does_not_read_from_server_with_paused_writes(run, caches):
     """During a planned switchover, invalidations cannot reach the old primary."""
     primary = caches.primary().client
 
@@ -111,7 +111,7 @@ def test_does_not_read_from_server_with_paused_writes(run, caches):
         primary.execute_command("CLIENT", "UNPAUSE")
 
 
-def test_does_not_read_from_restarted_server_before_probing_it(run, caches):
+def test_app_does_not_read_from_restarted_server_before_probing_it(run, caches):
     """The server has the data of its last snapshot, and redis-py reconnects silently."""
     server = caches.primary()
 
@@ -128,7 +128,7 @@ def test_does_not_read_from_restarted_server_before_probing_it(run, caches):
     run(test, 2)
 
 
-def test_invalidates_while_own_circuit_is_open(run):
+def test_app_invalidates_keys_while_its_circuit_breaker_is_open(run):
     """After a switchover, one process may resume using the cache before another."""
 
     async def test(one, other):
@@ -151,7 +151,7 @@ async def probe_all(process_caches):
     return not any(cache.server.unavailable_reason for cache in process_caches)
 
 
-def test_concurrent_misses_cause_one_load(run, caches, monkeypatch):
+def test_concurrent_cache_misses_cause_one_database_load(run, caches, monkeypatch):
     """This holds across processes, and again after a flush."""
     # On a busy machine, the production timeouts would send waiting readers to the database.
     for timeout in ("app.cache.LEASE_WAIT_SECONDS", "app.cache.LEASE_SECONDS", "app.connect.SOCKET_TIMEOUT"):
@@ -173,7 +173,7 @@ def test_concurrent_misses_cause_one_load(run, caches, monkeypatch):
     run(test, 3)
 
 
-def test_failed_load_releases_its_lease(run, caches):
+def test_failed_database_load_releases_its_cache_lease(run, caches):
     async def test(cache):
         async def fail():
             raise LookupError
@@ -186,7 +186,7 @@ def test_failed_load_releases_its_lease(run, caches):
     run(test)
 
 
-def test_caches_missing_rows_with_shorter_ttl(run, caches):
+def test_app_caches_missing_rows_with_a_shorter_ttl(run, caches):
     async def test(cache):
         table = Table()
         for table.value, least, most in ((None, 162, 180), ("x" * 5000, 1620, 1800)):
@@ -201,7 +201,7 @@ def test_caches_missing_rows_with_shorter_ttl(run, caches):
     run(test)
 
 
-def test_reloads_corrupt_values(run, caches):
+def test_app_reloads_corrupt_values(run, caches):
     async def test(cache):
         for corrupt in (b"x", b"{", b"\xff"):
             caches.primary().client.set(f"unread_count:{ONE}", corrupt)
@@ -210,7 +210,7 @@ def test_reloads_corrupt_values(run, caches):
     run(test)
 
 
-def test_wrong_key_type_does_not_open_the_circuit(run, caches):
+def test_wrong_key_type_does_not_open_the_circuit_breaker(run, caches):
     async def test(cache):
         caches.primary().client.set("online_users", "not a set")
         assert await Presence(cache.server).online() is None and not cache.server.unavailable_reason
@@ -218,7 +218,7 @@ def test_wrong_key_type_does_not_open_the_circuit(run, caches):
     run(test)
 
 
-def test_encodes_json_and_compresses_large_values():
+def test_cache_values_are_json_and_compressed_when_large():
     large = {"body": "ö" * 5000}
     assert encode({"a": 1}) == b'{"a":1}' and len(encode(large)) < 200
     assert [decode(encode(value)) for value in (None, 0, "x", large)] == [None, 0, "x", large]
@@ -249,7 +249,7 @@ def invalidate_by_playbook(caches, policy, **variables):
 
 
 @pytest.mark.parametrize("event", EVENTS)
-def test_event_deletes_the_same_keys_as_the_playbook(event, run, caches, policy, directory):
+def test_app_invalidation_event_deletes_the_same_keys_as_the_playbook(event, run, caches, policy, directory):
     """The test data has every key that the application can write for three users, and some unrelated keys."""
     client, families = caches.primary().client, policy["families"]
     assert {*EVENTS} == {*policy["events"]}

@@ -53,11 +53,11 @@ def in_thread(action):
     return step
 
 
-def test_responses_stay_correct_after_flushall(url, caches):
+def test_app_responses_stay_correct_after_flushall(url, caches):
     run_under_load([url], in_thread(lambda: caches.primary().client.flushall()), wait_for_health("ok"))
 
 
-def test_responses_stay_correct_after_primary_is_killed(url, caches, directory, env):
+def test_app_responses_stay_correct_after_primary_is_killed(url, caches, directory, env):
     """After the Sentinel failover, each process replays the invalidations that the new primary missed."""
     killed, second = caches.primary(), Application(directory / "second", env).start()
 
@@ -77,7 +77,7 @@ def test_responses_stay_correct_after_primary_is_killed(url, caches, directory, 
         second.stop()
 
 
-def test_responses_stay_correct_after_redis_restarts_from_old_snapshots(url, caches):
+def test_app_responses_stay_correct_after_redis_restarts_from_old_snapshots(url, caches):
     """Simulates a power failure: every server restarts from a snapshot that predates recent writes."""
     servers = caches.servers.values()
 
@@ -119,7 +119,7 @@ async def register_reader_and_writer(reads, writes):
     return reader, writer
 
 
-def test_replays_invalidations_of_a_suspended_process(directory, env, caches, database):
+def test_app_replays_pending_invalidations_of_a_suspended_process(directory, env, caches, database):
     """Redis restarts with data from before a write, while the process that made the write is suspended."""
     wait(caches.is_healthy, "a primary with its replicas")
     servers = caches.servers.values()
@@ -146,7 +146,7 @@ def test_replays_invalidations_of_a_suspended_process(directory, env, caches, da
         asyncio.run(main(*programs))
 
 
-def test_invalidates_for_a_process_that_cannot_reach_the_cache(directory, env, caches, database, ports):
+def test_app_invalidates_on_behalf_of_a_process_that_cannot_reach_redis(directory, env, caches, database, ports):
 
     async def main(one, other):
         async with create_client(one.url) as reads, create_client(other.url) as writes:
@@ -162,7 +162,7 @@ def test_invalidates_for_a_process_that_cannot_reach_the_cache(directory, env, c
         asyncio.run(main(*programs))
 
 
-def test_all_endpoints_work_without_the_cache(directory, env, database, ports):
+def test_app_all_endpoints_work_without_the_cache(directory, env, database, ports):
     """The cache is unreachable from startup."""
     program = Application(directory / "alone", env.replace(f":{ports['sentinel']}", f":{free_port()}")).start()
 
@@ -196,7 +196,7 @@ def count_connections(database):
         return connection.execute(query).fetchone()[0]
 
 
-def test_returns_503_during_database_outage_and_recovers(url, database):
+def test_app_returns_503_during_database_outage_and_recovers(url, database):
     """The 503 response reveals no details of the failure."""
 
     async def main():
@@ -224,7 +224,7 @@ def test_returns_503_during_database_outage_and_recovers(url, database):
     asyncio.run(main())
 
 
-def test_reads_values_written_by_cache_warming(url, caches, database):
+def test_app_reads_values_written_by_cache_warming(url, caches, database):
     """Uses the query from docs/cache-warm.md, which stores the row as PostgreSQL formats it."""
 
     async def main():

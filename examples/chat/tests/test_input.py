@@ -63,7 +63,7 @@ HUGE = 2**63
         ("GET", "/unread-count", {"headers": {"Authorization": "Basic x"}}, 401),
     ],
 )
-def test_rejects_invalid_request(method, path, options, status, url, users):
+def test_api_rejects_invalid_request_without_leaking_details(method, path, options, status, url, users):
     names, headers = users
     headers = {**headers, **options.pop("headers", {})}
     answer = httpx.request(method, url + path.format(**names), headers=headers, verify=False, **options)

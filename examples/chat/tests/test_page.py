@@ -22,7 +22,7 @@ def page():
         assert errors == []
 
 
-def test_two_users_exchange_messages(page, url):
+def test_two_users_exchange_messages_in_the_browser(page, url):
     expect.set_options(timeout=30_000)
     page.goto(url)
     one, two = page.locator(".person").all()

@@ -97,7 +97,7 @@ def cluster():
         yield created
 
 
-def test_verification_replays_wal_exactly_to_restore_point(cluster):
+def test_backup_verification_replays_wal_exactly_to_restore_point(cluster):
     coordinator = cluster.coordinator
     coordinator.sql("CREATE TABLE events AS SELECT generate_series(1, 1234) AS id")
     name = run_job(cluster, coordinator, "point")["name"]
@@ -108,7 +108,7 @@ def test_verification_replays_wal_exactly_to_restore_point(cluster):
     assert list(coordinator.directory.glob("*verify*")) == []
 
 
-def test_verification_detects_flipped_bit_until_next_backup(cluster):
+def test_backup_verification_detects_flipped_bit_until_next_backup(cluster):
     [worker] = cluster.workers
     bundles = repository_of(cluster).glob(f"backup/{worker.name}/*F/bundle/*")
     bundle = max(bundles, key=lambda path: path.stat().st_size)
@@ -123,7 +123,7 @@ def test_verification_detects_flipped_bit_until_next_backup(cluster):
     assert run_job(cluster, worker, "verify")["text"] == Message("BACKUP_VERIFY", label)
 
 
-def test_retention_keeps_last_point_before_data_was_emptied(cluster):
+def test_retention_keeps_the_last_restore_point_before_a_table_was_emptied(cluster):
     coordinator, [worker] = cluster.coordinator, cluster.workers
     coordinator.sql("CREATE TABLE history (id int); SELECT create_distributed_table('history', 'id', shard_count => 2)")
     coordinator.sql("INSERT INTO history SELECT generate_series(1, 50000)")

@@ -9,7 +9,7 @@ TLS_PORT = 7479
 
 
 @pytest.mark.parametrize("has_password", [True, False])
-def test_selects_only_the_first_replica(network, tmp_path, has_password):
+def test_backup_election_over_tls_selects_only_the_first_replica(network, tmp_path, has_password):
     authority = Authority.unknown()
     files = authority.certificate_for(tmp_path / "server")
     tls = {

@@ -38,7 +38,7 @@ def flip_bit(path):
     path.write_bytes(data)
 
 
-def test_backs_up_first_replica_without_affecting_primary_or_sentinels(cache, jobs, primary, replicas):
+def test_backup_runs_on_first_replica_without_affecting_primary_or_sentinels(cache, jobs, primary, replicas):
     first = replicas[0].name
     write_keys(primary, 3000)
     known, syncs, snapshots = list_known_replicas(cache), count_full_syncs(primary), jobs[first].snapshots()
@@ -54,7 +54,7 @@ def test_backs_up_first_replica_without_affecting_primary_or_sentinels(cache, jo
     assert jobs[first].leftovers() == []
 
 
-def test_backs_up_second_replica_when_first_is_down(jobs, primary, replicas):
+def test_backup_runs_on_second_replica_when_first_is_down(jobs, primary, replicas):
     first, second = replicas
     write_keys(primary, 3000)
     with stopped(first):
@@ -82,7 +82,7 @@ def test_backup_user_is_read_only(jobs, primary, replicas):
                 client.execute_command(*command.split())
 
 
-def test_verification_detects_flipped_bit(jobs, primary, replicas):
+def test_backup_verification_detects_a_flipped_bit(jobs, primary, replicas):
     job = jobs[replicas[0].name]
     write_keys(primary, 1000)
     old_packs = set(job.repository.glob("data/*/*"))

@@ -22,7 +22,7 @@ def list_libraries(server):
     return sorted(library[1] for library in server.call("FUNCTION", "LIST"))
 
 
-def test_emptied_backup_does_not_displace_the_good_one(network):
+def test_retention_keeps_the_last_good_backup_after_flushall(network):
     deployment, jobs = create(network)
     server, job = deployment.instances[0], jobs["cache1"]
     write_keys(server, 5000)
@@ -51,7 +51,7 @@ def test_emptied_backup_does_not_displace_the_good_one(network):
     assert job.restore(check=True)["performed"]
 
 
-def test_point_in_time_after_the_loss_needs_confirmation(network):
+def test_point_in_time_recovery_to_after_a_data_loss_needs_confirmation(network):
     deployment, jobs = create(network, redis_config={"appendonly": True, "aof-timestamp-enabled": True})
     server, job = deployment.instances[0], jobs["cache1"]
 
@@ -74,7 +74,7 @@ def test_point_in_time_after_the_loss_needs_confirmation(network):
     assert server.call("DBSIZE") == 500
 
 
-def test_restores_functions_and_saves_the_replaced_ones(network):
+def test_restore_replaces_redis_functions_and_rollback_brings_them_back(network):
     deployment, jobs = create(network)
     server, job = deployment.instances[0], jobs["cache1"]
     server.call("FUNCTION", "LOAD", LIBRARY.format("old"))
@@ -88,7 +88,7 @@ def test_restores_functions_and_saves_the_replaced_ones(network):
 
 
 @pytest.mark.parametrize("mode", ["replication", "sentinel"])
-def test_restores_from_the_member_that_has_the_backup(network, mode):
+def test_restore_fetches_the_backup_from_the_replica_that_stores_it(network, mode):
     deployment, jobs = create(network, 3, shared=False, redis_mode=mode)
     primary, first, second = deployment.instances
     for sentinel in deployment.sentinels:

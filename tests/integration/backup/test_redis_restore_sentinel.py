@@ -88,7 +88,7 @@ class Writer(background.Background):
                 self.failures.append(error)
 
 
-def test_restores_without_failover_and_rolls_back(cache, jobs, job, primary, replicas, data, assert_serves):
+def test_restore_causes_no_failover_and_can_be_rolled_back(cache, jobs, job, primary, replicas, data, assert_serves):
     planned = job.restore(check=True)
     assert not jobs[replicas[0].name].restore()["performed"]
     assert_serves(data.damaged)
@@ -107,14 +107,14 @@ def test_restores_without_failover_and_rolls_back(cache, jobs, job, primary, rep
     assert_serves(data.damaged)
 
 
-def test_restores_selected_key_families(job, data, assert_serves):
+def test_restore_includes_or_excludes_selected_key_families(job, data, assert_serves):
     job.restore(redis_restore_families="-user_online")
     assert_serves({key: value for key, value in data.backed_up.items() if key[1] != "user_online:1"})
     job.restore(redis_restore_families="user_online")
     assert_serves({key: value for key, value in data.backed_up.items() if key[1] == "user_online:1"})
 
 
-def test_refused_restore_changes_nothing(job, primary, data, assert_serves):
+def test_refused_restore_leaves_the_data_unchanged(job, primary, data, assert_serves):
     with raises(ModuleFailed, "BACKUP_NOT_FOUND", "1234abcd"):
         job.restore("1234abcd")
     with raises(ModuleFailed, "RESTORE_TIME_TOO_EARLY", "2001-01-01 00:00"):
@@ -169,7 +169,7 @@ def test_next_run_finishes_killed_restore(cache, job, primary, data, assert_serv
     assert saved in (None, result["rollback_backup"])
 
 
-def test_next_run_restores_after_primary_crash(cache, jobs, job, primary, find_primary, data, assert_serves):
+def test_rerun_completes_restore_after_a_primary_crash(cache, jobs, job, primary, find_primary, data, assert_serves):
     save = Restore.save
 
     def crash_then_save(restore, step):

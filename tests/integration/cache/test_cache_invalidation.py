@@ -40,7 +40,7 @@ def cache(primary, replica):
     return LocalCache([primary, replica])
 
 
-def test_event_deletes_only_stale_keys(cache, primary, replica):
+def test_invalidation_event_deletes_only_stale_keys(cache, primary, replica):
     planned, _ = cache.invalidate(check=True, **EVENT)
     assert read_keys(primary) == {*STALE, *FRESH}
     applied, on_replica = cache.invalidate(**EVENT)
@@ -51,7 +51,7 @@ def test_event_deletes_only_stale_keys(cache, primary, replica):
     assert not any(result["changed"] for result in cache.invalidate(**EVENT))
 
 
-def test_family_is_deleted_in_bounded_batches(cache, primary):
+def test_invalidation_unlinks_a_key_family_in_bounded_batches(cache, primary):
     client = primary.client()
     client.mset({f"message:{number}": "x" for number in range(20_000)})
     # The binary key belongs to the family; the key with a second colon does not.
@@ -65,7 +65,7 @@ def test_family_is_deleted_in_bounded_batches(cache, primary):
     assert not {"cmdstat_keys", "cmdstat_flushdb", "cmdstat_flushall", "cmdstat_del"} & set(stats)
 
 
-def test_family_is_deleted_from_every_database(cache, primary):
+def test_invalidation_deletes_a_key_family_from_every_database(cache, primary):
     other = primary.client(db=3)
     other.mset({"message:9": "x", "unread_count:9": "x"})
     planned, _ = cache.invalidate(check=True, cache_family="message")
@@ -76,7 +76,7 @@ def test_family_is_deleted_from_every_database(cache, primary):
     assert other.keys() == ["unread_count:9"] and not primary.call("EXISTS", "message:7")
 
 
-def test_flush_deletes_all_keys(cache, primary, replica):
+def test_cache_flush_deletes_all_keys_on_primary_and_replica(cache, primary, replica):
     planned, _ = cache.invalidate(check=True, cache_flush=True, cistern_confirm="cache")
     assert planned["steps"] == [Message("CACHE_FLUSH_DATABASE", 15)]
     assert read_keys(primary) == {*STALE, *FRESH}
@@ -86,7 +86,7 @@ def test_flush_deletes_all_keys(cache, primary, replica):
     wait_for(lambda: read_keys(replica) == set(), 60)
 
 
-def test_fails_and_deletes_nothing_when_the_primary_is_down(cache, primary, replica):
+def test_invalidation_fails_and_deletes_nothing_when_the_primary_is_down(cache, primary, replica):
     primary.service.kill()
     cache.servers = [replica, primary]
     with raises(ModuleFailed, "CACHE_SERVER_UNAVAILABLE", primary.address):

@@ -57,7 +57,7 @@ def count_violations(database):
     }
 
 
-def test_reports_exactly_the_policy_violations(primary, replica):
+def test_cache_report_counts_exactly_the_keys_that_violate_the_policy(primary, replica):
     cache = LocalCache([primary, replica])
     populate(primary, cache.policy["families"])
     wait_for(lambda: replica.call("DBSIZE") == primary.call("DBSIZE"), 60)
@@ -103,7 +103,7 @@ def test_reports_exactly_the_policy_violations(primary, replica):
     assert count_violations(second["databases"][0]) == count_violations(database)
 
 
-def test_scans_the_primary_at_a_lower_rate_when_the_replica_is_down(primary, replica):
+def test_cache_report_scans_the_primary_at_a_lower_rate_when_the_replica_is_down(primary, replica):
     primary.client().mset({f"user_profile:{number}": "x" for number in range(500)})
     replica.service.stop()
     report = LocalCache([primary, replica]).report()

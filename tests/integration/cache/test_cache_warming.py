@@ -54,7 +54,7 @@ def families(tmp_path_factory):
     }
 
 
-def test_check_mode_counts_missing_keys_and_writes_nothing(primary, families, database):
+def test_cache_warming_in_check_mode_counts_missing_keys_and_writes_nothing(primary, families, database):
     primary.call("SET", "user_profile:7", "newer value")
     [result] = LocalCache([primary], families).warm("user_profile,message,user_messages", True, database=database)
     assert result["changed"] and primary.call("KEYS", "*") == ["user_profile:7"]
@@ -66,7 +66,7 @@ def test_check_mode_counts_missing_keys_and_writes_nothing(primary, families, da
     assert [report["certain"] for report in result["reports"]] == [False, True, False]
 
 
-def test_warms_the_primary_from_queries_and_files_idempotently(primary, replica, families, database):
+def test_cache_warming_from_queries_and_files_is_idempotent(primary, replica, families, database):
     cache, client = LocalCache([primary, replica], families), primary.client()
     client.set("user_profile:7", "newer value", ex=1800)
     result, on_replica = cache.warm(database=database)
@@ -88,7 +88,7 @@ def test_warms_the_primary_from_queries_and_files_idempotently(primary, replica,
     assert not second["changed"] and Message("CACHE_WARM_FAMILY", ["message", ROWS, 0, ROWS]) in second["steps"]
 
 
-def test_jitter_spreads_expiry_times(primary, families):
+def test_cache_warming_spreads_expiry_times_with_ttl_jitter(primary, families):
     started = time.monotonic()
     LocalCache([primary], families).warm("message")
     pipeline = primary.client().pipeline(transaction=False)
@@ -107,7 +107,7 @@ def test_jitter_spreads_expiry_times(primary, families):
         ("DELETE FROM users RETURNING user_id, username AS value", "syntax error"),
     ],
 )
-def test_rejects_queries_that_write(primary, postgres, database, sql, server_error):
+def test_cache_warming_rejects_queries_that_write(primary, postgres, database, sql, server_error):
     with raises(ModuleFailed, "CACHE_WARM_QUERY_FAILED", "user_profile", server_error):
         LocalCache([primary], {"user_profile": {"warm": {"sql": sql}}}).warm(database=database)
     assert postgres.value("SELECT count(*) FROM written") == 0
@@ -115,7 +115,7 @@ def test_rejects_queries_that_write(primary, postgres, database, sql, server_err
     assert primary.call("DBSIZE") == 0
 
 
-def test_stops_below_maxmemory_without_evictions(primary, replica, families, database):
+def test_cache_warming_stops_below_maxmemory_without_evictions(primary, replica, families, database):
     client = primary.client()
     limit = client.info("memory")["used_memory"] + (4 << 20)
     client.config_set("maxmemory", limit, "maxmemory-policy", "allkeys-lru")

@@ -18,7 +18,7 @@ def assert_reported_and_refused(cluster, worker, *problem):
             cluster.run(module, **options)
 
 
-def test_detects_dropped_shard_then_empty_worker(cluster):
+def test_dropped_shard_and_erased_worker_are_reported_and_block_changes(cluster):
     worker = cluster.workers[0]
     assert cluster.run("citus_node")["health"] == []
     shard = worker.value("SELECT max(shardid) FROM pg_dist_placement JOIN pg_dist_local_group USING (groupid)")
@@ -29,7 +29,7 @@ def test_detects_dropped_shard_then_empty_worker(cluster):
     assert_reported_and_refused(cluster, worker, "CITUS_NODE_DATA_LOST", worker.name, 10, "citus_restore.yml")
 
 
-def test_empty_coordinator_keeps_shard_map_of_workers(cluster):
+def test_erased_coordinator_is_refused_and_workers_keep_their_shard_metadata(cluster):
     erase(cluster.coordinator)
     for check in (True, False):
         with raises(ModuleFailed, "CITUS_COORDINATOR_DATA_LOST", "worker1", "worker2"):

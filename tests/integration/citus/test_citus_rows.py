@@ -18,7 +18,7 @@ def assert_rows_on(cluster, workers, messages):
         assert node.read_messages() == messages
 
 
-def test_rows_follow_workers_that_join_and_leave(cluster):
+def test_rows_move_with_their_shards_when_workers_join_and_leave(cluster):
     original, messages = list(cluster.workers), cluster.coordinator.read_messages()
     assert_rows_on(cluster, original, messages)
     new = cluster.start_worker()
@@ -28,7 +28,7 @@ def test_rows_follow_workers_that_join_and_leave(cluster):
     assert_rows_on(cluster, original, messages)
 
 
-def test_colocated_join_is_a_single_task(cluster):
+def test_colocated_join_runs_as_a_single_citus_task(cluster):
     plan = cluster.sql(
         "EXPLAIN SELECT title, body FROM conversations JOIN messages USING (conversation_id) JOIN conversation_members "
         "USING (conversation_id) WHERE conversation_id = 42 ORDER BY sent_at DESC LIMIT 50"
@@ -36,7 +36,7 @@ def test_colocated_join_is_a_single_task(cluster):
     assert "Task Count: 1" in [line.strip() for (line,) in plan]
 
 
-def test_isolated_tenant_is_not_drift(cluster):
+def test_isolated_tenant_shard_is_not_reported_as_drift(cluster):
     """The shard split needs the Citus output plugin, which the role's settings must allow."""
     shard_count = "SELECT count(*) FROM pg_dist_shard WHERE logicalrelid = 'messages'::regclass"
     before, messages = cluster.value(shard_count), cluster.coordinator.read_messages()

@@ -48,12 +48,12 @@ def cluster(template):
         yield Cluster(Node(local.coordinator), [Node(local.start_worker()) for _ in range(2)])
 
 
-def test_only_the_stand_in_identifies_as_a_stand_in(cluster):
+def test_citus_version_distinguishes_the_test_stand_in_from_real_citus(cluster):
     for query in ("SELECT citus_version()", "SELECT comment FROM pg_available_extensions WHERE name = 'citus'"):
         assert ("stand-in" in cluster.sql(query)) != citus_packages.source().is_real
 
 
-def test_adding_nodes_is_idempotent_and_connects_them(cluster):
+def test_citus_add_node_is_idempotent_and_connects_all_nodes(cluster):
     for _ in range(2):
         cluster.sql(f"SELECT citus_set_coordinator_host({cluster.coordinator.at})")
         added = [cluster.sql(f"SELECT citus_add_node({worker.at})") for worker in cluster.workers]
@@ -65,14 +65,14 @@ def test_adding_nodes_is_idempotent_and_connects_them(cluster):
     assert health.splitlines() == ["t"] * nodes**2
 
 
-def test_rejects_node_changes_on_workers_and_for_unknown_nodes(cluster):
+def test_citus_rejects_node_changes_on_workers_and_for_unknown_nodes(cluster):
     worker = cluster.workers[0]
     assert "operation is not allowed on this node" in worker.refused(f"SELECT citus_remove_node({worker.at})")
     assert "does not exist" in cluster.refused("SELECT citus_remove_node('192.0.2.1', 5432)")
     assert "Connection refused" in cluster.refused(f"SELECT citus_add_node('{worker.address}', 1)")
 
 
-def test_rejects_node_without_the_extension(cluster):
+def test_citus_rejects_node_without_the_extension(cluster):
     worker = cluster.workers[-1]
     cluster.sql(f"SELECT citus_remove_node({worker.at})")
     assert int(worker.sql("SELECT count(*) FROM pg_dist_node")) == len(cluster.workers) + 1, (
@@ -84,7 +84,7 @@ def test_rejects_node_without_the_extension(cluster):
     cluster.sql(f"SELECT citus_add_node({worker.at})")
 
 
-def test_role_changes_propagate_to_workers(cluster):
+def test_database_role_changes_propagate_to_citus_workers(cluster):
     cluster.sql("CREATE ROLE standin_app LOGIN PASSWORD 'throw-away'")
     cluster.sql("ALTER ROLE standin_app PASSWORD 'another'")
     password = "SELECT rolpassword FROM pg_authid WHERE rolname = 'standin_app'"
@@ -93,7 +93,7 @@ def test_role_changes_propagate_to_workers(cluster):
     assert not any(worker.sql(password) for worker in cluster.workers)
 
 
-def test_distributes_tables_and_rejects_invalid_or_repeated_distribution(cluster):
+def test_citus_distributes_tables_and_rejects_invalid_or_repeated_distribution(cluster):
     cluster.sql("CREATE TABLE talks (id bigint PRIMARY KEY, topic text)")
     cluster.sql("CREATE TABLE words (talk bigint REFERENCES talks, id int, PRIMARY KEY (talk, id))")
     cluster.sql("CREATE TABLE lands (code text PRIMARY KEY)")
@@ -134,7 +134,7 @@ def test_failed_drain_leaves_shouldhaveshards_false(cluster):
     cluster.sql("DROP TABLE keyless")
 
 
-def test_runs_commands_on_all_nodes(cluster):
+def test_citus_runs_a_command_on_all_nodes_and_reports_errors(cluster):
     nodes = len(cluster.workers) + 1
     assert cluster.sql("SELECT result FROM run_command_on_all_nodes('SELECT 1')").splitlines() == ["1"] * nodes
     failed = cluster.sql("SELECT success, result FROM run_command_on_workers('SELECT 1/0')").splitlines()

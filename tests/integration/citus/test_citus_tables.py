@@ -18,7 +18,7 @@ def has_drift(cluster):
     return detect_table_drift({**cluster.coordinator.module_params(DATABASE), "tables": TABLES})["differs"]
 
 
-def test_distributes_tables_once_they_exist(empty_cluster):
+def test_declared_tables_are_distributed_once_they_exist(empty_cluster):
     cluster = empty_cluster
     waiting = cluster.run("citus_table", check=True)
     assert not waiting["changed"] and not has_drift(cluster)
@@ -42,7 +42,7 @@ def test_distributes_tables_once_they_exist(empty_cluster):
     assert not cluster.run("citus_table")["changed"] and not has_drift(cluster)
 
 
-def test_resumes_killed_distribution(empty_cluster):
+def test_rerun_completes_a_killed_table_distribution(empty_cluster):
     cluster = empty_cluster
     cluster.create_tables()
     before = cluster.coordinator.read_messages()
@@ -54,7 +54,7 @@ def test_resumes_killed_distribution(empty_cluster):
     assert cluster.coordinator.read_messages() == before
 
 
-def test_suggested_statements_work_with_quoted_names(empty_cluster):
+def test_sql_suggested_in_table_errors_works_with_quoted_identifiers(empty_cluster):
     cluster = empty_cluster
     cluster.sql('CREATE SCHEMA "App"', user=APPLICATION)
     cluster.sql('CREATE TABLE "App"."Message" ("senderId" bigint, "order" bigint)', user=APPLICATION)
@@ -73,7 +73,7 @@ def test_suggested_statements_work_with_quoted_names(empty_cluster):
     assert not cluster.run("citus_table", tables=tables)["changed"]
 
 
-def test_superuser_does_not_execute_application_operators(cluster):
+def test_superuser_session_does_not_execute_operators_defined_by_the_application(cluster):
     is_superuser = f"SELECT rolsuper FROM pg_roles WHERE rolname = '{APPLICATION}'"
     cluster.sql(MALICIOUS_OPERATOR, user=APPLICATION)
     for module in ("citus_node", "citus_table", "citus_rebalance"):

@@ -23,7 +23,7 @@ def test_new_worker_receives_shards_under_load(cluster):
     assert not cluster.run("citus_node", rebalance=True)["changed"]
 
 
-def test_resumes_killed_join_and_killed_drain(cluster):
+def test_rerun_completes_a_killed_worker_join_and_a_killed_drain(cluster):
     original, new = list(cluster.workers), cluster.start_worker()
     with cluster.uninterrupted_writes():
         with cluster.locked("pg_dist_placement"):
@@ -61,19 +61,19 @@ def assert_removal_refused(cluster, error, **options):
     assert cluster.shard_counts() == before and cluster.should_have_shards()[leaving]
 
 
-def test_refuses_drain_without_replica_identity(empty_cluster):
+def test_refuses_to_drain_a_worker_if_a_table_has_no_replica_identity(empty_cluster):
     empty_cluster.sql("CREATE TABLE keyless (id bigint)")
     empty_cluster.sql("SELECT create_distributed_table('keyless', 'id', shard_count := 8)")
     assert_removal_refused(empty_cluster, ["CITUS_REPLICA_IDENTITY_MISSING", "keyless"])
 
 
-def test_refuses_drain_without_disk_space(cluster):
+def test_refuses_to_drain_a_worker_without_enough_disk_space(cluster):
     target = cluster.workers[0]
     error = ["CITUS_DISK_SPACE_INSUFFICIENT", target.name, "1000 bytes"]
     assert_removal_refused(cluster, error, free_bytes={f"{target.address} {target.port}": 1000})
 
 
-def test_rebalance_can_be_stopped_previewed_and_completed(cluster):
+def test_shard_rebalance_can_be_stopped_previewed_and_completed(cluster):
     new = cluster.start_worker()
     cluster.run("citus_node")
     assert new not in cluster.shard_counts()

@@ -39,7 +39,7 @@ def data(shared_cluster, jobs):
     return populated
 
 
-def test_restores_all_shards_and_can_roll_back(cluster, jobs, data):
+def test_cluster_restore_covers_all_shards_and_can_be_rolled_back(cluster, jobs, data):
     rules = cluster.acl_rules()
     assert run_together(jobs, "verify") == 3
     cluster.client().set("stray", 1)
@@ -65,7 +65,7 @@ def test_next_run_finishes_a_killed_restore(cluster, jobs, data):
     assert client.set("stray", 1)
 
 
-def test_restores_into_a_cluster_with_more_shards(cluster, jobs, data):
+def test_backup_can_be_restored_into_a_cluster_with_more_shards(cluster, jobs, data):
     added = cluster.start_shard()
     cluster.configure()
     assert len(cluster.primaries()) == 4
@@ -94,7 +94,7 @@ def test_backup_is_complete_if_a_primary_crashes(cluster, jobs):
     cluster.assert_data(data)
 
 
-def test_emptied_shard_does_not_displace_the_good_backup(cluster, jobs):
+def test_latest_good_backup_is_retained_after_a_shard_is_emptied(cluster, jobs):
     def back_up(minute):
         cluster.wait_for_replication()
         settings = cluster.deployment.variables["redis_backup"]

@@ -24,7 +24,7 @@ def migrate_partially(cluster, keys):
     source.call("MIGRATE", target.address, target.port, "", 0, 30_000, "AUTH", target.password, "KEYS", *keys)
 
 
-def test_warming_writes_each_key_to_its_shard(cluster, tmp_path):
+def test_cache_warming_writes_each_key_to_its_shard(cluster, tmp_path):
     source = tmp_path / "messages.jsonl"
     rows = [{"message_id": key.decode().partition(":")[2], "value": "from the file"} for key in sorted(MESSAGES)]
     source.write_text("".join(json.dumps(row) + "\n" for row in rows), encoding="utf-8")
@@ -40,7 +40,7 @@ def test_warming_writes_each_key_to_its_shard(cluster, tmp_path):
 
 
 @pytest.mark.parametrize("migrated", [0, 40])
-def test_report_and_invalidation_cover_all_shards(cluster, migrated):
+def test_cache_report_and_invalidation_cover_all_shards(cluster, migrated):
     cache, client, keys = LocalCache(cluster.nodes), cluster.client(), MESSAGES | OTHER_KEYS
     for key in keys:
         client.set(key, "x", ex=250)

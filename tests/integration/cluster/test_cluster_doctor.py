@@ -14,11 +14,11 @@ def cluster_findings(cluster):
     }
 
 
-def test_healthy_cluster_has_no_findings(cluster):
+def test_doctor_has_no_findings_for_a_healthy_cluster(cluster):
     assert cluster_findings(cluster) == set()
 
 
-def test_reports_open_slots(cluster):
+def test_doctor_reports_slots_left_in_migrating_state(cluster):
     source, target = cluster.primaries()[:2]
     slot = cluster.slots(source)[0]
     cluster.open_slot(slot, source, target)
@@ -29,7 +29,7 @@ def test_reports_open_slots(cluster):
             node.call("CLUSTER", "SETSLOT", slot, "STABLE")
 
 
-def test_reports_a_primary_without_a_replica(cluster):
+def test_doctor_reports_a_primary_without_a_replica(cluster):
     primary = cluster.primaries()[0]
     replica = cluster.replica_of(primary)
     replica.service.kill()
@@ -40,7 +40,7 @@ def test_reports_a_primary_without_a_replica(cluster):
         replica.service.start()
 
 
-def test_lost_shard_is_critical_for_the_run_and_the_doctor(cluster):
+def test_health_check_and_doctor_report_a_stopped_shard_as_critical(cluster):
     primary = cluster.primaries()[0]
     shard = [cluster.replica_of(primary), primary]
     for node in shard:

@@ -32,7 +32,7 @@ def count_keys(nodes):
     return sum(node.call("DBSIZE") for node in nodes)
 
 
-def test_new_shard_receives_functions(network):
+def test_new_shard_receives_the_redis_function_libraries(network):
     nodes = start_cluster(network, 2)
     for number, node in enumerate(nodes):
         node.call("FUNCTION", "LOAD", LIBRARY % number)
@@ -53,7 +53,7 @@ def test_new_shard_receives_functions(network):
     assert not configure(nodes)["changed"]
 
 
-def test_refuses_to_move_more_than_maxmemory(network):
+def test_resharding_refuses_to_exceed_maxmemory_of_the_target_node(network):
     nodes = start_cluster(network, 1)
     fill(nodes[0], 200, 100_000)
     small = start_cluster_node(network, {"maxmemory": "8mb", "maxmemory-policy": "allkeys-lru"})
@@ -101,7 +101,7 @@ def test_address_change_requires_a_reachable_cluster_bus(network):
     assert count_keys(nodes) == 30
 
 
-def test_standalone_server_with_keys_cannot_join(network):
+def test_standalone_server_with_keys_cannot_join_a_cluster_unconfirmed(network):
     deployment = Deployment(network).converge()
     [server] = deployment.instances
     server.call("SET", "key", 1)

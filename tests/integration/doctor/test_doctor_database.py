@@ -35,7 +35,7 @@ def server():
         ("correct%2Fpassword", "other.crt", {"env-database-certificate"}),
     ],
 )
-def test_reports_login_and_certificate_problems(server, password, ca_file, findings):
+def test_doctor_reports_postgresql_login_and_certificate_problems(server, password, ca_file, findings):
     """The server's certificate expires in an hour."""
     options = f"sslmode=verify-full&sslrootcert={server.directory / ca_file}"
     observed = postgres.observe(f"postgresql://app:{password}@{server.address}:{server.port}/postgres?{options}")
@@ -44,7 +44,7 @@ def test_reports_login_and_certificate_problems(server, password, ca_file, findi
     assert password not in str(observed)
 
 
-def test_reports_missing_openssl(server, monkeypatch):
+def test_doctor_reports_that_openssl_is_not_installed(server, monkeypatch):
     monkeypatch.setenv("PATH", "/nonexistent")
     options = f"sslmode=verify-full&sslrootcert={server.directory / 'ca.crt'}"
     observed = postgres.observe(
@@ -53,7 +53,7 @@ def test_reports_missing_openssl(server, monkeypatch):
     assert (observed["login"], observed["missing_package"]) == ("accepted", "openssl")
 
 
-def test_reports_server_without_tls():
+def test_doctor_reports_postgresql_server_without_tls():
     with LocalPostgres() as server:
         observed = postgres.observe(f"postgresql://app:x@{server.address}:{server.port}/postgres?sslmode=require")
     assert observed["login"] == "refused" and observed["why"] == Message("DOCTOR_DATABASE_NO_TLS")

@@ -47,7 +47,7 @@ def write_env_file(deployment, directory, **overrides):
     return {"path": str(path), "values": values, "secrets": secrets}
 
 
-def test_healthy_deployment_has_no_problems(deployment, tmp_path):
+def test_doctor_finds_no_problems_in_a_healthy_deployment(deployment, tmp_path):
     found = diagnose(deployment, write_env_file(deployment, tmp_path))
     assert found.critical == found.of("warning") == set(), found.output
 
@@ -60,13 +60,13 @@ def test_healthy_deployment_has_no_problems(deployment, tmp_path):
         ("REDIS_SENTINEL_MASTER", "unknown", "env-sentinel-master"),
     ],
 )
-def test_reports_wrong_value_in_env_file(deployment, tmp_path, variable, value, finding):
+def test_doctor_reports_wrong_value_in_env_file(deployment, tmp_path, variable, value, finding):
     found = diagnose(deployment, write_env_file(deployment, tmp_path, **{variable: value}), hidden=[WRONG_PASSWORD])
     assert found.critical == {(finding, "cache1")}, found.output
     assert ("env-differs", "cache1") in found.of("warning")
 
 
-def test_reports_changed_password_and_bind_address(deployment):
+def test_doctor_reports_changed_password_and_bind_address(deployment):
     _primary, locked, unbound = deployment.instances
     addresses = unbound.variables["redis_bind"]
     unbound.call("CONFIG SET", "bind", addresses[0])
@@ -81,7 +81,7 @@ def test_reports_changed_password_and_bind_address(deployment):
     assert ("redis-drift", unbound.name) in found.of("note")
 
 
-def test_reports_full_memory(deployment):
+def test_doctor_reports_full_memory_with_noeviction_as_critical(deployment):
     primary = deployment.instances[0]
     client = primary.client()
     previous = client.config_get("maxmemory", "maxmemory-policy")
@@ -100,7 +100,7 @@ def test_reports_full_memory(deployment):
     assert found.critical == {("memory-full", primary.name)}, found.output
 
 
-def test_reports_lost_sentinel_quorum(deployment):
+def test_doctor_reports_lost_sentinel_quorum(deployment):
     survivor, *killed = deployment.sentinels
     for sentinel in killed:
         sentinel.service.kill()

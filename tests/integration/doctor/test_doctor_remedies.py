@@ -50,7 +50,7 @@ def read_kept_files(server):
 @pytest.mark.parametrize(
     ("limit", "policy", "finding"), [("5mb", "noeviction", "memory-full"), (0, "allkeys-lru", "memory-unlimited")]
 )
-def test_suggested_maxmemory_exceeds_the_memory_in_use(network, limit, policy, finding):
+def test_maxmemory_suggested_by_the_doctor_exceeds_the_memory_in_use(network, limit, policy, finding):
     deployment, server = create(network, config={"save": []})
     server.call("CONFIG SET", "maxmemory", 0, "maxmemory-policy", policy)
     server.call("SETRANGE", "large", 260 << 20, "x")
@@ -65,7 +65,7 @@ def test_suggested_maxmemory_exceeds_the_memory_in_use(network, limit, policy, f
     deployment.validate()
 
 
-def test_failed_save_is_retried(network):
+def test_suggested_fix_for_a_failed_bgsave_unblocks_writes(network):
     deployment, server = create(network)
     obstacle = server.data_directory / "dump.rdb"
     obstacle.unlink(missing_ok=True)
@@ -109,7 +109,7 @@ def test_only_copy_of_a_corrupt_snapshot_is_left_in_place(network):
     [(0, AOF, "appendonlydir/*.incr.aof", "critical"), (1, {}, "dump.rdb", "warning")],
     ids=["primary-aof", "replica-rdb"],
 )
-def test_corrupt_member_recovers_all_keys_from_its_peer(network, index, config, pattern, severity):
+def test_server_with_corrupt_data_files_recovers_all_keys_from_its_peer(network, index, config, pattern, severity):
     deployment, primary, replica = create(network, 2, config)
     server = deployment.instances[index]
     original = corrupt(server, pattern)
@@ -123,7 +123,7 @@ def test_corrupt_member_recovers_all_keys_from_its_peer(network, index, config, 
     assert original in read_kept_files(server)
 
 
-def test_blocked_primary_recovers_once_its_replica_is_started(network):
+def test_primary_without_data_files_starts_once_its_replica_is_running(network):
     deployment, primary, replica = create(network, 2)
     replica.service.stop()
     primary.service.stop()

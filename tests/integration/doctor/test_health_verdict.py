@@ -112,7 +112,7 @@ def test_full_primary_that_cannot_evict_is_critical(deployment, policy):
         assert_critical(deployment, "REDIS_OUT_OF_MEMORY")
 
 
-def test_too_few_replicas_are_critical_unless_the_check_is_disabled(deployment):
+def test_unmet_min_replicas_to_write_is_critical_unless_max_lag_is_zero(deployment):
     primary = deployment.instances[0]
     with configured(primary, {"min-replicas-to-write": 3}):
         assert_writes_fail(primary, "NOREPLICAS")
@@ -139,7 +139,7 @@ def test_lost_replica_is_a_warning(deployment):
         assert_warning(deployment, "REDIS_REPLICA_UNREACHABLE", deployment.instances[1])
 
 
-def test_lost_quorum_is_critical_before_the_last_sentinel_notices(deployment):
+def test_lost_sentinel_quorum_is_critical_before_sentinel_detects_it(deployment):
     with stopped(deployment.sentinels[2]):
         assert not deployment.health().get("failed") and not diagnose(deployment).critical
         with stopped(deployment.sentinels[1]):

@@ -24,7 +24,7 @@ def test_reads_the_replication_position_from_the_rdb_header(network):
 
 
 @pytest.mark.parametrize("directives", [{"save": "900 1"}, {"appendonly": "yes"}], ids=["rdb", "aof"])
-def test_kept_copy_survives_later_writes(network, directives):
+def test_safety_copy_of_data_files_is_unaffected_by_later_writes(network, directives):
     server = start_server(network, directives)
     settings = server.call("CONFIG GET", "*")
     for database in (0, 3):
@@ -42,6 +42,6 @@ def test_kept_copy_survives_later_writes(network, directives):
 
 
 @pytest.mark.parametrize("content", [b"garbage", b"REDIS0010\xfa\x81" + b"\xff" * 8, b"REDIS0010"])
-def test_damaged_file_counts_as_data(tmp_path, content):
+def test_corrupt_rdb_file_counts_as_existing_data(tmp_path, content):
     (tmp_path / "dump.rdb").write_bytes(content)
     assert data_files.observe({"dir": str(tmp_path)})["has_data"]

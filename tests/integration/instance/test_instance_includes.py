@@ -12,7 +12,7 @@ def included(instance):
     return instance.host.path("/etc/redis/local.conf")
 
 
-def test_included_file_overrides_only_the_baseline(instance, included, reconfigure):
+def test_included_conf_file_overrides_defaults_but_not_managed_directives(instance, included, reconfigure):
     def read_values():
         return [instance.get_config(name) for name in ("maxmemory-policy", "save", "timeout", "loglevel")]
 
@@ -36,7 +36,7 @@ def test_included_file_overrides_only_the_baseline(instance, included, reconfigu
     assert read_values() == ["allkeys-lru", "900 1 300 10 60 10000", "300", "notice"]
 
 
-def test_included_file_overrides_the_mode_baseline(network):
+def test_included_conf_file_overrides_replication_mode_defaults(network):
     deployment = Deployment(network, redis_mode="replication", redis_config={"include": "/etc/redis/local.conf"})
     [instance] = deployment.instances
     included = instance.host.path("/etc/redis/local.conf")
@@ -65,7 +65,7 @@ def test_restores_included_save_points_that_config_rewrite_would_lose(instance, 
     assert instance.get_config("save") == "100 1 10 100" and reconfigure(change) == []
 
 
-def test_guard_evaluates_included_values(instance, included, reconfigure):
+def test_risky_settings_in_an_included_conf_file_are_refused(instance, included, reconfigure):
     write_keys(instance)
     before = instance.config_file.read_text()
     for line, code in ("maxmemory 512kb", "REDIS_SETTING_EVICTS_KEYS"), ('save ""', "REDIS_SETTING_REDUCES_DURABILITY"):

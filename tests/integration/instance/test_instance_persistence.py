@@ -71,7 +71,7 @@ class Interrupted(BaseException):
 
 
 @pytest.mark.parametrize("completed_steps", [1, 2, 3, 4])
-def test_completes_an_interrupted_change(instance, reconfigure, monkeypatch, completed_steps):
+def test_rerun_completes_a_config_change_interrupted_at_any_step(instance, reconfigure, monkeypatch, completed_steps):
     change = {"maxmemory": "80mb", "databases": 24, "appendonly": True, "maxclients": 900}
     apply_step, counter = apply.apply, itertools.count(1)
 

@@ -31,7 +31,7 @@ def has_snapshot_with_key(server):
 
 
 @pytest.mark.parametrize("mode", ["replication", "cluster"])
-def test_refuses_to_remove_the_last_running_copy(network, mode):
+def test_refuses_to_remove_the_last_running_server_with_the_data(network, mode):
     primary, replica = start_pair(network, mode)
     assert remove(replica, [primary], mode, check=True)["changed"]
     primary.service.kill()
@@ -43,7 +43,7 @@ def test_refuses_to_remove_the_last_running_copy(network, mode):
     assert not replica.service.pid and has_snapshot_with_key(replica)
 
 
-def test_refuses_to_remove_a_stopped_copy_that_is_newer(network):
+def test_refuses_to_remove_a_stopped_server_that_has_newer_data(network):
     primary, replica = start_pair(network)
     replica.call("SAVE")
     replica.service.stop()

@@ -17,7 +17,7 @@ def read_drop_ins(instance):
     return {path: path.read_text() for path in instance.host.path("/etc/systemd").rglob("*.conf")}
 
 
-def test_full_disk_is_refused_before_any_change(instance, monkeypatch):
+def test_restart_is_refused_in_advance_when_the_disk_is_full(instance, monkeypatch):
     write_keys(instance)
     full = shutil.disk_usage("/")._replace(free=4096)
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: full)
@@ -26,7 +26,7 @@ def test_full_disk_is_refused_before_any_change(instance, monkeypatch):
     assert instance.observe()["wrong"] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory, "4.0 KiB")]
 
 
-def test_restart_depends_on_a_new_save_instead_of_the_last_status(instance, reconfigure):
+def test_restart_is_refused_until_a_fresh_snapshot_succeeds(instance, reconfigure):
     write_keys(instance)
     pid, snapshot = instance.service.pid, instance.data_directory / "dump.rdb"
     snapshot.mkdir()
@@ -52,7 +52,7 @@ def test_rewrites_the_aof_before_writing_a_configuration_that_cannot_replay_it(i
     assert instance.call("DBSIZE") == KEYS
 
 
-def test_rollback_in_a_later_run_keeps_live_changes_users_and_keys(instance, reconfigure):
+def test_rollback_of_a_failed_restart_keeps_earlier_live_changes_users_and_keys(instance, reconfigure):
     instance.variables["redis_users"] = [{"name": "cart", "rules": "+ping", "password": "password of the cart"}]
     reconfigure({"appendonly": True, "rename-command": ['KEYS ""']})
     drop_ins, password = read_drop_ins(instance), "another password of the server"
@@ -73,7 +73,7 @@ def test_rollback_in_a_later_run_keeps_live_changes_users_and_keys(instance, rec
     assert read_drop_ins(instance) == drop_ins and not (instance.data_directory / "dump.rdb").exists()
 
 
-def test_rolls_back_a_stopped_server_and_its_acl_file(instance, reconfigure):
+def test_failed_start_of_a_stopped_server_rolls_back_its_acl_file(instance, reconfigure):
     acl_file = instance.host.path("/etc/redis/users.acl")
     acl_file.write_text(f"user default on #{hashlib.sha256(instance.password.encode()).hexdigest()} ~* &* +@all\n")
     reconfigure({"aclfile": str(acl_file)})
@@ -139,7 +139,7 @@ def test_reverts_a_postponed_change_that_the_inventory_no_longer_has(deployment)
 
 
 @pytest.mark.parametrize("rename", ['CONFIG ""', "INFO hidden-name", "BGSAVE hidden-name"])
-def test_reports_the_line_that_disables_a_required_command(instance, rename):
+def test_reports_the_rename_command_line_that_disables_a_required_command(instance, rename):
     instance.config_file.write_text(f"\nrename-command {rename}\n{instance.config_file.read_text()}")
     instance.service.restart()
     [error] = instance.observe()["wrong"]

@@ -20,7 +20,7 @@ def fill(server):
 
 
 @pytest.mark.parametrize("state", ["running", "stopped"])
-def test_lower_limit_requires_confirmation_and_keeps_a_copy(instance, network, state):
+def test_lowering_maxmemory_below_usage_needs_confirmation_and_copies_the_data(instance, network, state):
     deployment, original = instance.deployment, instance.config_file.read_text()
     fill(instance)
     if state == "stopped":
@@ -44,7 +44,7 @@ def test_lower_limit_requires_confirmation_and_keeps_a_copy(instance, network, s
     assert recovered.call("DBSIZE") == KEYS
 
 
-def test_full_cache_with_an_unchanged_limit_is_never_refused(instance, reconfigure):
+def test_full_cache_is_not_refused_if_maxmemory_is_unchanged(instance, reconfigure):
     reconfigure({"maxmemory": "4mb"})
     fill(instance)
     assert instance.call("INFO")["evicted_keys"]
@@ -54,7 +54,7 @@ def test_full_cache_with_an_unchanged_limit_is_never_refused(instance, reconfigu
     assert instance.call("DBSIZE")
 
 
-def test_risk_on_the_last_replica_stops_the_run_before_any_change(network):
+def test_unsafe_setting_on_one_replica_stops_the_run_before_any_change(network):
     deployment = Deployment(network, 1, redis_mode="replication")
     replica = deployment.add_instance(redis_host_config={"appendonly": True})
     primary = deployment.converge().instances[0]
@@ -68,7 +68,7 @@ def test_risk_on_the_last_replica_stops_the_run_before_any_change(network):
 
 
 @pytest.mark.parametrize("line", ["", "no-such-directive 1\n", 'rename-command CONFIG ""\n'])
-def test_protects_an_aof_that_the_configuration_file_does_not_enable(instance, reconfigure, line):
+def test_refuses_to_discard_an_aof_enabled_only_by_config_set(instance, reconfigure, line):
     instance.call("SAVE")
     instance.call("CONFIG SET", "appendonly", "yes")
     wait_for(lambda: not instance.call("INFO")["aof_rewrite_in_progress"])

@@ -13,7 +13,7 @@ from waiting import wait_for
 from writer import Writer
 
 
-def test_live_change_fails_no_request(instance, reconfigure):
+def test_live_config_change_causes_no_failed_requests(instance, reconfigure):
     pid, limits = instance.service.pid, "client-output-buffer-limit"
     change = {"maxmemory": "96mb", "maxmemory-policy": "volatile-ttl", limits: ["pubsub 16mb 4mb 30"]}
     with Writer(SimpleNamespace(redis=instance.client)) as writer:
@@ -86,7 +86,7 @@ def test_rejected_configuration_is_not_written(instance, reconfigure):
     assert instance.config_file.read_text() == before and instance.call("PING")
 
 
-def test_corrects_drift_of_the_running_server(instance, reconfigure):
+def test_reverts_a_manual_config_set_on_the_running_server(instance, reconfigure):
     instance.call("CONFIG SET", "maxmemory", "1mb")
     assert reconfigure({}, check=True) == [Message("REDIS_SET_CONFIG", ["maxmemory", 1 << 20, 256 << 20])]
     assert instance.get_config("maxmemory") == str(1 << 20)
@@ -94,14 +94,14 @@ def test_corrects_drift_of_the_running_server(instance, reconfigure):
     assert instance.get_config("maxmemory") == str(256 << 20) and reconfigure({}, check=True) == []
 
 
-def test_corrects_drift_of_the_file(instance, reconfigure):
+def test_reverts_manual_edits_of_redis_conf(instance, reconfigure):
     original = instance.config_file.read_text()
     instance.config_file.write_text(original.replace("timeout 300", "timeout 7") + "maxclients 77\n")
     assert reconfigure({}, check=True) == reconfigure({}) == [Message("FILE_WRITE", instance.config_file)]
     assert instance.config_file.read_text() == original and reconfigure({}, check=True) == []
 
 
-def test_config_rewrite_is_not_drift(instance, reconfigure):
+def test_config_rewrite_is_not_reported_as_drift(instance, reconfigure):
     original = instance.config_file.read_text()
     instance.call("CONFIG REWRITE")
     assert instance.config_file.read_text() != original
@@ -110,7 +110,7 @@ def test_config_rewrite_is_not_drift(instance, reconfigure):
     assert instance.call("PING")
 
 
-def test_keeps_a_backup_of_a_handwritten_file(instance):
+def test_handwritten_redis_conf_is_backed_up_before_it_is_replaced(instance):
     original = instance.config_file.read_text()
     handwritten = original.replace(HEADER_MARKER, "").replace("timeout 300", "timeout 5")
     instance.config_file.write_text(handwritten)
@@ -119,7 +119,7 @@ def test_keeps_a_backup_of_a_handwritten_file(instance):
     assert instance.config_file.read_text() == original
 
 
-def test_applies_and_validates_included_files(instance, reconfigure):
+def test_included_conf_files_are_applied_and_validated(instance, reconfigure):
     included = instance.host.path("/etc/redis/local.conf")
     included.write_text("maxclients 500\nhz 20\n")
     change = {"include": str(included)}

@@ -22,7 +22,7 @@ def use_template(monkeypatch):
     return select
 
 
-def test_upgrade_from_the_previous_layout_changes_nothing(network, use_template):
+def test_rewriting_redis_conf_from_the_old_layout_keeps_all_settings(network, use_template):
     settings = {
         "include": "/etc/redis/local.conf",
         "loglevel": None,
@@ -51,7 +51,7 @@ def test_upgrade_from_the_previous_layout_changes_nothing(network, use_template)
     assert instance.client().config_get("*") == running
 
 
-def test_applies_a_custom_template(instance, use_template, reconfigure):
+def test_custom_redis_conf_template_is_applied_idempotently(instance, use_template, reconfigure):
     use_template(instance, "maxmemory 64mb\nhz 20")
     assert instance.observe()["baseline_overrides"] == {"maxmemory": "64mb"}
     assert reconfigure({}) == [Message("REDIS_SET_CONFIG", "hz", "maxmemory"), Message("FILE_WRITE")]
@@ -60,7 +60,7 @@ def test_applies_a_custom_template(instance, use_template, reconfigure):
     assert reconfigure({}) == []
 
 
-def test_refuses_an_invalid_custom_template(instance, use_template, reconfigure):
+def test_refuses_an_invalid_custom_redis_conf_template(instance, use_template, reconfigure):
     before = instance.config_file.read_text()
     use_template(instance, 'requirepass ""')
     assert instance.observe()["wrong"] == [Message("REDIS_TEMPLATE_MISMATCH", "requirepass")]

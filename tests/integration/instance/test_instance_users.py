@@ -34,7 +34,7 @@ def declare_users(instance, *users):
     instance.configure()
 
 
-def test_user_is_limited_to_its_rules_on_primary_and_replicas(deployment):
+def test_acl_user_is_limited_to_its_rules_on_primary_and_replicas(deployment):
     for instance in deployment.instances:
         declare_users(instance, CART)
         cart = log_in(instance, CART)
@@ -42,7 +42,7 @@ def test_user_is_limited_to_its_rules_on_primary_and_replicas(deployment):
         assert_denied(cart, "GET session:1", "FLUSHALL", "CONFIG GET requirepass", "ACL LIST", "REPLICAOF NO ONE")
 
 
-def test_cache_user_is_limited_to_the_key_families(instance):
+def test_cache_acl_user_can_access_only_the_declared_key_families(instance):
     declare_users(instance, CHAT)
     chat = log_in(instance, CHAT)
     assert chat.set("user_profile:7", "Ada", ex=60) and chat.mget("user_profile:7", "message:1") == ["Ada", None]
@@ -51,14 +51,14 @@ def test_cache_user_is_limited_to_the_key_families(instance):
     assert_denied(chat, "SET cart:1 x", "SCAN 0", "KEYS *", "FLUSHDB", "EVAL return 0", "DBSIZE")
 
 
-def test_reverts_manual_changes_to_a_declared_user(instance):
+def test_reverts_manual_changes_to_a_declared_acl_user(instance):
     declare_users(instance, CART)
     instance.call("ACL SETUSER", "cart", "allkeys", "+@all")
     assert instance.configure()["steps"] == [Message("ACL_SET_USER", "cart")]
     assert_denied(log_in(instance, CART), "FLUSHALL")
 
 
-def test_keeps_undeclared_users_unless_the_policy_is_exact(instance, reconfigure):
+def test_keeps_undeclared_acl_users_unless_the_user_policy_is_exact(instance, reconfigure):
     declare_users(instance, CART, CHAT)
     instance.call("ACL SETUSER", "reader", "on", ">reader-secret", "+get", "~*")
     instance.call("CONFIG REWRITE")

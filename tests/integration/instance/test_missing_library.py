@@ -22,7 +22,7 @@ def without_redis_py():
         yield
 
 
-def test_modules_fail_for_a_running_or_stopped_instance(instance):
+def test_modules_fail_without_redis_py_whether_the_server_runs_or_not(instance):
     # New settings, because this process has cached the temporary server's result for the current ones.
     instance.variables["redis_config"] = {"hz": 17}
     for _state in ("running", "stopped"):
@@ -35,14 +35,14 @@ def test_modules_fail_for_a_running_or_stopped_instance(instance):
         instance.service.stop()
 
 
-def test_doctor_reports_only_the_missing_library(deployment):
+def test_doctor_reports_only_that_redis_py_is_missing(deployment):
     with without_redis_py():
         findings = diagnose(deployment).document["findings"]
     assert [finding["id"] for finding in findings] == ["redis-py-missing"] * 3
 
 
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
-def test_check_mode_needs_no_library_on_new_hosts(network, mode):
+def test_check_mode_works_without_redis_py_on_new_hosts(network, mode):
     deployment = Deployment(network, 1 if mode == "standalone" else 3, redis_mode=mode)
     for instance in deployment.instances:
         instance.host.overrides |= {f"module_utils.redis.client.{name}": "/missing" for name in ("BINARY", "SENTINEL")}
@@ -55,7 +55,7 @@ def test_check_mode_needs_no_library_on_new_hosts(network, mode):
             assert Message("REDIS_NOT_INSPECTED") not in deployment.configure_cluster(check=True)["notes"]
 
 
-def test_check_mode_plans_a_new_sentinel_of_running_instances(network):
+def test_check_mode_plans_a_new_sentinel_without_redis_py(network):
     deployment = Deployment(network, 3, redis_mode="sentinel")
     for instance in deployment.instances:
         instance.configure()
@@ -67,7 +67,7 @@ def test_check_mode_plans_a_new_sentinel_of_running_instances(network):
     assert result["steps"] == steps and Message("REDIS_NOT_INSPECTED", "cache") in result["notes"]
 
 
-def test_check_mode_on_a_new_cluster_node_notes_the_uninspected_nodes(network):
+def test_cluster_check_mode_without_redis_py_reports_uninspected_nodes(network):
     deployment = Deployment(network, 3, redis_mode="cluster")
     deployment.instances[1].configure()
     deployment.instances[0].host.overrides["module_utils.redis.client.BINARY"] = "/missing"
@@ -77,7 +77,7 @@ def test_check_mode_on_a_new_cluster_node_notes_the_uninspected_nodes(network):
             deployment.configure_cluster()
 
 
-def test_start_guard_blocks_until_the_library_is_installed(deployment):
+def test_primary_start_is_blocked_until_redis_py_is_installed(deployment):
     primary = deployment.instances[0]
     write_keys(primary)
     wait_for_keys(deployment.instances)

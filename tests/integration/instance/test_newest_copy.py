@@ -51,7 +51,7 @@ def delete_files(server):
 
 
 @both_formats
-def test_run_recovers_a_stale_primary_from_its_replica(network, config):
+def test_primary_with_stale_data_files_is_recovered_from_its_replica(network, config):
     deployment, primary, _replica = create(network, config)
     stop_primary_with_stale_files(deployment)
     deployment.converge()
@@ -202,7 +202,7 @@ def test_copy_is_named_after_the_missing_aof(network):
 
 
 @both_formats
-def test_ordinary_starts_need_no_confirmation(network, config):
+def test_restarts_without_risk_of_data_loss_need_no_confirmation(network, config):
     deployment, primary, replica = create(network, config)
     fill(deployment, 500)
     replica.service.stop()
@@ -219,7 +219,7 @@ def test_ordinary_starts_need_no_confirmation(network, config):
     assert_replicated(deployment, 600)
 
 
-def test_stopped_member_with_writes_of_its_own_is_not_attached(network):
+def test_stopped_server_with_diverged_writes_is_not_made_a_replica(network):
     deployment, primary, replica = create(network)
     fill(deployment, 500)
     replica.call("REPLICAOF", "NO", "ONE")

@@ -73,7 +73,7 @@ def unreachable():
 
 
 @pytest.mark.parametrize("environment", [{}, {"CITUS_TEST_REQUIRE_REAL": "1"}])
-def test_uses_reachable_vendor(vendor, repository, environment):
+def test_citus_packages_come_from_the_vendor_repository_if_reachable(vendor, repository, environment):
     source = select_source(environment, vendor)
     packages = fetch(source, TARGET)
     assert source.is_real and codes_in(source.notice()) == []
@@ -83,13 +83,13 @@ def test_uses_reachable_vendor(vendor, repository, environment):
 
 
 @pytest.mark.parametrize("environment", [{}, {"CITUS_TEST_REQUIRE_REAL": "0"}])
-def test_falls_back_with_notice_when_vendor_is_unreachable(unreachable, environment):
+def test_lab_falls_back_to_the_citus_stand_in_if_the_vendor_is_unreachable(unreachable, environment):
     source = select_source(environment, unreachable)
     assert not source.is_real
     assert codes_in(source.notice()) == ["CITUS_STAND_IN_USED"] and unreachable in source.notice()
 
 
-def test_require_real_turns_fallback_into_an_error(unreachable):
+def test_unreachable_vendor_is_an_error_if_real_citus_is_required(unreachable):
     with raises(SourceError, "CITUS_VENDOR_UNREACHABLE", unreachable):
         select_source({"CITUS_TEST_REQUIRE_REAL": "1"}, unreachable)
 
@@ -100,38 +100,38 @@ def test_rejects_vendor_index_signed_with_another_key(vendor, repository):
         fetch(select_source({}, vendor), TARGET)
 
 
-def test_empty_vendor_key_does_not_disable_verification(vendor, repository):
+def test_empty_vendor_key_does_not_disable_signature_verification(vendor, repository):
     (repository / "gpgkey").write_text("")
     with raises(SourceError, "CITUS_SOURCE_UNUSABLE"):
         fetch(select_source({}, vendor), TARGET)
 
 
-def test_hides_mirror_password(unreachable):
+def test_apt_mirror_password_is_hidden_in_notices_and_errors(unreachable):
     source = select_source({"CITUS_TEST_APT_URI": unreachable.replace("://", "://user:secret@")})
     with pytest.raises(SourceError) as caught:
         fetch(source, TARGET)
     assert "secret" not in source.notice() + str(caught.value)
 
 
-def test_missing_package_is_an_error_instead_of_a_fallback(vendor):
+def test_missing_citus_package_is_an_error_instead_of_a_fallback(vendor):
     with raises(SourceError, "CITUS_PACKAGE_MISSING", "postgresql-16-citus-13.2"):
         fetch(select_source({}, vendor), TARGET._replace(postgresql="16"))
 
 
 @pytest.mark.parametrize("scheme", ["http", "file"])
-def test_uses_explicit_repository(vendor, repository, unreachable, scheme):
+def test_citus_packages_come_from_the_configured_apt_uri(vendor, repository, unreachable, scheme):
     uri = f"{vendor}/ubuntu" if scheme == "http" else repository.as_uri()
     assert list(fetch(select_source({"CITUS_TEST_APT_URI": uri}, unreachable), TARGET)) == NEWEST
 
 
 @pytest.mark.parametrize("scheme", ["http", "https"])
-def test_unreachable_explicit_repository_is_an_error(vendor, unreachable, scheme):
+def test_unreachable_configured_apt_uri_is_an_error(vendor, unreachable, scheme):
     uri = unreachable.replace("http", scheme)
     with raises(SourceError, "CITUS_SOURCE_UNUSABLE", uri):
         fetch(select_source({"CITUS_TEST_APT_URI": uri}, vendor), TARGET)
 
 
 @pytest.mark.parametrize("uri", ["/srv/apt", "ftp://example.com", "file:///nonexistent", "file://.", "http://"])
-def test_rejects_invalid_uri(uri):
+def test_rejects_invalid_citus_apt_uri(uri):
     with raises(SourceError, "CITUS_SOURCE_INVALID", uri):
         select_source({"CITUS_TEST_APT_URI": uri})

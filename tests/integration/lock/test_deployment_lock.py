@@ -32,7 +32,7 @@ def read_leases(directory):
     return {path.parts[-3]: json.loads(path.read_text()) for path in directory.glob("*/redis-cache/*.json")}
 
 
-def test_one_of_two_runs_wins_and_holds_the_lock_until_it_fails(start, tmp_path):
+def test_only_one_of_two_concurrent_runs_acquires_the_deployment_lock(start, tmp_path):
     runs = [start("--limit", "h2"), start("--limit", "h3")]
     wait_for(lambda: any(run.poll() is not None for run in runs), 120)
     loser, winner = sorted(runs, key=lambda run: run.poll() is None)
@@ -53,7 +53,7 @@ def test_one_of_two_runs_wins_and_holds_the_lock_until_it_fails(start, tmp_path)
     assert not (tmp_path / "h3").exists()
 
 
-def test_killed_run_does_not_block_the_next(start, tmp_path):
+def test_lock_of_a_killed_run_does_not_block_the_next_run(start, tmp_path):
     run = start("--limit", "h1")
     wait_for(lambda: "h2" in read_leases(tmp_path), 120)
     faults.kill_run(run)

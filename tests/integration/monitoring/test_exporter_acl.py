@@ -49,19 +49,19 @@ def assert_denied(client, commands):
             client.execute_command(*command.split())
 
 
-def test_can_only_read_redis_statistics(deployment):
+def test_exporter_user_can_only_read_redis_statistics(deployment):
     for client in map(log_in, deployment.instances):
         assert client.ping() and client.info()["redis_version"] and client.slowlog_len() >= 0
         assert_denied(client, DENIED_ON_REDIS)
 
 
-def test_can_only_read_sentinel_state(deployment):
+def test_exporter_user_can_only_read_sentinel_state(deployment):
     for client in map(log_in, deployment.sentinels):
         assert client.ping() and client.execute_command("SENTINEL", "MASTERS")
         assert_denied(client, DENIED_ON_SENTINEL)
 
 
-def test_survives_config_rewrite_and_restart(server):
+def test_exporter_user_survives_config_rewrite_and_restart(server):
     rewrite_config(server)
     assert f"user {USER} " in server.config_file.read_text()
     server.service.restart()
@@ -69,7 +69,7 @@ def test_survives_config_rewrite_and_restart(server):
     assert not server.configure()["changed"]
 
 
-def test_reverts_manual_changes_and_keeps_unmanaged_users(server):
+def test_exporter_user_changes_are_reverted_and_unmanaged_users_are_kept(server):
     server.call("ACL", "SETUSER", USER, "+@all", "~*", ">another")
     server.call("ACL", "SETUSER", "operator", "on", ">theirs", "+ping")
     server.call("ACL", "SETUSER", "cistern-obsolete", "on", ">x", "+ping")
@@ -89,7 +89,7 @@ def test_reverts_manual_changes_and_keeps_unmanaged_users(server):
     assert not server.configure()["changed"]
 
 
-def test_check_mode_does_not_create_password(deployment):
+def test_check_mode_does_not_create_the_exporter_password(deployment):
     replica = deployment.instances[1]
     path = replica.host.path(PASSWORD_FILE)
     saved = path.rename(path.with_suffix(".saved"))

@@ -50,7 +50,7 @@ ROLE = "cistern.core.redis"
     ],
     ids=["play", "role_vars", "role_parameter", "include_role", "fact_of_one_host"],
 )
-def test_validates_an_override_from_any_source(run, play):
+def test_role_validates_a_variable_set_at_any_precedence_level(run, play):
     output = run(play, groups={"caches": {"hosts": HOSTS, "vars": {"redis_password": PASSWORD}}}, fails=True)
     assert Message("VAR_PASSWORD_TOO_SHORT", "redis_password") in messages_in(output)
 
@@ -67,28 +67,28 @@ def test_peers_outside_the_limit_get_play_variables_in_order_of_precedence(run):
     ("keywords", "code"),
     [({"serial": 1}, "PLAY_SERIAL_UNSUPPORTED"), ({"strategy": "free"}, "PLAY_STRATEGY_UNSUPPORTED")],
 )
-def test_refuses_play_keywords_before_contacting_a_host(run, keywords, code):
+def test_role_refuses_unsupported_play_keywords_before_contacting_a_host(run, keywords, code):
     output = run({**keywords, "vars": VALID, "roles": [ROLE]}, fails=True)
     assert Message(code) in messages_in(output) and "UNREACHABLE" not in output
 
 
-def test_explains_start_at_task(run):
+def test_start_at_task_inside_the_role_fails_with_an_explanation(run):
     task = yaml.safe_load((ROOT / "roles/redis/tasks/machine.yml").read_text())[0]["name"]
     output = run({"vars": VALID, "roles": [ROLE]}, "--start-at-task", task, fails=True)
     assert "[ROLE_TASKS_SKIPPED]" in output
 
 
-def test_lists_the_documented_tags(run):
+def test_list_tags_shows_the_documented_role_tags(run):
     output = run({"roles": [ROLE]}, "--list-tags")
     assert {"redis", "redis_install", "redis_configure", "redis_sentinel"} <= {*re.findall(r"\w+", output)}
 
 
-def test_accepts_the_implicit_localhost(run):
+def test_role_validation_accepts_the_implicit_localhost(run):
     run({"hosts": "localhost", "vars": {"redis_password": PASSWORD, "redis_tls": "required"}, "tasks": [VALIDATE]})
 
 
 @pytest.mark.parametrize("playbook", ["site", "redis", "redis_validate", "citus", "doctor"])
-def test_playbook_fails_without_its_group(run, playbook):
+def test_playbook_fails_if_its_inventory_group_is_missing(run, playbook):
     assert "[INVENTORY_GROUP_MISSING]" in run(playbook, fails=True)
 
 

@@ -258,13 +258,13 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
 
 
 @pytest.mark.parametrize("mode", BATCHES)
-def test_converge_preserves_keys(mode):
+def test_random_sequences_of_faults_and_runs_lose_no_keys(mode):
     stateful.run_state_machine_as_test(lambda: DeploymentMachine(LocalNetwork(), mode), settings=SETTINGS)
 
 
 @SETTINGS
 @given(appendonly=st.booleans())
-def test_detects_lost_keys_when_the_guard_is_disabled(appendonly):
+def test_fault_sequence_test_detects_lost_keys_if_safety_checks_are_disabled(appendonly):
     with contextlib.closing(LocalNetwork()) as network, mock.patch.object(safety, "guard", return_value=[]):
         machine = DeploymentMachine(network, "standalone")
         machine.provision(appendonly=appendonly)

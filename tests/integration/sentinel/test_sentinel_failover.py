@@ -22,7 +22,7 @@ def cache(deployment):
     return deployment.wait_until_healthy()
 
 
-def test_keeps_new_primary_after_failover(cache):
+def test_run_keeps_the_new_primary_after_a_sentinel_failover(cache):
     old = cache.primary
     with cache.create_load() as load:
         load.wait_steady()
@@ -46,7 +46,7 @@ def test_keeps_new_primary_after_failover(cache):
     assert cache.read_monitor_values("ip") == {new.address}
 
 
-def test_added_instance_follows_current_primary_until_removed(cache):
+def test_added_instance_replicates_from_the_current_primary_until_removed(cache):
     if cache.primary is cache.instances[0]:
         cache.switch_over()
     added = cache.add_instance()
@@ -71,7 +71,7 @@ def test_added_instance_follows_current_primary_until_removed(cache):
     assert cache.read_monitor_values("num-slaves") == {"2"}
 
 
-def test_changes_nothing_while_failover_lacks_quorum(cache, monkeypatch):
+def test_run_changes_nothing_while_primary_is_down_without_sentinel_quorum(cache, monkeypatch):
     settle = topology.wait_for_primary
     monkeypatch.setattr(
         topology, "wait_for_primary", lambda look, deployment, *_, **__: settle(look, deployment, seconds=0)

@@ -21,7 +21,7 @@ def cache(deployment):
     return deployment.wait_until_healthy()
 
 
-def test_refuses_second_name_for_monitored_servers(cache, monkeypatch):
+def test_refuses_a_second_sentinel_master_name_for_the_same_servers(cache, monkeypatch):
     monkeypatch.setitem(cache.variables, "redis_sentinel_master_name", "")
     monkeypatch.setitem(cache.variables, "cistern_confirm", "cache")
     for run in (cache.validate, cache.sentinels[0].configure):
@@ -36,14 +36,14 @@ def test_refuses_restart_without_promotable_replica(cache, monkeypatch):
         cache.validate()
 
 
-def test_refuses_to_move_monitored_primary(cache, monkeypatch):
+def test_refuses_to_change_the_port_of_a_primary_monitored_by_sentinel(cache, monkeypatch):
     primary, endpoint = cache.primary, cache.primary.endpoint
     monkeypatch.setitem(primary.variables, "redis_port", primary.port + 1)
     with raises(ModuleFailed, "SENTINEL_PRIMARY_NOT_IN_INVENTORY", endpoint):
         cache.validate()
 
 
-def test_moved_replica_can_be_promoted(cache):
+def test_replica_can_be_promoted_after_its_address_changes(cache):
     replica = cache.replicas[0]
     sentinel = cache.sentinels[cache.instances.index(replica)]
     previous, full_syncs = replica.endpoint, cache.primary.call("INFO", "stats")["sync_full"]
@@ -63,7 +63,7 @@ def test_moved_replica_can_be_promoted(cache):
     cache.assert_unchanged()
 
 
-def test_moves_replica_and_primary_without_sentinel(network):
+def test_replication_survives_port_and_address_changes_without_sentinel(network):
     deployment = Deployment(network, 2, redis_mode="replication").converge()
     primary, replica = deployment.instances
     primary.call("SET", "key", 1)

@@ -46,7 +46,7 @@ def assert_change_survives_restart(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_repairs_manual_changes(cache):
+def test_reverts_manual_sentinel_changes_without_a_restart(cache):
     pids, [quorum] = read_pids(cache), cache.read_monitor_values("quorum")
     for sentinel in cache.sentinels:
         sentinel.call("SENTINEL", "SET", "cache", "quorum", 1, "auth-pass", "it's-wrong")
@@ -61,7 +61,7 @@ def test_repairs_manual_changes(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_keeps_monitor_until_its_deployment_is_removed(cache):
+def test_sentinel_keeps_an_unmanaged_monitor_until_its_deployment_is_removed(cache):
     pids, sentinel = read_pids(cache), cache.sentinels[0]
     sentinel.call("SENTINEL", "MONITOR", "old", sentinel.address, 6400, 2)
     result = sentinel.configure()
@@ -91,7 +91,7 @@ def test_keeps_quorum_while_sentinel_password_changes(cache):
     assert_change_survives_restart(cache)
 
 
-def test_rejects_password_that_would_corrupt_config_file(cache, monkeypatch):
+def test_rejects_password_that_would_corrupt_sentinel_conf(cache, monkeypatch):
     monkeypatch.setitem(cache.variables, "redis_sentinel_password", 'with spaces and "quotes"')
     sentinel = cache.sentinels[0]
     content = sentinel.config_file.read_text()
@@ -115,7 +115,7 @@ def test_uses_new_instance_password_only_after_instances_accept_it(cache):
     cache.assert_unchanged()
 
 
-def test_port_change_waits_for_restart_phase(cache):
+def test_sentinel_port_change_is_deferred_to_the_restart_phase(cache):
     pids, ids, old = read_pids(cache), read_ids(cache), cache.sentinels[0].port
     cache.variables["redis_sentinel_port"] = new = old + 1
     reasons = ["port", old, new, "announce-port", old, new]
@@ -129,7 +129,7 @@ def test_port_change_waits_for_restart_phase(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_completes_restart_interrupted_after_stop(cache):
+def test_rerun_completes_a_sentinel_restart_interrupted_after_the_stop(cache):
     ids, stopped = read_ids(cache), cache.sentinels[0]
     stopped.service.stop()
     cache.variables["redis_sentinel_port"] += 1
@@ -140,7 +140,7 @@ def test_completes_restart_interrupted_after_stop(cache):
 
 
 @pytest.mark.parametrize("is_running", [True, False], ids=["running", "stopped"])
-def test_failed_start_restores_previous_configuration(cache, monkeypatch, tmp_path, is_running):
+def test_failed_sentinel_start_restores_the_previous_configuration(cache, monkeypatch, tmp_path, is_running):
     ids, sentinel = read_ids(cache), cache.sentinels[0]
     drop_in = sentinel.host.path(f"/etc/systemd/system/{UNIT}.d/cistern.conf")
     content = drop_in.read_text()
@@ -158,7 +158,7 @@ def test_failed_start_restores_previous_configuration(cache, monkeypatch, tmp_pa
     assert read_ids(cache) == ids
 
 
-def test_adding_and_removing_hooks_is_idempotent(cache, tmp_path):
+def test_adding_and_removing_sentinel_hook_scripts_is_idempotent(cache, tmp_path):
     script = tmp_path / "hook"
     script.write_text("#!/bin/sh\n")
     for source in (str(script), ""):
@@ -170,7 +170,7 @@ def test_adding_and_removing_hooks_is_idempotent(cache, tmp_path):
         cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_adopts_unmanaged_config_file_and_keeps_copy(cache):
+def test_unmanaged_sentinel_conf_is_adopted_and_backed_up(cache):
     ids, sentinel = read_ids(cache), cache.sentinels[0]
     sentinel.service.stop()
     lines = [line for line in sentinel.config_file.read_text().splitlines() if "Cistern" not in line]
@@ -185,7 +185,7 @@ def test_adopts_unmanaged_config_file_and_keeps_copy(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_verification_fails_when_peers_are_unreachable(cache, monkeypatch):
+def test_connection_check_fails_when_other_sentinels_are_unreachable(cache, monkeypatch):
     check_connections = connection_checks.verify_connections
     monkeypatch.setattr(connection_checks, "verify_connections", lambda connections: check_connections(connections, 0))
     sentinel, *peers = cache.sentinels
@@ -199,7 +199,7 @@ def test_verification_fails_when_peers_are_unreachable(cache, monkeypatch):
             peer.service.start()
 
 
-def test_sets_monitor_options_live(cache):
+def test_sentinel_monitor_options_change_without_a_restart(cache):
     pids = read_pids(cache)
     options = {"down-after-milliseconds": 7000, "failover-timeout": 90000, "parallel-syncs": 2}
     cache.variables.update(redis_sentinel_quorum=3, redis_sentinel_config=options)

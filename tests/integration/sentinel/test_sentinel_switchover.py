@@ -39,7 +39,7 @@ def read_settings(cache):
 
 
 @pytest.mark.parametrize("has_target", [True, False], ids=["chosen_replica", "best_replica"])
-def test_loses_no_writes(cache, has_target):
+def test_switchover_loses_no_acknowledged_writes(cache, has_target):
     settings, replicas = read_settings(cache), cache.replicas
     target = replicas[-1] if has_target else None
     with cache.create_load() as load:
@@ -53,18 +53,18 @@ def test_loses_no_writes(cache, has_target):
     cache.assert_unchanged()
 
 
-def test_current_primary_as_target_changes_nothing(cache):
+def test_switchover_to_the_current_primary_changes_nothing(cache):
     assert not cache.switch_over(cache.primary)["changed"]
 
 
-def test_check_mode_only_reports_steps(cache):
+def test_switchover_in_check_mode_only_reports_its_steps(cache):
     primary, target, settings = cache.primary, cache.replicas[0], read_settings(cache)
     assert Message("SWITCHOVER_START_FAILOVER", target.name) in cache.switch_over(target, check=True)["steps"]
     assert cache.primary is primary
     assert read_settings(cache) == settings
 
 
-def test_refuses_while_replica_is_down(cache):
+def test_switchover_is_refused_while_a_replica_is_down(cache):
     primary, (target, stopped) = cache.primary, cache.replicas
     stopped.service.kill()
     try:
@@ -79,7 +79,7 @@ def test_refuses_while_replica_is_down(cache):
     assert cache.primary is primary
 
 
-def test_rolls_back_when_target_hangs(cache):
+def test_switchover_rolls_back_when_the_target_replica_hangs(cache):
     primary, target, settings = cache.primary, cache.replicas[0], read_settings(cache)
 
     def freeze_during_pause(step):

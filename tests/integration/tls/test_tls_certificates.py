@@ -113,7 +113,7 @@ def test_rejects_correct_password_without_valid_client_certificate(deployment, t
         deployment.connect(primary, pairs[problem]).ping()
 
 
-def test_switches_client_authentication_without_restart(deployment, monkeypatch):
+def test_switches_tls_client_authentication_without_restart(deployment, monkeypatch):
     primary = deployment.instances[0]
     pid = primary.service.pid
     with monkeypatch.context() as patch:

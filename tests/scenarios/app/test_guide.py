@@ -17,7 +17,7 @@ def test_chat_page_works_in_a_browser(urls):
     assert done.returncode == 0 and "1 passed" in done.stdout, done.stdout + done.stderr
 
 
-def test_endpoints_use_the_cache_and_require_authentication(urls, primary):
+def test_app_endpoints_use_the_cache_and_require_authentication(urls, primary):
     without_password = primary.host.run("redis-cli ping")
     assert "NOAUTH" in without_password.stdout + without_password.stderr
     assert primary.redis().ping()
@@ -42,7 +42,7 @@ def test_endpoints_use_the_cache_and_require_authentication(urls, primary):
         assert any(f"unread_count:{user.id}" in each["command"] for each in commands.listen())
 
 
-def test_secrets_are_private_and_service_is_sandboxed(hosts, all_instances):
+def test_app_secrets_are_private_and_service_is_sandboxed(hosts, all_instances):
     secrets = [
         each.vars[name] for each in all_instances.values() for name in ("redis_password", "redis_sentinel_password")
     ]
@@ -59,7 +59,7 @@ def test_secrets_are_private_and_service_is_sandboxed(hosts, all_instances):
         assert float(level) < 2
 
 
-def test_refuses_to_replace_an_unrelated_service(playbook, hosts):
+def test_app_install_refuses_to_replace_an_unrelated_systemd_unit(playbook, hosts):
     """A unit with the same name fails the run before any change."""
     host, unit = next(iter(hosts.values())), "/etc/systemd/system/chat.service"
     host.run(f"mv {unit} /root; printf '[Service]\\nExecStart=/usr/bin/nc -l 9\\n' > {unit}")
@@ -71,7 +71,7 @@ def test_refuses_to_replace_an_unrelated_service(playbook, hosts):
     assert run.changed == 0
 
 
-def test_refuses_tables_owned_by_another_role(playbook, inventory):
+def test_app_install_refuses_tables_owned_by_another_database_role(playbook, inventory):
     coordinator = nodes.coordinator_of(nodes.read(inventory))
     owner = coordinator.value("SELECT tableowner FROM pg_tables WHERE tablename = 'messages'")
     coordinator.execute("ALTER TABLE messages OWNER TO postgres")

@@ -15,7 +15,7 @@ TIMEOUT_SECONDS = 120
 LIGHT_LOAD = {"pairs": 2, "pause": 0.3, "health_interval": 0.25}
 
 
-def test_stays_available_during_switchover(urls, playbook):
+def test_app_stays_available_during_switchover(urls, playbook):
     with Chatting(urls, **LIGHT_LOAD) as chat:
         chat.wait_for_reads()
         playbook.run({"cistern_target": "cache"}, name="redis_failover")
@@ -24,7 +24,7 @@ def test_stays_available_during_switchover(urls, playbook):
     assert chat.seconds_in_status("down") == 0
 
 
-def test_stays_available_when_primary_is_killed(urls, all_instances, primary):
+def test_app_stays_available_when_primary_is_killed(urls, all_instances, primary):
     with Chatting(urls) as chat:
         chat.wait_for_reads()
         wait_for(lambda: chat.status() == {"ok"}, TIMEOUT_SECONDS)
@@ -43,7 +43,7 @@ def test_stays_available_when_primary_is_killed(urls, all_instances, primary):
     assert chat.seconds_in_status("down") == 0
 
 
-def test_stays_available_when_all_redis_servers_stop_and_return_empty(urls, all_instances):
+def test_app_stays_available_when_all_redis_servers_stop_and_return_empty(urls, all_instances):
     # With more users than pooled connections, a busy machine exceeds the pool timeout while the cache is down.
     with Chatting(urls, **LIGHT_LOAD) as chat:
         chat.wait_for_reads()
@@ -61,7 +61,7 @@ def test_stays_available_when_all_redis_servers_stop_and_return_empty(urls, all_
     assert chat.seconds_in_status("down") == 0
 
 
-def test_returns_correct_data_or_503_during_database_restart(urls, inventory):
+def test_app_returns_correct_data_or_503_during_database_restart(urls, inventory):
     """The database is the source of truth, so requests during its restart may have to be retried."""
     coordinator = nodes.coordinator_of(nodes.read(inventory))
     with Chatting(urls) as chat:
@@ -76,7 +76,7 @@ def test_returns_correct_data_or_503_during_database_restart(urls, inventory):
         wait_for(lambda url=url: httpx.get(f"{url}/health", timeout=20).json()["status"] == "ok", TIMEOUT_SECONDS)
 
 
-def test_stays_available_during_application_upgrade(urls, playbook, hosts):
+def test_app_stays_available_during_its_own_upgrade(urls, playbook, hosts):
     """Hosts restart one at a time, and socket activation queues requests in the meantime."""
     assert playbook.run().changed == 0
     for host in hosts.values():
@@ -93,14 +93,14 @@ def test_stays_available_during_application_upgrade(urls, playbook, hosts):
     assert {host.check_output("ls /opt/next | wc -l").strip() for host in hosts.values()} == {"2"}
 
 
-def test_serves_on_a_changed_port(urls, playbook):
+def test_app_listens_on_the_new_port_after_a_port_change(urls, playbook):
     """The first run also returns both hosts to the original release."""
     playbook.run({"app_example_port": 8080})
     assert [httpx.get(url.replace(":8000", ":8080") + "/health", timeout=60).status_code for url in urls] == [200, 200]
     playbook.run()
 
 
-def test_stays_available_during_password_rotation(urls, playbook, all_instances):
+def test_app_stays_available_during_password_rotation(urls, playbook, all_instances):
     original = next(iter(all_instances.values())).vars["redis_password"]
     with Chatting(urls, **LIGHT_LOAD) as chat:
         chat.wait_for_reads()

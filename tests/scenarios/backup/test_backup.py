@@ -38,7 +38,7 @@ def read_metrics(units, *names):
     return [metrics[name] for name in names]
 
 
-def test_playbook_creates_backup(cache, playbook, monitored):
+def test_backup_playbook_creates_one_snapshot_and_updates_metrics(cache, playbook, monitored):
     fill_random(cache.instance.redis(), 3000)
     snapshots = set(cache.snapshots())
     run = playbook.run({"cistern_target": "cache"}, monitored, name="redis_backup")
@@ -128,7 +128,7 @@ def repository_removed(store):
         (repository_removed, Message("BACKUP_REPOSITORY_MISSING"), 0),
     ],
 )
-def test_reports_storage_fault_and_recovers(cache, store, fault, error, reachable):
+def test_backup_reports_a_storage_fault_and_succeeds_once_it_is_fixed(cache, store, fault, error, reachable):
     if not cache.snapshots():
         cache.run("take")
     [keys] = read_metrics(cache, "keys")
@@ -145,7 +145,7 @@ def test_reports_storage_fault_and_recovers(cache, store, fault, error, reachabl
     assert cache.leftovers() == []
 
 
-def test_refuses_to_fill_local_disk(cache):
+def test_backup_is_refused_without_enough_local_disk_space(cache):
     client = cache.instance.redis()
     syncs = client.info("stats")["sync_full"]
     with faults.small_disk(cache.instance, cache.state, "200m"):
@@ -154,7 +154,7 @@ def test_refuses_to_fill_local_disk(cache):
         cache.wait_until_idle()
 
 
-def test_does_not_recreate_lost_repository(cache, store):
+def test_backup_does_not_recreate_a_lost_repository(cache, store):
     with repository_removed(store):
         cache.sh(f"systemctl restart {cache.unit}-repository 2> /dev/null || true")
         assert cache.sh(f"systemctl is-active {cache.unit}-repository || true") == "failed"

@@ -34,7 +34,7 @@ def list_secrets(units):
 
 
 @pytest.mark.parametrize("deployment", ["cache", "sessions"])
-def test_secrets_are_absent_from_arguments_units_and_logs(request, deployment):
+def test_backup_secrets_are_absent_from_arguments_units_and_logs(request, deployment):
     units = request.getfixturevalue(deployment)
     fill_random(units.instance.redis(), 500)
     units.sh(f"rm -f /run/seen*; cat > /run/record.py << 'END'\n{RECORD_COMMAND_LINES}\nEND")

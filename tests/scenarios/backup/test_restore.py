@@ -40,7 +40,7 @@ def test_point_in_time_recovery_survives_crash(sessions, playbook):
     assert client.info("persistence")["aof_enabled"]
 
 
-def test_refuses_backup_from_newer_redis(cache, sessions, playbook):
+def test_restore_refuses_backup_from_newer_redis(cache, sessions, playbook):
     client = refill(cache)
     before = contents(client)
     if not sessions.snapshots():
@@ -52,14 +52,14 @@ def test_refuses_backup_from_newer_redis(cache, sessions, playbook):
     assert client.set("writable", 1)
 
 
-def test_refuses_invalid_request(playbook):
+def test_restore_refuses_an_unknown_key_family(playbook):
     request = {"cistern_target": "cache", "redis_restore_to": "latest", "redis_restore_families": "-user_onlin"}
     run = playbook.run(request, fails=True, name="redis_restore")
     assert Message("RESTORE_UNKNOWN_FAMILY", "user_onlin", "user_online") in run.messages
     assert run.changed == 0
 
 
-def test_drill_restores_only_into_designated_deployment(cache, sessions, playbook):
+def test_restore_test_writes_only_to_the_designated_deployment(cache, sessions, playbook):
     client = refill(cache)
     expected = contents(client)
     backup = cache.run("take")["snapshot"]["id"]

@@ -9,7 +9,7 @@ EVENT = {"cache_event": "message_sent", "user1": 7, "user2": 42}
 STALE_KEY = "unread_count:42"
 
 
-def test_invalidation_affects_only_the_named_deployment(cache, all_instances, playbook):
+def test_cache_invalidation_affects_only_the_named_deployment(cache, all_instances, playbook):
     (primary, replica), media = cache, all_instances["media1"]
     # media1 listens on loopback only.
     for deployment, target, other in (("media", media, primary), ("cache", primary, media)):
@@ -21,7 +21,7 @@ def test_invalidation_affects_only_the_named_deployment(cache, all_instances, pl
         assert target.redis().keys() == ["unread_count:7"] and other.redis().dbsize() == 2
 
 
-def test_invalidation_fails_without_a_primary(cache, playbook):
+def test_cache_invalidation_fails_without_a_primary(cache, playbook):
     primary, replica = cache
     primary.redis().set(STALE_KEY, "x")
     wait_for(lambda: replica.redis().exists(STALE_KEY), 120)
@@ -45,7 +45,7 @@ def run_report(playbook, instance, directory):
     return json.loads(data)
 
 
-def test_report_scans_the_replica(cache, playbook, tmp_path):
+def test_cache_report_scans_the_replica(cache, playbook, tmp_path):
     primary, replica = cache
     primary.redis().set("message:0", "x")
     wait_for(lambda: replica.redis().keys() == ["message:0"], 120)
@@ -54,7 +54,7 @@ def test_report_scans_the_replica(cache, playbook, tmp_path):
     assert set(report["instances"]) == {"cache1", "cache2"}
 
 
-def test_report_covers_every_database_on_redis_8(all_instances, playbook, tmp_path):
+def test_cache_report_covers_every_database_on_redis_8(all_instances, playbook, tmp_path):
     server = all_instances["media1"]
     assert server.redis().info("server")["redis_version"].startswith("8.")
     server.redis().mset({f"message:{number}": "x" for number in range(100)} | {"message:0": "x" * 1000})

@@ -90,7 +90,7 @@ def wait_for_keys(instance, family, count):
     wait_for(lambda: count_keys(instance, family) == count, TIMEOUT_SECONDS)
 
 
-def test_timer_warms_the_primary_only(cache):
+def test_cache_warming_timer_warms_the_primary_and_skips_the_replica(cache):
     primary, replica = cache
     primary.redis().flushall()
     wait_for_keys(primary, "unread_count", 10)
@@ -133,7 +133,7 @@ def test_killed_warming_resumes_and_leaks_no_password(cache, playbook, variables
         assert READER_PASSWORD not in text and primary.vars["redis_password"] not in text
 
 
-def test_metrics_come_from_one_instance_with_a_restricted_user(cache):
+def test_cache_metrics_come_from_one_instance_using_a_restricted_acl_user(cache):
     primary, replica = cache
     for instance in cache:
         instance.run("systemctl stop cistern-cache-metrics-redis.timer")
@@ -167,7 +167,7 @@ def test_metrics_come_from_one_instance_with_a_restricted_user(cache):
             instance.run("systemctl start cistern-cache-metrics-redis.timer")
 
 
-def test_restart_warms_only_the_configured_families(cache):
+def test_redis_restart_warms_only_the_configured_key_families(cache):
     primary, _replica = cache
     primary.run(f"systemctl restart {primary.unit}")
     wait_for_keys(primary, "user_username", USERS)

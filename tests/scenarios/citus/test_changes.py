@@ -8,7 +8,7 @@ from states import RELOAD
 
 
 @pytest.mark.smoke
-def test_applies_settings_live_and_handles_manual_changes(playbook, cluster, coordinator):
+def test_settings_apply_live_and_manual_edits_are_reverted_or_reported(playbook, cluster, coordinator):
     """The same run distributes the application's new tables. The next test reverts the setting."""
     nodes, worker = cluster.values(), cluster["worker1"]
     before = states.start_times(nodes)
@@ -34,7 +34,7 @@ def test_applies_settings_live_and_handles_manual_changes(playbook, cluster, coo
 
 
 @pytest.mark.smoke
-def test_restores_backup_and_converges_to_the_inventory(playbook, cluster, coordinator, tables):
+def test_citus_restore_returns_backed_up_rows_and_reapplies_the_inventory(playbook, cluster, coordinator, tables):
     insert = "INSERT INTO messages (conversation_id, sender_id, body) SELECT n, n, 'a' FROM generate_series(1, 64) n"
     coordinator.execute(insert)
     backed_up = chat_tables.checksum_messages(coordinator)
@@ -49,7 +49,7 @@ def test_restores_backup_and_converges_to_the_inventory(playbook, cluster, coord
     assert "5001kB" not in states.setting_values(cluster.values(), "work_mem")
 
 
-def test_reloads_file_written_by_an_interrupted_run(playbook, cluster):
+def test_postgresql_reloads_a_config_file_written_by_an_interrupted_run(playbook, cluster):
     worker = cluster["worker1"]
     loaded = worker.value("SELECT pg_conf_load_time() AS v")
     worker.run(f"touch {worker.directory}/pg_hba.conf")

@@ -32,7 +32,7 @@ def create_external_ca(directory, nodes):
     return directory
 
 
-def test_migrates_to_an_external_ca_and_back(playbook, cluster, coordinator, application, tables, tmp_path):
+def test_citus_nodes_migrate_to_an_external_ca_and_back(playbook, cluster, coordinator, application, tables, tmp_path):
     """The next test removes the external CA from the trusted ones."""
     nodes = cluster.values()
     external = create_external_ca(tmp_path / "external", nodes)
@@ -61,7 +61,7 @@ def test_migrates_to_an_external_ca_and_back(playbook, cluster, coordinator, app
         coordinator.connect(sslrootcert=str(external / "ca.crt"))
 
 
-def test_rotates_certificates_without_restart(playbook, cluster, coordinator, tables):
+def test_citus_node_certificates_rotate_without_restart(playbook, cluster, coordinator, tables):
     nodes = cluster.values()
     serials, before = certificate_values(nodes, "serial"), states.start_times(nodes)
     with citus_load.uninterrupted(coordinator.place()):

@@ -51,7 +51,7 @@ def assert_no_secrets(run, coordinator):
         assert secret not in run.output
 
 
-def test_unreachable_node_blocks_changes_and_rotation(playbook, cluster, coordinator, application):
+def test_unreachable_node_blocks_config_changes_and_password_rotation(playbook, cluster, coordinator, application):
     worker = cluster["worker1"]
     before = states.fingerprint([coordinator]), states.database_url(application)
     faults.power_off(worker)
@@ -73,7 +73,7 @@ def test_unreachable_node_blocks_changes_and_rotation(playbook, cluster, coordin
     assert roles_with_password(cluster.values()) == {FIRST_ROLE}
 
 
-def test_resumes_interrupted_rotation(playbook, cluster, coordinator, application, tables):
+def test_rerun_completes_an_interrupted_password_rotation(playbook, cluster, coordinator, application, tables):
     """The next test rotates back to the inventory's password."""
     nodes = cluster.values()
 
@@ -117,7 +117,7 @@ def rotated(request, playbook, coordinator):
         playbook.run(rotation(NEW_PASSWORD, 0), name="citus_rotate")
 
 
-def test_rotation_rejects_no_client_and_reports_old_connections(playbook, cluster, coordinator, application, rotated):
+def test_password_rotation_keeps_clients_and_reports_old_sessions(playbook, cluster, coordinator, application, rotated):
     with (
         EnvReader(application, coordinator.place()) as env,
         citus_load.uninterrupted(env.options),

@@ -54,7 +54,7 @@ def test_worker_joins_after_killed_installation(playbook, coordinator, cluster, 
     states.assert_unchanged(playbook, options=JOINED)
 
 
-def test_rejected_settings_change_no_node(playbook, joined):
+def test_settings_rejected_by_postgresql_change_no_node(playbook, joined):
     before = states.fingerprint(joined.values())
     settings = {
         "coordinator": {"work_mem": "5001kB"},
@@ -89,7 +89,7 @@ def assert_not_leaked(passwords, nodes, output, command_lines):
         assert not [password for password in passwords if password in journal]
 
 
-def test_defers_then_rolls_restart_and_changes_password_without_leaks(playbook, joined, coordinator, workers, spare):
+def test_deferred_restart_and_password_change_apply_without_leaks(playbook, joined, coordinator, workers, spare):
     """Both changes need two runs, which they share. The next test reverts the settings."""
     nodes, password = joined.values(), coordinator.vars["citus_password"]
     setting, before = "max_locks_per_transaction", states.start_times(nodes)
@@ -128,7 +128,7 @@ def test_rebalance_playbook_moves_shards(playbook, coordinator, spare):
     assert states.shard_counts(coordinator)[spare.address] >= 4
 
 
-def test_worker_leaves_after_killed_drain(playbook, coordinator, cluster, workers, spare, tables, tmp_path):
+def test_rerun_removes_worker_after_a_killed_drain(playbook, coordinator, cluster, workers, spare, tables, tmp_path):
     """citus_node_state starts the removal, and the removal playbook completes it."""
     absent = tmp_path / "absent.yml"
     absent.write_text("all: {hosts: {worker2: {citus_node_state: absent}}}", encoding="utf-8")

@@ -32,7 +32,7 @@ def package_name(version):
     return f"postgresql-15-citus-{version.rpartition('.')[0]}"
 
 
-def test_upgrade_needs_an_explicit_request(playbook, cluster, coordinator, releases):
+def test_citus_is_upgraded_only_on_explicit_request(playbook, cluster, coordinator, releases):
     (old, new), before = releases, states.start_times(cluster.values())
     assert citus_packages.source().is_real != chat_tables.is_stand_in(coordinator), "the package source has changed"
     refused = playbook.run({"citus_version": new}, fails=True)
@@ -57,7 +57,7 @@ def test_upgrades_workers_before_the_coordinator(playbook, cluster, coordinator,
     states.assert_unchanged(playbook, UPGRADE, name="citus_upgrade")
 
 
-def test_refuses_downgrade(playbook, cluster, coordinator, releases):
+def test_citus_upgrade_refuses_a_downgrade(playbook, cluster, coordinator, releases):
     (old, new), before = releases, states.start_times(cluster.values())
     run = playbook.run({**UPGRADE, "citus_version": old}, fails=True, name="citus_upgrade")
     assert Message("CITUS_DOWNGRADE_REFUSED", package_name(new), new) in run.messages

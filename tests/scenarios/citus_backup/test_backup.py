@@ -8,7 +8,7 @@ from waiting import wait_for
 pytestmark = pytest.mark.usefixtures("base_backups")
 
 
-def test_verification_restores_each_node_to_latest_point(backups, cluster, coordinator):
+def test_backup_verification_restores_each_node_to_latest_point(backups, cluster, coordinator):
     point = backups[coordinator.name].run("point")["name"]
     for name, node in cluster.items():
         assert backups[name].run("verify")["text"] == Message("BACKUP_VERIFY", point)
@@ -42,7 +42,7 @@ def test_other_users_cannot_read_repository_secrets(cluster, user):
         assert "Permission denied" in output
 
 
-def test_secrets_are_absent_from_arguments_and_logs(coordinator):
+def test_backup_secrets_are_absent_from_arguments_and_logs(coordinator):
     settings = coordinator.vars["citus_backup"]
     secrets = [settings["password"], settings["repository"]["s3-key-secret"]]
     output = faults.run_on_host(

@@ -28,7 +28,7 @@ def prepare_for_restore(playbook, refused):
     return dict(re.findall(r"-e (cistern_target|citus_restore_to)=(\w+)", prepared.output))
 
 
-def test_recovers_reinstalled_worker(backed_up, playbook, inventory, coordinator, worker):
+def test_restore_recovers_a_reinstalled_worker(backed_up, playbook, inventory, coordinator, worker):
     reinstall(worker, inventory)
     refused = playbook.run(fails=True)
     assert Message("CITUS_NODE_DATA_LOST", worker.name, 20) in refused.messages, refused.output
@@ -41,7 +41,7 @@ def test_recovers_reinstalled_worker(backed_up, playbook, inventory, coordinator
     assert chat_tables.checksum_messages(coordinator) == backed_up
 
 
-def test_recovers_coordinator_without_data_directory(backed_up, playbook, coordinator, worker):
+def test_restore_recovers_a_coordinator_that_lost_its_data_directory(backed_up, playbook, coordinator, worker):
     shard_map = worker.rows("SELECT * FROM pg_dist_shard")
     coordinator.run(f"rm -rf {coordinator.vars['citus_data_dir']}/*")
     refused = playbook.run(fails=True)
@@ -55,7 +55,7 @@ def test_recovers_coordinator_without_data_directory(backed_up, playbook, coordi
     assert chat_tables.checksum_messages(coordinator) == backed_up
 
 
-def test_rolls_back_all_nodes_when_first_restart_fails(playbook, cluster, coordinator, worker):
+def test_config_is_rolled_back_on_all_nodes_when_the_first_restart_fails(playbook, cluster, coordinator, worker):
     def read_settings():
         return [node.run(f"cat {node.directory}/conf.d/*") for node in cluster.values()]
 

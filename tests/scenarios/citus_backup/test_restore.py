@@ -81,7 +81,7 @@ def distributed_transactions(worker):
         list(sessions)
 
 
-def test_restores_exactly_to_restore_point_and_rolls_back(base_backups, playbook, cluster, coordinator, worker):
+def test_restore_stops_at_the_restore_point_and_can_be_undone(base_backups, playbook, cluster, coordinator, worker):
     point = f"noon-{time.time():.0f}"
     # The stand-in for Citus has no distributed transactions.
     is_real_citus = not chat_tables.is_stand_in(coordinator)
@@ -118,7 +118,7 @@ def test_restores_exactly_to_restore_point_and_rolls_back(base_backups, playbook
     assert chat_tables.checksum_messages(coordinator) == damaged
 
 
-def test_resumes_after_kill_in_each_phase(backed_up, playbook, cluster, coordinator, backups):
+def test_rerun_completes_a_restore_killed_in_any_phase(backed_up, playbook, cluster, coordinator, backups):
     coordinator.execute("DELETE FROM messages WHERE conversation_id >= 48")
     assert chat_tables.checksum_messages(coordinator) != backed_up
     request = {"cistern_target": "chat", "citus_restore_to": "latest", **ROTATED}
@@ -138,7 +138,7 @@ def run_nft(node, *arguments, rules=""):
     return subprocess.check_output([*faults.build_netns_prefix(node), "nft", *arguments], input=rules, text=True)
 
 
-def test_copy_in_another_environment_never_contacts_source(backed_up, playbook, cluster, coordinator):
+def test_cluster_restored_in_another_environment_never_contacts_the_source(backed_up, playbook, cluster, coordinator):
     scratch, scratch_playbook = nodes.read(SCRATCH_INVENTORY), type(playbook)(SCRATCH_INVENTORY)
     scratch_playbook.run(name="citus")
     copy, addresses = nodes.coordinator_of(scratch), ", ".join(node.address for node in scratch.values())
@@ -157,7 +157,7 @@ def test_copy_in_another_environment_never_contacts_source(backed_up, playbook, 
     assert scratch_playbook.run(name="citus").changed == 0
 
 
-def test_missing_wal_fails_before_any_node_stops(backed_up, playbook, cluster, coordinator, worker, backups, store):
+def test_missing_wal_aborts_restore_before_downtime(backed_up, playbook, cluster, coordinator, worker, backups, store):
     store.remove(max(name for name in store.objects(f"archive/{worker.name}/") if re.search(r"/[0-9A-F]{24}-", name)))
     start_times = read_start_times(cluster)
     run = restore(playbook, fails=True)
@@ -170,7 +170,7 @@ def test_missing_wal_fails_before_any_node_stops(backed_up, playbook, cluster, c
     assert all(node.run(f"ls -d {node.vars['citus_data_dir']}.restore* || true") == "" for node in cluster.values())
 
 
-def test_invalid_request_fails_before_any_node_stops(backed_up, playbook, cluster):
+def test_invalid_restore_request_fails_before_any_node_stops(backed_up, playbook, cluster):
     start_times = read_start_times(cluster)
     assert Message("RESTORE_POINT_NOT_FOUND", "yesterday") in restore(playbook, "yesterday", fails=True).messages
     run = restore(playbook, variables={"cistern_target": "chta"}, fails=True)

@@ -15,7 +15,7 @@ def count_countries(instance):
     return len(list(instance.redis().scan_iter("country:*", count=1000)))
 
 
-def test_warming_rejects_untrusted_database_certificate(playbook, primary, tmp_path):
+def test_cache_warming_rejects_untrusted_database_certificate(playbook, primary, tmp_path):
     primary.redis().flushall()
     other_ca = tmp_path / "other.crt"
     other_ca.write_text(Authority.unknown().pem())
@@ -25,7 +25,7 @@ def test_warming_rejects_untrusted_database_certificate(playbook, primary, tmp_p
     assert count_countries(primary) == 0
 
 
-def test_warms_cache_from_citus(playbook, primary, country_count):
+def test_cache_warming_loads_rows_from_citus(playbook, primary, country_count):
     run = playbook.run(name="cache_warm")
     assert Message("CACHE_WARM_FAMILY", "country", [country_count, country_count]) in run.steps(primary.name)
     assert json.loads(primary.redis().get("country:c7"))["name"] == "country 7"
@@ -64,7 +64,7 @@ def test_primary_failure_sends_alerts_and_warms_new_primary(
     wait_for_targets()
 
 
-def test_exports_unpatched_vulnerability(machines, prometheus_host):
+def test_unpatched_redis_vulnerability_is_exported_as_a_metric(machines, prometheus_host):
     """Removing the CVE from the changelog simulates an unpatched package. tests/alerts covers the alert."""
     machine = machines["redis1"]
     logs, cve = "/usr/share/doc/redis-*/changelog.Debian.gz", "CVE-2026-81934"

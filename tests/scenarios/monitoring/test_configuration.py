@@ -20,7 +20,7 @@ def list_rule_groups(prometheus_host):
 
 
 @pytest.mark.parametrize("validator", ["promtool", "amtool"])
-def test_invalid_configuration_replaces_nothing(playbook, prometheus_host, tmp_path, validator):
+def test_invalid_monitoring_configuration_replaces_no_file(playbook, prometheus_host, tmp_path, validator):
     invalid = {
         "promtool": {"monitoring_rules": [write_rule(tmp_path, "up ===")]},
         "amtool": {"monitoring_receivers": [{"name": "a", "webhook_config": [{"url": "http://secret-url"}]}]},
@@ -31,7 +31,7 @@ def test_invalid_configuration_replaces_nothing(playbook, prometheus_host, tmp_p
     assert prometheus_host.run(SHOW_FILES) == before
 
 
-def test_applies_and_reverts_changes_without_restart_or_leak(playbook, machines, prometheus_host, secrets, tmp_path):
+def test_prometheus_config_changes_apply_without_a_restart(playbook, machines, prometheus_host, secrets, tmp_path):
     pids = prometheus_host.run(SHOW_PIDS)
     changes = {
         "monitoring_thresholds": {"memory_ratio": 0.5},

@@ -67,7 +67,7 @@ def read_state(hosts, app_env):
     return {each.name: each.host.run(command).stdout for each in hosts}
 
 
-def test_healthy_deployment_has_no_problems_and_is_not_changed(diagnose, all_instances, prometheus_host, app_env):
+def test_doctor_passes_a_healthy_deployment_and_changes_nothing(diagnose, all_instances, prometheus_host, app_env):
     hosts = [*all_instances.values(), prometheus_host]
     before = read_state(hosts, app_env)
     found = diagnose()
@@ -81,7 +81,7 @@ def test_healthy_deployment_has_no_problems_and_is_not_changed(diagnose, all_ins
     assert read_state(hosts, app_env) == before
 
 
-def test_clock_skew_and_pending_restart_fail_only_in_strict_mode(diagnose, replicas, cleanup):
+def test_doctor_fails_on_clock_skew_and_pending_restart_only_in_strict_mode(diagnose, replicas, cleanup):
     skewed, upgraded = replicas
     # Containers share one clock, so shift it inside Python.
     skewed.run(f"echo 'import time; time.time = lambda real=time.time: real() + 300' > {CLOCK_HOOK}")
@@ -97,7 +97,7 @@ def test_clock_skew_and_pending_restart_fail_only_in_strict_mode(diagnose, repli
         assert ("redis-restart-pending", upgraded.name) in found.of("warning")
 
 
-def test_reports_stopped_server_and_bad_files_with_working_fixes(
+def test_doctor_reports_stopped_server_and_bad_files_with_working_fixes(
     diagnose, replicas, coordinator, prometheus_host, app_env, cleanup
 ):
     stopped, misconfigured = replicas
@@ -132,7 +132,7 @@ def test_reports_stopped_server_and_bad_files_with_working_fixes(
     prometheus_host.run(f"cmp {app_env} /root/original")
 
 
-def test_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
+def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     failed, full = replicas
     full.run("systemctl stop redis-server")
     cleanup.callback(full.run, "systemctl start redis-server")
@@ -157,7 +157,7 @@ def test_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     assert "requirepass" in found.output
 
 
-def test_reports_partitioned_replica_and_frozen_host(diagnose, primary, replicas, machines, cleanup):
+def test_doctor_reports_partitioned_replica_and_frozen_host(diagnose, primary, replicas, machines, cleanup):
     isolated, other = replicas
     frozen = machines["worker1"]
     faults.partition(isolated, [primary, other])

@@ -20,7 +20,7 @@ KEYS = {
 }
 
 
-def test_every_query_returns_data_under_load(all_instances, inventory, primary, coordinator, ensure_redis_backups):
+def test_dashboard_queries_return_data_under_load(all_instances, inventory, primary, coordinator, ensure_redis_backups):
     pipeline = primary.redis().pipeline(transaction=False)
     for pattern, seconds in KEYS.items():
         for number in range(200):

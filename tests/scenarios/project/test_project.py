@@ -69,7 +69,7 @@ def count_changes(output):
     return sum(map(int, re.findall(r"changed=(\d+)", output)))
 
 
-def test_role_sets_up_sentinel_from_play_variables(project):
+def test_redis_role_sets_up_sentinel_from_play_variables(project):
     options = {"password": PASSWORD, "protocol": 2, "socket_timeout": 30}
     sentinels = Sentinel([(address, 26379) for address in ADDRESSES], 2, sentinel_kwargs=options, **options)
     assert sentinels.master_for("redis").set("key", "value")
@@ -78,7 +78,7 @@ def test_role_sets_up_sentinel_from_play_variables(project):
         connect(ADDRESSES[0], password=None).ping()
 
 
-def test_ignores_the_variables_and_groups_of_other_roles(project):
+def test_redis_role_ignores_firewall_and_monitoring_variables_of_other_roles(project):
     """The firewall would block this test's connections, and monitoring would add a user."""
     assert connect(ADDRESSES[0]).acl_users() == ["default"]
 
@@ -88,7 +88,7 @@ def test_default_callback_shows_steps_and_a_summary(project):
     assert re.search(r"Primary +h1\n +Replicas +h2, h3\n", project.first_output)
 
 
-def test_limited_run_is_idempotent_and_resolves_its_peers(project):
+def test_run_with_limit_is_idempotent_and_finds_the_other_members(project):
     output = project.run([build_sentinel_play()], "--limit", "h2")
     assert count_changes(output) == 0 and "healthy" in output
 
@@ -100,7 +100,7 @@ def test_default_callback_shows_a_pending_restart_in_check_mode(project):
     assert connect(ADDRESSES[0]).config_get("databases") == {"databases": "16"}
 
 
-def test_later_play_adds_an_instance_with_its_own_template(project):
+def test_second_play_adds_a_redis_instance_with_a_custom_template(project):
     (project.directory / "templates").mkdir()
     (project.directory / "templates/own.j2").write_text("{% include 'etc/redis/redis.conf.j2' %}\nhz 25\n")
     variables = {"redis_instance": "queue", "redis_deployment": "queue", "redis_port": 6380}
@@ -114,7 +114,7 @@ def test_later_play_adds_an_instance_with_its_own_template(project):
     assert Message("REDIS_TEMPLATE_MISMATCH", "requirepass") in messages_in(output) and count_changes(output) == 0
 
 
-def test_verifies_a_change_that_the_callers_tag_selects(project):
+def test_health_check_runs_when_the_role_is_selected_by_a_custom_tag(project):
     play = build_sentinel_play(timeout=200)
     play["roles"][0]["tags"] = ["db"]
     output = project.run([play], "--tags", "db", "--verbose")
@@ -122,7 +122,7 @@ def test_verifies_a_change_that_the_callers_tag_selects(project):
     assert '"scope": "deployment redis"' in output  # the result of redis_health
 
 
-def test_refuses_hosts_that_skip_the_role_but_would_be_members(project):
+def test_role_fails_if_a_when_condition_skips_a_deployment_member(project):
     play = build_sentinel_play()
     [role] = play.pop("roles")
     task = {"include_role": {"name": role["role"]}, "vars": role["vars"], "when": "inventory_hostname != 'h3'"}
@@ -130,7 +130,7 @@ def test_refuses_hosts_that_skip_the_role_but_would_be_members(project):
     assert Message("ROLE_SKIPPED_ON_MEMBERS", "h3") in messages_in(output) and count_changes(output) == 0
 
 
-def test_password_is_not_in_the_journal(project):
+def test_redis_password_is_not_in_the_systemd_journal(project):
     """By default, modules log their arguments on the host."""
     task = {"command": "journalctl --no-pager --all", "register": "journal", "changed_when": False}
     check = {"assert": {"that": ["'redis_config' in journal.stdout", "vault_redis_password not in journal.stdout"]}}

@@ -78,7 +78,7 @@ def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluste
     playbook.run(name="firewall")
 
 
-def test_rebalance_reports_a_balanced_cluster(playbook, cluster):
+def test_rebalance_of_a_balanced_cluster_only_reports_shard_usage(playbook, cluster):
     run = playbook.run({"cistern_target": "feed"}, name="redis_rebalance")
     assert run.changed == 0
     for primary in cluster.primaries():
@@ -95,7 +95,7 @@ def test_rolling_restart_loses_no_writes(playbook, cluster):
     assert not run_ids & server_info(cluster, "run_id")
 
 
-def test_password_rotation_rejects_no_client(playbook, cluster, spare):
+def test_password_rotation_causes_no_failed_client_logins(playbook, cluster, spare):
     first = cluster.nodes[0]
     passwords = [first.vars["redis_password"], "another#throw-away$`x`"]
     backups = Backups(cluster.replica_of(cluster.primaries()[0]), spare)

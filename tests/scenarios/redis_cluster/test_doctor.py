@@ -49,7 +49,7 @@ def unknown_node(cluster, host):
         faults.run_on_host(host, f"{cli} shutdown nosave; rm -r /run/unknown-node")
 
 
-def test_suggested_command_removes_an_unknown_node(diagnose, cluster):
+def test_command_suggested_by_the_doctor_removes_an_unknown_cluster_node(diagnose, cluster):
     host = cluster.nodes[0]
     with unknown_node(cluster, host):
         report = diagnose()
@@ -63,7 +63,7 @@ def test_suggested_command_removes_an_unknown_node(diagnose, cluster):
         assert report.code == 0 and cluster_findings(report) == set(), report.output
 
 
-def test_reports_a_blocked_cluster_bus(diagnose, cluster):
+def test_doctor_reports_a_blocked_cluster_bus(diagnose, cluster):
     """The node's outgoing connections still work, so its peers do not mark it as failed."""
     blocked, *peers = cluster.nodes
     blocked_id = cluster.call(blocked, "CLUSTER", "MYID")

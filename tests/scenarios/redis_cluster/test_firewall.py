@@ -58,14 +58,14 @@ def unconfirmed_node(all_instances, spare):
     return all_instances["feed3"]
 
 
-def test_admits_only_peers_and_allowed_clients(node, all_instances, spare):
+def test_firewall_admits_only_peers_and_allowed_clients(node, all_instances, spare):
     for peer in (node, all_instances["feed2"]):
         assert open_ports(peer, node, SSH_PORT) == [*node.ports(), SSH_PORT]
     assert node.direct().ping(), "the controller is in firewall_allow"
     assert open_ports(spare, node, SSH_PORT) == [SSH_PORT]
 
 
-def test_restores_modified_rules(playbook, all_instances, spare):
+def test_run_restores_manually_modified_firewall_rules(playbook, all_instances, spare):
     changes = {
         "feed1": "nft flush ruleset",
         "feed2": "nft add rule inet cistern peers accept",
@@ -98,7 +98,7 @@ def test_blocking_a_connected_client_requires_confirmation(playbook, node):
 
 
 @pytest.mark.usefixtures("unconfirmed_node")
-def test_rules_survive_nftables_restarts_and_a_reboot(node, spare):
+def test_firewall_rules_survive_nftables_restarts_and_a_reboot(node, spare):
     faults.run_on_host(node, "printf 'flush ruleset\\ntable inet unrelated {}\\n' > /etc/nftables.conf")
     for operation in ("restart", "reload", "stop", "start"):
         faults.run_on_host(node, f"systemctl {operation} nftables")
@@ -117,7 +117,7 @@ def test_rules_survive_nftables_restarts_and_a_reboot(node, spare):
     faults.run_on_host(node, f"systemctl stop nftables && systemctl start {UNIT}")
 
 
-def test_reverts_unconfirmed_rules_after_a_reboot(playbook, node, spare):
+def test_unconfirmed_firewall_rules_are_reverted_after_a_reboot(playbook, node, spare):
     allow_without_confirming(spare, node)
     faults.reboot(node)
     wait_for(lambda: unit_timestamp(node, UNIT, "ActiveEnter") and node.role(), 120)
@@ -128,7 +128,7 @@ def test_reverts_unconfirmed_rules_after_a_reboot(playbook, node, spare):
     assert playbook.run(options=FIRST_MACHINE, name="firewall").changed == 0
 
 
-def test_reverts_unconfirmed_initial_rules(playbook, node, spare):
+def test_unconfirmed_first_firewall_rules_are_removed_by_the_rollback(playbook, node, spare):
     faults.run_on_host(node, f"rm /var/lib/cistern/firewall.nft; systemctl reload {UNIT}")
     faults.run_on_host(node, f"systemctl start {ROLLBACK_UNIT}.service")
     assert open_ports(spare, node) == node.ports()
@@ -137,7 +137,7 @@ def test_reverts_unconfirmed_initial_rules(playbook, node, spare):
     assert open_ports(spare, node) == []
 
 
-def test_disabling_removes_rules_and_files(playbook, node, spare):
+def test_disabling_the_firewall_removes_its_rules_and_files(playbook, node, spare):
     tables = faults.run_on_host(node, "nft list tables")
     playbook.run({"cistern_firewall": False}, FIRST_MACHINE, name="firewall")
     assert open_ports(spare, node) == node.ports()
@@ -149,6 +149,6 @@ def test_disabling_removes_rules_and_files(playbook, node, spare):
     assert faults.run_on_host(node, "nft list tables") == tables
 
 
-def test_timer_reverts_unconfirmed_rules(playbook, unconfirmed_node, spare):
+def test_rollback_timer_reverts_unconfirmed_firewall_rules(playbook, unconfirmed_node, spare):
     wait_for(lambda: open_ports(spare, unconfirmed_node) == [], 120)
     assert playbook.run(name="firewall").changed == 0

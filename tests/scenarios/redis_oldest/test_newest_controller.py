@@ -96,7 +96,7 @@ def test_ansible_core_is_newer_than_the_locked_version(controller):
     assert [int(part) for part in newest.split(".")[:2]] > [int(part) for part in locked.split(".")[:2]]
 
 
-def test_corrects_drift(controller, all_instances):
+def test_newest_ansible_core_corrects_config_drift(controller, all_instances):
     """The next test verifies that a second run changes nothing."""
     client = all_instances["redis1"].redis()
     declared = client.config_get("slowlog-max-len")
@@ -107,7 +107,7 @@ def test_corrects_drift(controller, all_instances):
     assert client.config_get("slowlog-max-len") == declared
 
 
-def test_is_idempotent_without_warnings_after_redis_6_failover(controller, all_instances, primary):
+def test_newest_ansible_core_is_idempotent_without_warnings_after_a_failover(controller, all_instances, primary):
     old = primary()
     faults.kill(old, stays_down=True)
     try:
@@ -130,7 +130,7 @@ def test_validation_error_reports_file_and_line(controller):
     controller.run(f"rm /opt/controller/{path}")
 
 
-def test_unit_tests_pass(controller):
+def test_unit_tests_pass_with_the_newest_ansible_core(controller):
     controller.run(
         f"/opt/controller/venv/bin/pip install --quiet {shlex.join(TEST_PACKAGES)}", **controller.pip_environment
     )

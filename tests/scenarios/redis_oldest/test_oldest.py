@@ -14,7 +14,7 @@ def test_hosts_run_the_oldest_supported_versions(all_instances):
         assert instance.run("python3 --version").startswith("Python 3.9")
 
 
-def test_unit_exposure_matches_the_documentation(all_instances):
+def test_systemd_exposure_score_matches_the_documentation(all_instances):
     """tests/testinfra relies on the documented score, because this systemd cannot analyze units offline."""
     instance, unit = next(iter(all_instances.values())), "redis-server.service"
     scores = (exposure.measure_packaged_copy(instance.run, unit), exposure.measure(instance.run, unit))
@@ -79,7 +79,7 @@ def test_rolling_restart_loses_no_writes(all_instances, playbook, load):
     assert not [name for name, each in all_instances.items() if each.pid() == pids[name]]
 
 
-def test_warms_reports_and_invalidates_cache(playbook, primary, tmp_path):
+def test_cache_warming_report_and_invalidation_work_on_the_oldest_redis(playbook, primary, tmp_path):
     primary().redis().flushall()
     assert playbook.run({"cistern_target": "cache"}, name="cache_warm").changed
     assert primary().redis().dbsize() == 3

@@ -68,31 +68,31 @@ def repeated_run(machine, playbook):
     return playbook.run(options=["-vvv"])
 
 
-def test_hold_blocks_dist_upgrade(machine):
+def test_apt_hold_keeps_the_redis_version_during_dist_upgrade(machine):
     assert list_installed_versions(machine) == [f"{OLD} hold"] * 2
     machine.run(UPGRADE)
     assert list_installed_versions(machine) == [f"{OLD} hold"] * 2
 
 
-def test_key_is_trusted_for_this_repository_only(machine):
+def test_apt_signing_key_is_trusted_only_for_the_redis_repository(machine):
     source = machine.run("cat /etc/apt/sources.list.d/cistern-redis.sources")
     assert "Signed-By: /etc/apt/keyrings/cistern-redis.asc" in source
     assert not machine.host.run("ls /etc/apt/trusted.gpg.d | grep -i cistern").stdout
 
 
-def test_repeated_run_only_observes(repeated_run):
+def test_second_run_changes_nothing_and_calls_only_the_observe_module(repeated_run):
     assert repeated_run.changed == 0
     assert {*re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output)} == {"observe"}
 
 
-def test_reports_known_vulnerability(repeated_run, playbook, inventory, tmp_path):
+def test_run_and_doctor_report_a_known_redis_vulnerability(repeated_run, playbook, inventory, tmp_path):
     assert Message("REDIS_KNOWN_VULNERABILITIES", "redis-server", OLD, CVE) in repeated_run.messages
     assert ("redis-vulnerable", "pinned") in doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json").of(
         "warning"
     )
 
 
-def test_rejects_downgrade_and_tls_on_vulnerable_package(all_instances, playbook):
+def test_rejects_redis_downgrade_and_tls_on_a_vulnerable_package(all_instances, playbook):
     before = snapshot(all_instances)
     run = playbook.run({"redis_tls": "both", "redis_version": "6.2"}, fails=True)
     assert Message("TLS_VULNERABLE_REDIS", "redis_tls", OLD, CVE, "--only-upgrade") in run.messages, run.output
@@ -129,7 +129,7 @@ def test_upgrade_restarts_instances_and_keeps_keys(all_instances, machine, playb
     assert playbook.check({"redis_version": "7.0.16", "redis_tls": "both"}).changed
 
 
-def test_rejects_unavailable_version(all_instances, playbook):
+def test_rejects_redis_version_that_apt_does_not_offer(all_instances, playbook):
     before = snapshot(all_instances)
     run = playbook.run({"redis_version": "7.0.77"}, fails=True)
     assert Message("APT_VERSION_UNAVAILABLE", "7.0.77") in run.messages, run.output

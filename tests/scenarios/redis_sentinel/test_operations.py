@@ -99,7 +99,7 @@ def test_changes_settings_and_sentinel_password_live(playbook, cache, sentinels)
     assert find_primary(cache) is primary
 
 
-def test_adds_and_removes_host(playbook, cache, load):
+def test_adding_and_removing_a_replica_host_loses_no_writes(playbook, cache, load):
     primary, added = find_primary(cache), instances.read([playbook.inventory, JOINED[1]])["redis4"]
     clients = [instance.sentinel(seconds=10) for instance in cache.values()]
 
@@ -132,7 +132,7 @@ def test_adds_and_removes_host(playbook, cache, load):
     # The following tests' runs remove the host from the firewall rules and backup jobs of the others.
 
 
-def test_failed_sentinel_restart_stops_the_others(playbook, sentinels):
+def test_failed_sentinel_restart_prevents_restarts_of_the_other_sentinels(playbook, sentinels):
     pids, directory = read_pids(sentinels), f"/etc/systemd/system/{UNIT}.d"
     fail_once = "[Service]\nExecStartPre=+/bin/sh -c '! rm /run/fail-once'"
     for sentinel in sentinels.values():
@@ -183,7 +183,7 @@ class TestChangeThatNeedsRestarts:
             (tmp_path / name).write_text(f'#!/bin/sh\necho "$@" >> /var/lib/redis/{name}\n', encoding="utf-8")
         return {f"redis_sentinel_{name}_script": str(tmp_path / name) for name in self.HOOKS}
 
-    def test_report_policy_defers_sentinel_restarts(self, playbook, sentinels, hooks):
+    def test_restart_policy_report_defers_sentinel_restarts(self, playbook, sentinels, hooks):
         pids = read_pids(sentinels)
         run = playbook.run(hooks | {"redis_restart_policy": "report"})
         for name, sentinel in sentinels.items():
@@ -191,7 +191,7 @@ class TestChangeThatNeedsRestarts:
             assert is_healthy(sentinel.redis(), "cache")
         assert read_pids(sentinels) == pids
 
-    def test_restarts_one_server_at_a_time(self, playbook, cache, sentinels, load, hooks):
+    def test_rolling_restart_stops_one_server_at_a_time(self, playbook, cache, sentinels, load, hooks):
         pids = read_pids(cache)
         with load:
             load.wait_steady()
@@ -205,7 +205,7 @@ class TestChangeThatNeedsRestarts:
         downtimes = sorted(map(read_downtime, sentinels.values()))
         assert all(earlier[1] < later[0] for earlier, later in itertools.pairwise(downtimes)), downtimes
 
-    def test_run_waits_for_failover_and_hooks_are_executed(self, playbook, cache, sentinels, load, hooks):
+    def test_run_waits_for_failover_and_sentinel_hook_scripts_run(self, playbook, cache, sentinels, load, hooks):
         for sentinel in sentinels.values():
             sentinel.run("cd /var/lib/redis; rm -f notification reconfig")
         old = find_primary(cache)
@@ -229,7 +229,7 @@ class TestChangeThatNeedsRestarts:
 
         wait_for(lambda: all(map(has_executed_hooks, sentinels.values())), 60)
 
-    def test_reverting_resets_stale_address_and_removes_hooks_last(self, playbook, cache, sentinels):
+    def test_run_clears_stale_replica_address_and_removes_sentinel_hooks_last(self, playbook, cache, sentinels):
         replica = next(instance for instance in cache.values() if instance.role() == "slave")
         replica.redis().config_set("replica-announce-port", 9)
         replica.redis().client_kill_filter(_type="master")

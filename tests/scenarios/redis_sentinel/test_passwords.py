@@ -50,7 +50,7 @@ def test_env_file_contains_sentinel_connection_settings(playbook, cache, app_hos
     assert "another#of" not in run.output
 
 
-def test_rotation_rejects_no_client(playbook, all_instances, sentinels, app_hosts):
+def test_password_rotation_causes_no_failed_client_logins(playbook, all_instances, sentinels, app_hosts):
     instance = all_instances["redis1"]
     old = {name: instance.vars[name] for name in NEW}
     rotation, grace_period = {"cistern_target": "cache"}, {"redis_rotate_grace_seconds": 9}

@@ -74,14 +74,14 @@ def installed(inventory, tmp_path_factory):
     return Installed(tmp_path_factory.mktemp("operator"), inventory)
 
 
-def test_installation_is_independent_of_the_checkout(installed):
+def test_installed_collection_does_not_depend_on_the_source_checkout(installed):
     listed = installed.run("ansible-galaxy", "collection", "list", "cistern.core")
     assert str(installed.directory / "collections") in listed and str(instances.ROOT) not in listed
     links = [path for path in installed.directory.rglob("*") if path.is_symlink()]
     assert [path for path in links if Path(os.path.realpath(path)).is_relative_to(instances.ROOT)] == []
 
 
-def test_site_is_idempotent_even_after_config_rewrite(installed, all_instances):
+def test_site_playbook_is_idempotent_even_after_config_rewrite(installed, all_instances):
     for instance in all_instances.values():
         instance.redis().config_rewrite()
     output = installed.play(SITE)
@@ -89,7 +89,7 @@ def test_site_is_idempotent_even_after_config_rewrite(installed, all_instances):
     assert str(instances.ROOT) not in output
 
 
-def test_role_applies_a_change_in_a_users_play(installed, all_instances):
+def test_installed_role_applies_a_config_change_from_a_custom_play(installed, all_instances):
     client = all_instances["debian13"].redis()
     change = ("--extra-vars", '{"redis_host_config": {"maxmemory": "77mb"}}')
     output = installed.play(ROLE, *change)

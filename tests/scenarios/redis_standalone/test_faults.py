@@ -28,7 +28,7 @@ def occupied_port(instance):
 
 
 @pytest.mark.parametrize("options", [["--check"], []], ids=["check", "run"])
-def test_rejects_occupied_port_missing_address_and_data_loss(instance, occupied_port, playbook, options, tmp_path):
+def test_run_refuses_used_port_bad_bind_address_and_data_loss(instance, occupied_port, playbook, options, tmp_path):
     before = instance.run(f"cat {instance.conf}"), instance.pid()
     change = {
         "redis_port": occupied_port,
@@ -57,7 +57,7 @@ def test_stops_a_server_that_fails_to_start_and_reports_its_log(instance, playbo
     assert instance.redis().ping()
 
 
-def test_rolls_back_a_restart_that_fails(instance, playbook):
+def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook):
     selected = {instance.name: instance}
     fill(selected)
     unit = instance.run(f"systemctl cat {instance.unit}")
@@ -87,7 +87,7 @@ def test_keys_survive_a_reboot(all_instances, standalone):
     assert count_keys(standalone) == expected_counts(standalone)
 
 
-def test_completes_an_interrupted_change(all_instances, playbook):
+def test_rerun_completes_a_config_change_killed_in_any_phase(all_instances, playbook):
     """The integration tests interrupt the module after each step. This test kills the whole run, once per phase."""
     instance = all_instances["debian13"]
     selected, limit = {instance.name: instance}, ["--limit", instance.name]
@@ -109,7 +109,7 @@ def test_completes_an_interrupted_change(all_instances, playbook):
     assert count_keys(selected) == expected_counts(selected) and read_config_values(selected, "appendonly") == {"no"}
 
 
-def test_completes_an_interrupted_installation(all_instances, playbook):
+def test_rerun_completes_an_interrupted_package_installation(all_instances, playbook):
     first, second = all_instances["debian12"], all_instances["debian12-sessions"]
     limit = ["--limit", f"{first},{second}"]
     first.run(f"systemctl disable --now {first.unit} {second.unit} && apt-get purge -qy redis-server redis-tools")

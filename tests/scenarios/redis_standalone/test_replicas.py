@@ -26,7 +26,7 @@ def is_linked(replica):
     return replica.redis().info("replication")["master_link_status"] == "up"
 
 
-def test_audit_reports_users_denials_and_latency(all_instances, playbook, tmp_path):
+def test_audit_reports_acl_users_denied_commands_and_latency(all_instances, playbook, tmp_path):
     instance, path = all_instances["feed1"], tmp_path / "audit.json"
     with pytest.raises(redis.exceptions.NoPermissionError):
         instance.redis(username="cart", password=OLD_PASSWORD).flushall()

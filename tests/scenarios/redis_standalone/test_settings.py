@@ -36,18 +36,18 @@ def assert_log_rotates(instance, log):
     assert instance.host.file(f"{log}.1").size > 0
 
 
-def test_logging_continues_after_rotation(standalone):
+def test_logging_continues_after_log_rotation(standalone):
     for instance in standalone.values():
         assert_log_rotates(instance, instance.vars["redis_log_file"])
 
 
-def test_unit_exposure_matches_the_documentation(selected):
+def test_systemd_exposure_score_matches_the_documentation(selected):
     for instance in selected.values():
         scores = exposure.measure_packaged(instance.run, instance.unit), exposure.measure(instance.run, instance.unit)
         assert scores == exposure.read_documented_scores()[exposure.read_release(instance.run)]
 
 
-def test_report_policy_applies_live_changes_and_defers_the_restart(selected, playbook):
+def test_restart_policy_report_applies_live_changes_and_defers_the_restart(selected, playbook):
     pids = {name: instance.pid() for name, instance in selected.items()}
     settings = {"databases": 32, "hz": 20, "maxmemory": "96mb", "client-output-buffer-limit": ["pubsub 16mb 4mb 30"]}
     change = {"redis_host_config": settings, "redis_restart_policy": "report"}
@@ -68,7 +68,7 @@ def test_report_policy_applies_live_changes_and_defers_the_restart(selected, pla
     assert read_config_values(selected, "hz") == {"20"} and read_config_values(selected, "databases") == {"16"}
 
 
-def test_restarts_as_predicted_by_check_mode(selected, playbook):
+def test_run_restarts_redis_as_check_mode_predicted(selected, playbook):
     fill(selected)
     pids = {name: instance.pid() for name, instance in selected.items()}
     change = {"redis_host_config": {"databases": 20, "hz": 30}}
@@ -94,7 +94,7 @@ def test_installs_redis_py_on_an_existing_host_without_a_restart(selected, playb
     assert host.pid() == pid and count_keys(selected) == expected_counts(selected)
 
 
-def test_sandbox_allows_custom_data_log_and_acl_paths(selected, playbook):
+def test_systemd_sandbox_allows_custom_data_log_and_acl_paths(selected, playbook):
     for name, instance in selected.items():
         digest, acl = hashlib.sha256(instance.vars["redis_password"].encode()).hexdigest(), f"/etc/redis/{name}.acl"
         instance.run(f"echo 'user default on #{digest} ~* &* +@all' > {acl}; chown redis: {acl}; chmod 0640 {acl}")
@@ -118,14 +118,14 @@ def test_sandbox_allows_custom_data_log_and_acl_paths(selected, playbook):
     assert playbook.run(change, LIMIT).changed == 0
 
 
-def test_logs_to_journal_and_syslog(selected, playbook):
+def test_redis_can_log_to_the_journal_and_syslog(selected, playbook):
     playbook.run({"redis_log_file": "", "redis_host_config": {"syslog-enabled": True, "syslog-ident": "custom"}}, LIMIT)
     for instance in selected.values():
         for source in ("--identifier custom", f"--unit {instance.unit}"):
             assert "Ready to accept connections" in instance.run(f"journalctl --no-pager {source} --since -10min")
 
 
-def test_takeover_keeps_a_private_backup_and_allows_config_rewrite(selected, playbook):
+def test_adopting_an_unmanaged_redis_conf_backs_it_up_and_allows_config_rewrite(selected, playbook):
     for instance in selected.values():
         instance.run(f"sed -i '/^#/d; s/^timeout .*/timeout 5/' {instance.conf}")
         instance.run("chown root: /etc/redis; chmod 0755 /etc/redis")

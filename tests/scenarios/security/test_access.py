@@ -73,7 +73,7 @@ def test_firewall_blocks_unrelated_host(all_instances, outsider):
 
 
 @pytest.mark.parametrize("user", ["default", "chat", "cistern-admin"])
-def test_user_accepts_only_its_own_password(all_instances, user):
+def test_acl_user_accepts_only_its_own_password(all_instances, user):
     for server in all_instances.values():
         passwords = {"cistern-admin": server.vars["redis_password"], "chat": "throw-away of the chat"}
         for password in [*passwords.values(), ""]:

@@ -62,7 +62,7 @@ def link_statuses(all_instances, password, ca):
     return {client.info("replication").get("master_link_status") for client in clients}
 
 
-def test_replaces_expired_and_rotated_certificates(all_instances, playbook, authority, tmp_path):
+def test_expired_and_rotated_certificates_are_replaced_without_restart(all_instances, playbook, authority, tmp_path):
     server, other = all_instances["feed1"], all_instances["feed2"]
     clients = [server.direct(seconds=30), other.direct(seconds=30)]
     client_ids, previous, pid = [client.client_id() for client in clients], fetch_certificate(other), server.pid()

@@ -29,7 +29,7 @@ def test_application_connects_with_its_env_file(playbook, primary, inventory, tm
     assert found.critical | found.of("warning") == set()
 
 
-def test_operations_use_host_client_certificate(all_instances, primary, playbook, tmp_path):
+def test_cache_and_failover_playbooks_use_the_host_client_certificate(all_instances, primary, playbook, tmp_path):
     primary.redis().flushall()
     for number in range(9):
         primary.redis().set(f"message:{number}", "x", ex=250)

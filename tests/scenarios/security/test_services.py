@@ -18,7 +18,7 @@ def monitored(playbook):
     playbook.settled = True
 
 
-def test_services_use_host_client_certificate(monitored, all_instances):
+def test_exporter_backup_and_cache_jobs_use_the_host_client_certificate(monitored, all_instances):
     for server in all_instances.values():
         assert "\nredis_up 1\n" in server.run(SCRAPE.format(server.address, server.port))
         server.run("systemctl start cistern-cache-metrics-redis cistern-redis-backup-redis@take")

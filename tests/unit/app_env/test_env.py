@@ -54,14 +54,14 @@ def read_back(reader, values, directory, lines=env.format_lines):
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_values_survive_a_round_trip(reader, tmp_path):
+def test_env_file_values_are_read_back_unchanged_by_every_parser(reader, tmp_path):
     found = read_back(reader, VALUES, tmp_path)
     assert {key: (value, found[key]) for key, value in VALUES.items() if found[key] != value} == {}
 
 
 @pytest.mark.parametrize("reader", READERS)
 @pytest.mark.parametrize("value", ["'", "'\\", "'$", "'`", "${A}"])
-def test_defines_the_helper_variables_that_a_value_needs(reader, value, tmp_path):
+def test_env_file_defines_the_helper_variables_needed_to_quote_a_value(reader, value, tmp_path):
     assert read_back(reader, {"ONE": value}, tmp_path) == {"ONE": value}
 
 
@@ -85,7 +85,7 @@ BROKEN = {
 
 
 @pytest.mark.parametrize("name", BROKEN)
-def test_round_trip_detects_wrong_quoting(name, tmp_path):
+def test_env_file_round_trip_check_detects_wrong_quoting(name, tmp_path):
     quote, failing_readers = BROKEN[name]
 
     def differs(reader):
@@ -102,19 +102,19 @@ def test_round_trip_detects_wrong_quoting(name, tmp_path):
     assert failing_readers <= {reader for reader in READERS if differs(reader)}
 
 
-def test_quotes_only_when_necessary():
+def test_env_values_are_quoted_only_when_necessary():
     plain = {"A": "redis://10.0.0.1:6379/0", "B": 20, "C": True, "D": False, "E": 0.5}
     assert env.format_lines(plain) == ["A=redis://10.0.0.1:6379/0", "B=20", "C=true", "D=false", "E=0.5"]
     assert env.format_lines({"A": "a$b`"}) == ["A='a$b`'"]
 
 
-def test_separates_trailing_backslash_from_closing_quote():
+def test_env_file_separates_trailing_backslash_from_closing_quote():
     """python-dotenv 1.2.2 misreads it as an escaped quote, even if the installed version does not."""
     assert env.format_lines({"A": "'\\"}) == ["CISTERN_END=''", 'A="\'\\\\${CISTERN_END}"']
 
 
 @pytest.mark.parametrize("value", ["a\nb", "a\rb", "a\0b", "\n", ["a"], {"a": 1}, None, "\udc80"])
-def test_rejects_unsupported_values_without_printing_them(value):
+def test_rejects_unsupported_env_values_without_printing_them(value):
     error = env.validate_value(value)
     assert codes_in(error) and repr(value) not in error
     with pytest.raises(ValueError):
@@ -122,18 +122,18 @@ def test_rejects_unsupported_values_without_printing_them(value):
 
 
 @pytest.mark.parametrize("key", ["A", "_A", "a1", "PATH", "UIDS"])
-def test_accepts_valid_names(key):
+def test_accepts_valid_env_variable_names(key):
     assert env.validate_name(key) is None
 
 
 @pytest.mark.parametrize(
     "key", ["", "1A", "A-B", "A B", "Ä", "A\n", 1, None, "_", "UID", "PPID", "BASH_VERSINFO", "CISTERN_END"]
 )
-def test_rejects_invalid_names(key):
+def test_rejects_invalid_env_variable_names(key):
     assert env.validate_name(key)
 
 
-def test_bash_rejects_read_only_variables(tmp_path):
+def test_bash_fails_on_an_env_file_that_sets_a_read_only_variable(tmp_path):
     """This is why special shell variables are rejected: bash stops reading the file."""
     with pytest.raises(AssertionError, match="readonly"):
         read_back("bash", {"UID": "1", "ONE": "1"}, tmp_path)
@@ -183,7 +183,7 @@ def collect_errors(arguments):
     return list(wrong.value.args)
 
 
-def test_standalone_url_points_to_the_server():
+def test_standalone_redis_url_points_to_the_server():
     file = build(*inventory())
     url, password = "redis://10.0.0.1:6379/0", "it's sixteen letters"
     assert file.pop("values") == {"REDIS_URL": url, "REDIS_PASSWORD": password, **BASELINE}
@@ -191,14 +191,14 @@ def test_standalone_url_points_to_the_server():
 
 
 @pytest.mark.parametrize("primary, url, replicas", [(None, "2", "13"), ("redis3", "3", "12")])
-def test_replication_lists_primary_and_replicas(primary, url, replicas):
+def test_env_file_lists_primary_and_replicas_in_replication_mode(primary, url, replicas):
     file = build(*inventory("replication", app_env_primary=primary))
     assert file["values"]["REDIS_URL"] == f"redis://10.0.0.{url}:6379/0"
     assert file["values"]["REDIS_REPLICAS"] == ",".join(f"10.0.0.{number}:6379" for number in replicas)
     assert "app_env_primary" in " ".join(file["notes"])
 
 
-def test_sentinel_mode_lists_all_sentinels():
+def test_env_file_lists_all_sentinels_in_sentinel_mode():
     arguments = inventory("sentinel")
     ends = "10.0.0.1:26379,10.0.0.2:26379,10.0.0.3:26379"
     assert values(*arguments) == {
@@ -228,7 +228,7 @@ def test_sentinel_password_comes_from_the_first_sentinel():
     assert values(*arguments)["REDIS_PASSWORD"] == "of the first"
 
 
-def test_cluster_mode_lists_all_nodes():
+def test_env_file_lists_all_nodes_in_cluster_mode():
     arguments = inventory("cluster")
     ends = "10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379"
     assert values(*arguments) == {"REDIS_CLUSTER_NODES": ends, "REDIS_PASSWORD": "it's sixteen letters", **BASELINE}
@@ -237,7 +237,7 @@ def test_cluster_mode_lists_all_nodes():
     assert collect_errors(inventory(app_env={"REDIS_CLUSTER_NODES": ends})) == [Message("APP_ENV_KEY_COMPUTED")]
 
 
-def test_uses_the_applications_acl_user():
+def test_env_file_contains_the_credentials_of_the_application_acl_user():
     arguments = inventory("sentinel", app_env_redis_user="cart")
     first = arguments[1]["redis1"]
     assert collect_errors(arguments) == [Message("APP_REDIS_USER_UNKNOWN", "cart", "redis_users", "redis1")]
@@ -251,7 +251,7 @@ def test_uses_the_applications_acl_user():
     assert first["redis_password"] not in found.values()
 
 
-def test_certificate_user_gets_no_password():
+def test_env_file_has_no_password_for_a_certificate_authenticated_user():
     arguments = inventory(app_env_redis_user="cart")
     host, hostvars, deployments, _baseline = arguments
     hostvars["redis1"]["redis_users"] = [{"name": "cart", "rules": "+get"}]
@@ -264,7 +264,7 @@ def test_certificate_user_gets_no_password():
     assert "REDIS_TLS_CERT" in file["notes"][-1] and "cart" in file["notes"][-1]
 
 
-def test_brackets_ipv6_addresses():
+def test_env_file_puts_ipv6_addresses_in_brackets():
     arguments = inventory("sentinel")
     arguments[2]["cache"]["sentinels"][0]["address"] = "2001:db8::1"
     assert values(*arguments)["REDIS_SENTINELS"].startswith("[2001:db8::1]:26379,")
@@ -293,7 +293,7 @@ def test_app_env_overrides_default_keys():
 POLICIES = {"cache": {"ttls": {"CACHE_USER_TTL": 900, "CACHE_NEWS_TTL": 60}}}
 
 
-def test_exports_ttls_from_the_cache_policy():
+def test_env_file_exports_ttls_from_the_cache_policy():
     found = build(*inventory(), policies=POLICIES)["values"]
     assert (found["CACHE_USER_TTL"], found["CACHE_NEWS_TTL"]) == (900, 60)
     other = build(*inventory(), policies={"sessions": POLICIES["cache"]})["values"]
@@ -339,12 +339,12 @@ def test_exports_key_families_to_a_policy_file():
         ({"app_env_pth": "/a"}, Message("VAR_UNKNOWN", ["app_env_pth", "app_env_path"])),
     ],
 )
-def test_invalid_input_gives_one_error(own, expected):
+def test_invalid_app_env_variable_gives_exactly_one_error(own, expected):
     [error] = collect_errors(inventory(**own))
     assert error == expected and "secret" not in error
 
 
-def test_reports_all_errors_together():
+def test_all_app_env_errors_are_reported_together():
     own = {"app_env": {"REDIS_URL": "x", "A-B": 1}, "app_env_deployment": "x", "app_env_path": "x", "app_env_user": "x"}
     assert len(collect_errors(inventory(**own))) == 5
 
@@ -368,14 +368,14 @@ def test_rejects_app_env_primary_with_sentinel():
     assert collect_errors(inventory("sentinel", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
 
 
-def test_merges_identical_errors_of_several_hosts():
+def test_identical_app_env_errors_of_several_hosts_are_merged():
     _host, hostvars, *others = inventory(app_env_path="x")
     hostvars["app2"] = hostvars["app1"]
     [error] = find_errors(["app1", "app2"], hostvars, *others)
     assert error.endswith("[app1, app2]")
 
 
-def test_rejects_two_applications_with_the_same_file():
+def test_rejects_two_applications_with_the_same_env_file():
     _host, hostvars, *others = inventory()
     hostvars["app1"]["ansible_host"] = "10.0.0.9"
     hostvars["app2"] = dict(hostvars["app1"])
@@ -385,14 +385,14 @@ def test_rejects_two_applications_with_the_same_file():
 
 
 @pytest.mark.parametrize(("port", "same"), [(22, True), (23, False), (2222, False)])
-def test_identifies_machine_by_address_and_ssh_port(port, same):
+def test_hosts_share_a_machine_if_address_and_ssh_port_match(port, same):
     """The default port is 22."""
     _host, hostvars, *others = inventory()
     hostvars["app2"] = {**hostvars["app1"], "ansible_port": port}
     assert bool(find_errors(["app1", "app2"], hostvars, *others)) is same
 
 
-def test_accepts_different_files_on_one_machine():
+def test_accepts_different_env_files_on_one_machine():
     _host, hostvars, *others = inventory()
     hostvars["app2"] = {**hostvars["app1"], "app_env_path": "/srv/other/.env"}
     hostvars["app3"] = {**hostvars["app1"], "ansible_host": "10.0.0.8"}
@@ -433,7 +433,7 @@ def groups(directory, **own):
     }
 
 
-def test_playbook_is_idempotent_and_prints_no_secrets(tmp_path):
+def test_app_env_playbook_is_idempotent_and_prints_no_secrets(tmp_path):
     wanted, path = groups(tmp_path, app_env={"TOKEN": "to ken"}), tmp_path / "srv/.env"
     code, output = play(tmp_path, wanted, "--check", "--diff")
     assert code == 0 and "changed=1" in output and not path.exists(), output
@@ -452,7 +452,7 @@ def test_playbook_is_idempotent_and_prints_no_secrets(tmp_path):
 
 
 @pytest.mark.parametrize(("group", "error"), [("app", "APP_GROUP_EMPTY"), ("redis", "INVENTORY_GROUP_MISSING")])
-def test_rejects_missing_group(group, error, tmp_path):
+def test_app_env_playbook_fails_if_an_inventory_group_is_missing(group, error, tmp_path):
     some = groups(tmp_path)
     code, output = play(tmp_path, {name: value for name, value in some.items() if name != group})
     assert code != 0 and error in codes_in(output)
@@ -487,7 +487,7 @@ CLUSTER = {"coordinator": COORDINATOR, "nodes": [COORDINATOR], "database": "chat
         ("require", "?sslmode=require", ""),
     ],
 )
-def test_builds_database_url(mode, options, ca):
+def test_env_file_contains_the_citus_database_url(mode, options, ca):
     host, hostvars, deployments, baseline = inventory(**({"app_env_database_sslmode": mode} if mode else {}))
     hostvars["db1"] = {"citus_password": "it's: sixteen/@ lett?rs #"}
     file = build(host, hostvars, deployments, baseline, CLUSTER)
@@ -497,7 +497,7 @@ def test_builds_database_url(mode, options, ca):
     assert psycopg.conninfo.conninfo_to_dict(file["values"]["DATABASE_URL"])["password"] == "it's: sixteen/@ lett?rs #"
 
 
-def test_works_with_citus_and_no_redis():
+def test_env_file_has_only_the_database_url_without_redis():
     host, hostvars, _deployments, baseline = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters."}
     values = build(host, hostvars, {}, baseline, CLUSTER)["values"]
@@ -525,7 +525,7 @@ def test_rejects_sslmode_that_allows_plain_text():
         build(host, hostvars, deployments, baseline, CLUSTER)
 
 
-def test_reports_error_location_and_writes_nothing(tmp_path):
+def test_app_env_error_names_file_and_line_and_nothing_is_written(tmp_path):
     code, output = play(tmp_path, groups(tmp_path, app_env={"REDIS_URL": "x", "A": "{{ nope }}"}))
     assert code != 0 and not (tmp_path / "srv").exists()
     assert Message("APP_ENV_KEY_COMPUTED", "REDIS_URL", "app_env", "hosts.yml:") in messages_in(output)
@@ -533,13 +533,13 @@ def test_reports_error_location_and_writes_nothing(tmp_path):
     assert Message("VAR_TEMPLATE_ERROR", "A", "app_env", "'nope' is undefined", "[app1]") in messages_in(output)
 
 
-def test_defaults_retry_on_timeout():
+def test_env_file_enables_redis_retry_on_timeout_by_default():
     """After a failover, the first attempt times out and the retry reaches the new primary."""
     baseline = env_file.BASELINE
     assert baseline["REDIS_RETRY_ON_TIMEOUT"] is True and baseline["CACHE_ENABLED"] is True
 
 
-def test_default_keys_match_the_setup_guide():
+def test_default_env_keys_match_the_setup_guide():
     baseline = {"REDIS_MAX_CONNECTIONS": 20, "REDIS_RETRY_ON_TIMEOUT": True, "CACHE_ENABLED": True}
     assert baseline == env_file.BASELINE
 
@@ -567,7 +567,7 @@ def test_tracks_which_applications_received_the_new_password(results, deployment
     assert delivery.check_delivery(variables.inventory, deployments) == {"missing": missing, "restarted": restarted}
 
 
-def test_role_uses_play_variables_and_needs_no_app_group(tmp_path):
+def test_app_env_role_uses_play_variables_and_needs_no_app_group(tmp_path):
     inventory = groups(tmp_path)
     inventory["web"] = inventory.pop("app")
     role = {"role": "cistern.core.app_env", "vars": {"app_env": {"FROM_PLAY": "{{ inventory_hostname }}"}}}

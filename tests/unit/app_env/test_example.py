@@ -29,7 +29,7 @@ def errors(names, hosts, groups):
         ({"app_example_prot": 80}, Message("VAR_UNKNOWN", ["app_example_prot", "app_example_port"])),
     ],
 )
-def test_reports_each_error_once_for_all_hosts(own, error):
+def test_example_app_error_shared_by_all_hosts_is_reported_once(own, error):
     found = errors(["app1", "app2"], dict.fromkeys(("app1", "app2"), {**VALID, **own}), GROUPS)
     if error is None:
         assert found == []
@@ -38,7 +38,7 @@ def test_reports_each_error_once_for_all_hosts(own, error):
         assert text == error and text.endswith(" [app1, app2]")
 
 
-def test_requires_redis_and_citus_hosts():
+def test_example_app_requires_redis_and_citus_hosts():
     assert errors(["app1"], {"app1": VALID}, {}) == [
         Message("APP_GROUP_EMPTY", "redis"),
         Message("APP_GROUP_EMPTY", "citus_coordinator"),
@@ -49,13 +49,13 @@ def test_ignores_hosts_without_app_example():
     assert errors(["app1", "app2"], {"app1": VALID, "app2": {"app_example": "no"}}, GROUPS) == []
 
 
-def test_rejects_two_examples_on_one_machine():
+def test_rejects_two_example_apps_on_one_machine():
     here = {**VALID, "ansible_host": "192.0.2.1"}
     [text] = errors(["app1", "app2", "app3"], {"app1": here, "app2": here, "app3": VALID}, GROUPS)
     assert text == Message("APP_EXAMPLE_SHARED_MACHINE", "app_example") and text.endswith(" [app1, app2]")
 
 
-def test_release_name_depends_on_its_content(tmp_path):
+def test_release_directory_name_changes_with_the_source_files(tmp_path):
     (tmp_path / "app/__pycache__").mkdir(parents=True)
     (tmp_path / "app/main.py").write_text("one")
     (tmp_path / "app/__pycache__/main.pyc").write_bytes(b"\xff")

@@ -34,7 +34,7 @@ def server(tmp_path, monkeypatch):
     return state
 
 
-def test_copies_aof_and_reports_its_time_range(server, tmp_path):
+def test_aof_backup_copies_all_files_and_reports_their_time_range(server, tmp_path):
     found = aof.copy(server["job"], str(tmp_path / "copy"))
     copied = tmp_path / "copy/aof"
     assert {path.name for path in copied.iterdir()} == {path.name for path in (tmp_path / "appendonlydir").iterdir()}
@@ -56,19 +56,19 @@ def test_aof_without_timestamps_has_no_time_range(server, tmp_path):
     assert set(aof.copy(server["job"], str(tmp_path / "copy"))) == {"aof_bytes"}
 
 
-def test_finds_timestamp_across_block_boundary(server, tmp_path, monkeypatch):
+def test_finds_aof_timestamp_across_a_read_block_boundary(server, tmp_path, monkeypatch):
     monkeypatch.setattr(aof, "_BLOCK", 7)
     found = aof.copy(server["job"], str(tmp_path / "copy"))
     assert (found["aof_since"], found["aof_until"]) == (1000, 1060)
 
 
-def test_ignores_timestamp_marker_inside_a_value(server, tmp_path):
+def test_ignores_aof_timestamp_marker_inside_a_value(server, tmp_path):
     path = tmp_path / "appendonlydir/appendonly.aof.5.incr.aof"
     path.write_bytes(b"#TS:1000\r\n$9\r\nx #TS:99\r\n")
     assert aof.copy(server["job"], str(tmp_path / "copy"))["aof_until"] == 1000
 
 
-def test_repeats_copy_after_concurrent_rewrite(server, tmp_path, monkeypatch):
+def test_aof_copy_is_repeated_after_a_concurrent_rewrite(server, tmp_path, monkeypatch):
     real, calls = aof._read_manifest, []
 
     def manifest(directory, name):
@@ -79,13 +79,13 @@ def test_repeats_copy_after_concurrent_rewrite(server, tmp_path, monkeypatch):
     assert aof.copy(server["job"], str(tmp_path / "copy"))["aof_since"] == 1000 and len(calls) == 4
 
 
-def test_fails_if_an_aof_file_stays_missing(server, tmp_path):
+def test_aof_copy_fails_if_a_file_stays_missing(server, tmp_path):
     (tmp_path / "appendonlydir/appendonly.aof.5.base.rdb").unlink()
     with raises(BackupFailed, "BACKUP_AOF_UNSTABLE", "auto-aof-rewrite-percentage"):
         aof.copy(server["job"], str(tmp_path / "copy"))
 
 
-def test_checks_and_truncates_with_redis_check_aof(server, tmp_path):
+def test_aof_is_checked_and_truncated_with_redis_check_aof(server, tmp_path):
     aof.copy(server["job"], str(tmp_path))
     manifest = str(tmp_path / "aof/appendonly.aof.manifest")
     aof.check(str(tmp_path))
@@ -143,7 +143,7 @@ def test_selects_point_in_time_if_an_aof_covers_it(wanted, meant, moment):
     assert (chosen["id"], chosen.get("moment")) == (meant, moment)
 
 
-def test_timestamp_never_selects_a_safety_backup():
+def test_selection_by_time_never_returns_a_pre_restore_backup():
     found = [
         {**each, "kept": each["id"] == "kept"}
         for each in make_listing(taken=(NOON, None, None), kept=(NOON + 9, NOON, NOON + 8))

@@ -22,7 +22,7 @@ NOON = 1795867200  # 2026-11-28 12:00 UTC
 # -- Entry point
 
 
-def test_installed_files_import_without_database_drivers(tmp_path):
+def test_backup_job_files_can_be_imported_without_database_drivers(tmp_path):
     """Import only the files that are copied to a host."""
     for file in program_files(str(tmp_path / "cistern"), "backup"):
         Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
@@ -38,7 +38,7 @@ def test_installed_files_import_without_database_drivers(tmp_path):
 
 
 @pytest.mark.parametrize("words", [[], ["redis"], ["redis", "destroy"], ["citus", "take"], ["take"]])
-def test_unknown_operation_prints_usage(monkeypatch, words):
+def test_unknown_backup_operation_prints_usage(monkeypatch, words):
     monkeypatch.setattr(sys, "argv", ["cistern.backup", *words])
     with pytest.raises(SystemExit, match=r"cistern.backup redis init\|take\|.* citus stanza\|full"):
         program.main()
@@ -67,7 +67,7 @@ def unit(tmp_path, monkeypatch):
     return types.SimpleNamespace(**directories)
 
 
-def test_loads_job_file_with_header_comment(unit):
+def test_backup_job_file_is_loaded_despite_its_header_comment(unit):
     job = jobs.load_job(Job)
     assert (job.deployment, job.keep, job.restic.repository) == ("cache", {"daily": 7}, "/srv/backup")
     assert (unit.state / "known_hosts").read_text("utf-8") == "vault ssh-ed25519 AAAA\n"
@@ -75,7 +75,7 @@ def test_loads_job_file_with_header_comment(unit):
         _ = job.shedule
 
 
-def test_merges_state_and_ignores_corrupt_state_file(unit):
+def test_backup_job_state_is_merged_and_a_corrupt_state_file_is_ignored(unit):
     job = jobs.load_job(Job)
     assert job.load_state() == {}
     job.remember(repository="/srv/backup", run={"ok": True, "at": 1})
@@ -85,7 +85,7 @@ def test_merges_state_and_ignores_corrupt_state_file(unit):
     assert job.load_state() == {}
 
 
-def test_cleans_up_after_killed_job(unit, monkeypatch):
+def test_cleanup_after_a_killed_backup_removes_work_files_and_unlocks_restic(unit, monkeypatch):
     job, called = jobs.load_job(Job), []
     monkeypatch.setattr(job.restic, "call", lambda *words, **_options: called.append(words))
     for name in (*WORK_DIRS, "cache"):
@@ -96,7 +96,7 @@ def test_cleans_up_after_killed_job(unit, monkeypatch):
     assert {path.name for path in unit.state.iterdir() if path.is_dir()} == {"cache"}
 
 
-def test_second_job_times_out_on_lock(unit, monkeypatch):
+def test_concurrent_backup_job_times_out_waiting_for_the_lock(unit, monkeypatch):
     monkeypatch.setattr(jobs, "LOCK_SECONDS", 0)
     waited = []
     monkeypatch.setattr(jobs.time, "sleep", waited.append)
@@ -107,14 +107,14 @@ def test_second_job_times_out_on_lock(unit, monkeypatch):
         assert len(waited) <= 1
 
 
-def test_deletes_request_after_reading_it(unit):
+def test_backup_job_deletes_its_request_file_after_reading_it(unit):
     job = jobs.load_job(Job)
     (unit.state / "request.json").write_text('{"from": "latest"}', encoding="utf-8")
     assert job.request() == {"from": "latest"} and job.request() == {}
     assert not (unit.state / "request.json").exists()
 
 
-def test_result_includes_request_id(unit):
+def test_backup_job_result_includes_the_request_id(unit):
     (unit.state / "request.json").write_text('{"from": "latest", "id": "4711"}', encoding="utf-8")
     job = jobs.load_job(Job)
     assert job.request() == {"from": "latest"}
@@ -144,7 +144,7 @@ def read_result(unit, operation):
     return json.loads((unit.state / f"{operation}.json").read_text("utf-8"))
 
 
-def test_job_writes_result_file(unit, capsys):
+def test_backup_job_writes_a_private_result_file(unit, capsys):
     jobs.run_operation("take", lambda job: {"text": "7 keys", "took": True, "snapshot": {"id": job.host}}, Job)
     assert capsys.readouterr().out == "cache: 7 keys\n"
     found = read_result(unit, "take")
@@ -158,7 +158,7 @@ def test_job_writes_result_file(unit, capsys):
     ("error", "unreachable"),
     [(BackupFailed("it is full"), False), (NotReachable("it is away"), True), (OSError("no disk"), False)],
 )
-def test_failed_job_exits_with_one_line_message(unit, error, unreachable):
+def test_failed_backup_job_exits_with_a_one_line_message(unit, error, unreachable):
     def fail(_job):
         raise error
 
@@ -217,7 +217,7 @@ def fake_unit(error=None, **result):
     return start
 
 
-def test_check_mode_reports_step_without_starting_unit(run_module):
+def test_backup_in_check_mode_does_not_start_the_systemd_unit(run_module):
     def start(*_words):
         raise AssertionError("is started")
 
@@ -226,7 +226,7 @@ def test_check_mode_reports_step_without_starting_unit(run_module):
 
 
 @pytest.mark.parametrize("mine", [True, False])
-def test_reports_changed_only_on_elected_instance(run_module, mine):
+def test_backup_module_reports_changed_only_on_the_instance_that_took_the_backup(run_module, mine):
     found = run_module(fake_unit(ok=True, text="what it did", took=mine, snapshot={"id": "1"}, at=1))
     assert found == {
         "failed": False,
@@ -237,7 +237,7 @@ def test_reports_changed_only_on_elected_instance(run_module, mine):
     }
 
 
-def test_module_fails_with_job_error_message(run_module):
+def test_backup_module_fails_with_job_error_message(run_module):
     found = run_module(
         fake_unit("systemctl start failed: exit-code", ok=False, text="[BACKUP_REPOSITORY_FULL] full", at=1)
     )
@@ -251,7 +251,7 @@ def test_module_fails_with_job_error_message(run_module):
     )
 
 
-def test_module_fails_if_unit_writes_no_new_result(run_module):
+def test_backup_module_fails_if_unit_writes_no_new_result(run_module):
     assert run_module(fake_unit(ok=True, text="done", took=True, snapshot=None, at=1))["changed"] is True
     found = run_module(fake_unit())
     assert found["failed"] and found["msg"] == Message("BACKUP_JOB_NO_RESULT", "backup@take.service")

@@ -37,12 +37,12 @@ def test_reads_backup_details_from_tags():
 
 
 @pytest.mark.parametrize("tags", [(), ("redis",), ("redis", "keys")])
-def test_lists_snapshot_without_tags(tags):
+def test_backup_list_includes_a_snapshot_without_tags(tags):
     [found] = listing.list_backups([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
     assert (found["id"], found["verified"], "keys" in found, "host" in found) == ("00000001", 0, False, False)
 
 
-def test_sorts_newest_first_across_time_zones():
+def test_backups_are_sorted_newest_first_across_time_zones():
     # 23:30, 00:30 and 00:10 in UTC. As strings, they sort differently.
     times = ["2026-10-24T23:30:00Z", "2026-10-25T01:30:00+01:00", "2026-10-25T02:10:00+02:00"]
     found = listing.list_backups([snapshot(number, at) for number, at in enumerate(times)])
@@ -112,7 +112,7 @@ def test_rejects_selector_that_matches_no_backup(wanted, why):
 
 
 @pytest.mark.parametrize("found", [[], [each for each in FOUND if each["kept"]]])
-def test_selection_fails_on_empty_repository(found):
+def test_backup_selection_fails_on_empty_repository(found):
     with raises(BackupFailed, "BACKUP_REPOSITORY_EMPTY"):
         listing.select_backup(found, "latest")
 
@@ -151,7 +151,7 @@ def list_hourly(*tag_lists):
         ("keys=5000", "keys=0 kept", None),
     ],
 )
-def test_detects_shrunk_backup(older, newer, measure):
+def test_detects_backup_that_is_much_smaller_than_the_previous_one(older, newer, measure):
     assert (list_hourly(older, newer)[0]["shrunk"] or {}).get("measure") == measure
 
 
@@ -162,6 +162,6 @@ def test_retention_keeps_the_last_good_and_the_newest_accepted_backup():
     assert retention.keep_options(found)[1::2] == ["redis,keys=0,taken=3", "redis,keys=800,bytes=7"]
 
 
-def test_prefers_the_local_copy_of_a_mounted_repository():
+def test_backup_in_a_shared_repository_is_attributed_to_the_local_host():
     found = list_hourly("keys=1")
     assert [each["stored_on"] for each in listing.merge({"a": found, "b": found, "c": found}, "b")] == ["b"]

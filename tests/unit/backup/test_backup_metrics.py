@@ -35,7 +35,7 @@ def reported(facts, periods=PERIODS):
     return values
 
 
-def test_each_metric_is_reported():
+def test_every_defined_backup_metric_is_exported():
     facts = {"run": RUN, "verify": {"ok": True, "at": NOON - 120}, "snapshots": [NEWEST, OLDER]}
     found = reported(facts)
     assert set(found) == set(metrics.METRICS)
@@ -85,7 +85,7 @@ def test_omits_backup_metrics_without_a_backup():
         ({"snapshots": [{"id": "2", "at": NOON}]}, "timestamp_seconds", NOON),
     ],
 )
-def test_metrics_reflect_job_state(change, name, value):
+def test_backup_metrics_reflect_the_saved_job_state(change, name, value):
     assert reported({"run": RUN, "snapshots": [NEWEST, OLDER], **change}).get(name) == value
 
 
@@ -119,7 +119,7 @@ class Job(types.SimpleNamespace):
         self.cleaned += 1
 
 
-def test_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
+def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
     monkeypatch.setattr(metrics, "period", {"hourly": 3600.0, "weekly": 604800.0}.get)
     taken = {"short_id": "2", "time": "2026-11-28T12:00:00Z", "tags": ["redis", "keys=70"]}
     file = tmp_path / "backup.prom"
@@ -145,7 +145,7 @@ def test_backup_succeeds_if_metrics_cannot_be_written(missing, tmp_path, monkeyp
     assert capsys.readouterr().err == Message("BACKUP_METRICS_NOT_WRITTEN", str(file))
 
 
-def test_saves_job_state_if_metrics_are_disabled(tmp_path):
+def test_backup_saves_job_state_if_metrics_are_disabled(tmp_path):
     job = Job(tmp_path)
     assert metrics.report(job, run=RUN) is None
     assert job.facts == {"run": RUN, "verify": {}, "snapshots": []} and list(tmp_path.iterdir()) == []
@@ -214,7 +214,7 @@ SPRING = "    Next elapse: Sun 2027-03-28 00:30:00 UTC\n       Iter. #2: Sun 202
         (SPRING.replace("00:30", "02:30").replace("01:30", "03:30"), 3600),
     ],
 )
-def test_finds_longest_schedule_interval(monkeypatch, output, seconds):
+def test_schedule_period_is_the_longest_gap_between_timer_runs(monkeypatch, output, seconds):
     def run(words, **options):
         assert (words[:2], words[-1]) == (["/usr/bin/systemd-analyze", "calendar"], "Mon 04:00")
         assert (options["env"]["TZ"], options["env"]["LC_ALL"]) == ("UTC", "C")

@@ -72,12 +72,12 @@ def test_reports_cause_of_rdb_corruption(check_rdb, output, ends, why):
     assert str(raised.value) == Message("BACKUP_RDB_CORRUPT", why)
 
 
-def test_rejects_checker_output_without_key_count(check_rdb):
+def test_rejects_redis_check_rdb_output_without_a_key_count(check_rdb):
     with raises(BackupFailed, "BACKUP_RDB_CHECK_UNPARSABLE"):
         check_rdb(b"REDIS0010", INTACT_OUTPUT.replace("keys read", "things read"))
 
 
-def test_refuses_download_without_enough_disk_space(monkeypatch):
+def test_refuses_rdb_download_without_enough_disk_space(monkeypatch):
     monkeypatch.setattr(rdb.shutil, "disk_usage", lambda _directory: types.SimpleNamespace(free=rdb.SPARE_BYTES + 1000))
     rdb.require_free_space("/srv/copy/dump.rdb", 1000)
     with raises(BackupFailed, "BACKUP_NO_SPACE", "/srv/copy", [256, 257]):
@@ -126,13 +126,13 @@ def test_passes_password_to_redis_cli_in_environment(fetch_rdb, tmp_path):
         ("exit 3", "3"),
     ],
 )
-def test_reports_cause_of_failed_transfer(fetch_rdb, script, why):
+def test_reports_cause_of_failed_rdb_transfer(fetch_rdb, script, why):
     with pytest.raises(BackupFailed) as raised:
         fetch_rdb(script)
     assert str(raised.value) == Message("BACKUP_TRANSFER_FAILED", why)
 
 
-def test_aborts_stalled_transfer(fetch_rdb, monkeypatch):
+def test_aborts_stalled_rdb_transfer(fetch_rdb, monkeypatch):
     monkeypatch.setattr(rdb, "STALLED_SECONDS", 2)
     # A transfer that makes progress may take longer than the timeout.
     fetch_rdb('for each in $(seq 23); do sleep 0.1; echo x >> "$last"; done')

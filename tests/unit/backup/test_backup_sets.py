@@ -22,7 +22,7 @@ def make_snapshot(name, slots, moment=NOON, second=1, **tags):
     return {"short_id": name, "time": at, "tags": tags}
 
 
-def test_merges_shard_snapshots_of_one_set():
+def test_shard_snapshots_of_one_run_are_listed_as_one_cluster_backup():
     [found] = list_backups([make_snapshot(str(number), slots, second=number) for number, slots in enumerate(SHARDS)])
     assert (found["id"], found["keys"], found["bytes"]) == ("6b0ac240", 30, 300) and int(found["id"], 16) == NOON
     assert "3" in found["host"].split() and found["at"] == NOON and not found["verified"] and found["lacks"] == []
@@ -31,7 +31,7 @@ def test_merges_shard_snapshots_of_one_set():
     }
 
 
-def test_timestamp_never_selects_an_incomplete_set():
+def test_selection_by_time_never_returns_a_cluster_backup_with_a_missing_shard():
     later = NOON + 3600
     complete = [make_snapshot(str(number), slots) for number, slots in enumerate(SHARDS)]
     partial = [make_snapshot("8", SHARDS[0], later), make_snapshot("9", SHARDS[2], later)]
@@ -46,7 +46,7 @@ def test_timestamp_never_selects_an_incomplete_set():
         select_backup(list_backups(partial), "latest")
 
 
-def test_migrated_slot_comes_from_later_snapshot():
+def test_migrated_slot_is_restored_from_the_later_shard_snapshot():
     found = list_backups([make_snapshot("1", "0-9999", second=1), make_snapshot("2", "9000-16383", second=2)])[0]
     assert {part["id"]: part["slots"] for part in found["parts"]} == {"1": ["0-8999"], "2": ["9000-16383"]}
     # A slot that migrated in the other direction is in neither snapshot.
@@ -64,7 +64,7 @@ def test_duplicate_shard_snapshot_counts_once():
     assert sorted(part["id"] for part in found["parts"]) == ["2", "3"] and found["keys"] == 20
 
 
-def test_encodes_several_slot_ranges_in_one_tag():
+def test_several_slot_ranges_are_encoded_in_one_snapshot_tag():
     slots = ["0-5460", "7000", "9000-9001"]
     assert (
         sets.format_slots_tag(slots) == "0-5460+7000+9000-9001"
@@ -74,7 +74,7 @@ def test_encodes_several_slot_ranges_in_one_tag():
     assert sets.has_first_slot(slots) and not sets.has_first_slot(["1-5460"])
 
 
-def test_aof_range_of_set_is_intersection_of_shard_ranges():
+def test_aof_time_range_of_a_cluster_backup_is_the_intersection_of_its_shards():
     reach = [(NOON - 500, NOON - 1), (NOON - 300, NOON - 2), (NOON - 400, NOON - 3)]
     copies = [
         make_snapshot(str(number), slots, aof_since=since, aof_until=until)
@@ -95,6 +95,6 @@ def test_assigns_each_snapshot_to_one_shard_after_resharding():
     assert sets.find_assigned_parts({"id": "3810fb4c"}, ["0-16383"]) == []
 
 
-def test_safety_backup_is_selected_only_by_id():
+def test_pre_restore_backup_can_be_selected_only_by_id():
     found = list_backups([make_snapshot(str(number), slots, kept=True) for number, slots in enumerate(SHARDS)])
     assert found[0]["kept"] and filter_usable(found) == [] and select_backup(found, "6b0ac240")["keys"] == 30

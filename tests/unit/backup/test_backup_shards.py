@@ -77,7 +77,7 @@ def run_election(fake_cluster, number):
     return shards.elect_backup_source(job(number), fake_cluster.client(number))
 
 
-def test_elects_one_instance_per_shard_preferring_replicas(fake_cluster):
+def test_backup_runs_on_one_instance_per_shard_preferring_replicas(fake_cluster):
     assert [run_election(fake_cluster, number).mine for number in (1, 2, 3, 4)] == [False, False, True, True]
     fake_cluster.gone = [3]
     assert (
@@ -87,19 +87,19 @@ def test_elects_one_instance_per_shard_preferring_replicas(fake_cluster):
     )
 
 
-def test_replica_of_failed_primary_waits_for_failover(fake_cluster):
+def test_backup_on_replica_of_failed_primary_waits_for_failover(fake_cluster):
     lost = {"role": "slave", "master_link_status": "down", "master_host": "192.0.2.11", "master_port": 6379}
     fake_cluster.roles[3] = lost
     found = run_election(fake_cluster, 3)
     assert (found.mine, found.role) == (False, "replica") and 60 <= fake_cluster.slept <= 62
 
 
-def test_skips_node_without_slots(fake_cluster):
+def test_backup_skips_a_cluster_node_without_slots(fake_cluster):
     fake_cluster.slots = {1: "", 2: "0-16383"}
     assert run_election(fake_cluster, 1) == (False, "primary", Message("BACKUP_SHARD_HAS_NO_SLOTS", "feed1"))
 
 
-def test_waits_for_slot_migrations_on_all_nodes(fake_cluster):
+def test_backup_waits_for_slot_migrations_on_all_nodes(fake_cluster):
     fake_cluster.marks = {2: "[9000->-id1]"}
     with raises(BackupFailed, "BACKUP_SLOTS_MIGRATING", "feed2"):
         shards.wait_for_migrations(job(3))
@@ -109,7 +109,7 @@ def test_waits_for_slot_migrations_on_all_nodes(fake_cluster):
     assert shards.wait_for_migrations(job(3)).moving == []
 
 
-def test_repeats_copy_if_slots_migrated_meanwhile(fake_cluster):
+def test_shard_backup_is_repeated_if_slots_migrated_during_the_copy(fake_cluster):
     copies = []
 
     def copy():
@@ -129,7 +129,7 @@ def test_repeats_copy_if_slots_migrated_meanwhile(fake_cluster):
         shards.copy_without_migration(job(3), fake_cluster.client(3), moving)
 
 
-def test_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch):
+def test_backup_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch):
     def refuse(*_words, **_options):
         raise shards.redis.AuthenticationError("WRONGPASS")
 
@@ -138,7 +138,7 @@ def test_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch):
         shards.observe(job(3))
 
 
-def test_safety_backup_uses_all_primaries(fake_cluster):
+def test_pre_restore_backup_reads_from_all_primaries(fake_cluster):
     assert [node["host"] for node in shards.find_primaries(job(3))] == ["feed1", "feed2"]
     strange = job(3)
     strange.nodes = [NODES[0], NODES[2]]

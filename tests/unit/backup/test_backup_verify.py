@@ -13,7 +13,7 @@ from messages import Message
 ANY_BYTES = bytes(range(256))
 
 
-def test_serializes_binary_keys():
+def test_sampled_binary_keys_survive_json_serialization():
     drawn = {(0, ANY_BYTES): ("aa", 0), (3, "schlüssel".encode()): ("bb", 1795867200.5), (0, b""): ("cc", 0)}
     assert samples.from_json(json.loads(json.dumps(samples.to_json(drawn)))) == drawn
 
@@ -31,7 +31,7 @@ def test_serializes_binary_keys():
         (("", 0), ("", 0), False),
     ],
 )
-def test_samples_match_on_value_and_expiry_time(one, other, same):
+def test_sampled_keys_match_only_with_equal_value_and_expiry_time(one, other, same):
     assert samples.is_same(one, other) is same
 
 
@@ -65,7 +65,7 @@ class Server:
         return list(self.keys)[self.draws % len(self.keys)] if self.keys else None
 
 
-def test_digest_includes_absolute_expiry_time(monkeypatch):
+def test_value_digest_includes_absolute_expiry_time(monkeypatch):
     monkeypatch.setattr(samples.time, "time", lambda: 1000.04)
     server = Server({b"a": (b"x", None), b"b": (b"x", 100), b"c": (b"y", 0), b"d": (b"y", 0.2)})
     a, b, c, d = (samples.digest(server, key) for key in (b"a", b"b", b"c", b"d"))
@@ -74,7 +74,7 @@ def test_digest_includes_absolute_expiry_time(monkeypatch):
     assert samples.digest(server, b"gone") == ("", 0)
 
 
-def test_samples_in_proportion_to_database_size():
+def test_keys_are_sampled_in_proportion_to_database_size():
     servers = {0: Server({b"a": (b"x", None)}), 2: Server({b"b": (b"x", None)}), 3: Server({b"c": (b"x", None)})}
     found = samples.sample_keys(servers.get, {0: 900, 2: 100, 3: 1})
     assert {number: server.draws for number, server in servers.items()} == {0: 179, 2: 19, 3: 1}
@@ -82,13 +82,13 @@ def test_samples_in_proportion_to_database_size():
     assert samples.sample_keys(servers.get, {}) == {} and samples.sample_keys({0: Server()}.get, {0: 1}) == {}
 
 
-def test_skips_large_values():
+def test_key_sampling_skips_values_above_one_megabyte():
     sizes = {b"a": samples.MAX_VALUE_BYTES, b"b": samples.MAX_VALUE_BYTES + 1}
     server = Server(dict.fromkeys(sizes, (b"x", None)), sizes=sizes)
     assert set(samples.sample_keys({0: server}.get, {0: 2})) == {(0, b"a")} and samples.MAX_VALUE_BYTES == 1024 * 1024
 
 
-def test_discards_samples_that_changed():
+def test_key_sampling_discards_keys_that_changed_during_the_backup():
     server = Server({b"a": (b"x", None), b"b": (b"x", 100), b"c": (b"x", None), b"d": (b"x", None)})
     drawn = samples.sample_keys({0: server}.get, {0: 4})
     server.keys.update({b"a": (b"other", None), b"b": (b"x", 200)})
@@ -96,13 +96,13 @@ def test_discards_samples_that_changed():
     assert set(samples.filter_unchanged({0: server}.get, drawn)) == {(0, b"d")}
 
 
-def test_formats_up_to_three_example_keys():
+def test_mismatch_message_lists_at_most_three_example_keys():
     drawn = {(0, b"a"): 1, (1, b"\xff"): 1, (2, b"c"): 1, (3, b"d"): 1}
     assert samples.format_examples({(1, b"\xff"): 1}) == "\ufffd (db 1)"
     assert len(samples.format_examples(drawn).split(", ")) == 3
 
 
-def test_digest_ignores_order_of_hashes_and_sets():
+def test_value_digest_ignores_order_of_hashes_and_sets():
     """Hash table order depends on a per-process random seed."""
 
     def digest(kind, found):
@@ -142,7 +142,7 @@ def manifest(count=1000, after=None, sample=(), **more):
         ((1001, 0), [Message("BACKUP_KEY_COUNT_MISMATCH", [1001, 0, 1000])]),
     ],
 )
-def test_every_key_must_be_loaded_or_expired(loaded, messages):
+def test_backup_verification_requires_every_key_to_be_loaded_or_expired(loaded, messages):
     assert list(verify.find_differences(FakeTemporaryServer({0: Server(count=1000)}, loaded), manifest())) == messages
 
 
@@ -166,11 +166,11 @@ def test_every_key_must_be_loaded_or_expired(loaded, messages):
         (0, {}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 0, 1000, 1000])]),
     ],
 )
-def test_key_counts_must_match_within_tolerance(has, overrides, messages):
+def test_backup_verification_requires_key_counts_within_tolerance(has, overrides, messages):
     assert list(verify.find_differences(FakeTemporaryServer({0: Server(count=has)}), manifest(**overrides))) == messages
 
 
-def test_reports_database_missing_from_manifest():
+def test_backup_verification_reports_database_missing_from_manifest():
     server = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 1000}, "db5": {"keys": 101}})
     assert list(verify.find_differences(FakeTemporaryServer({0: server}), manifest())) == [
         Message("BACKUP_DATABASE_SIZE_MISMATCH", [5, 101, 0, 0])
@@ -182,7 +182,7 @@ def make_samples(keys):
     return samples.to_json({(0, key): samples.digest(server, key) for key in keys})
 
 
-def test_reports_changed_values():
+def test_backup_verification_reports_changed_values():
     original = {b"a": (b"x", None), b"b": (b"x", 500), b"c": (b"x", None), b"d": (b"x", None)}
     sample = make_samples(original)
     assert (
@@ -194,13 +194,13 @@ def test_reports_changed_values():
     assert message == Message("BACKUP_VALUE_MISMATCH", [3, 4], "a (db 0)")
 
 
-def test_ignores_expired_sample():
+def test_backup_verification_ignores_sampled_keys_that_have_expired():
     sample = make_samples({b"a": (b"x", 1), b"b": (b"x", 10)})
     [message] = verify.find_differences(FakeTemporaryServer({0: Server(count=1000)}), manifest(sample=sample))
     assert message == Message("BACKUP_VALUE_MISMATCH", [1, 2], "b (db 0)")
 
 
-def test_ignores_value_differences_across_redis_versions():
+def test_backup_verification_ignores_value_differences_across_redis_versions():
     changed = FakeTemporaryServer({0: Server({b"a": (b"y", None)}, 1000)})
     recorded = manifest(sample=make_samples({b"a": (b"x", None)}))
     assert len(list(verify.find_differences(changed, recorded))) == 1

@@ -42,7 +42,7 @@ def run(monkeypatch, tmp_path):
     return run
 
 
-def test_reports_verification_only_on_elected_instance(run):
+def test_verification_result_is_recorded_only_on_the_elected_instance(run):
     found, verdict, reached = run(True)
     assert found == {"text": "backup 1 is intact", "took": True, "snapshot": {"id": "1"}}
     assert verdict["ok"] is True and verdict["at"] <= time.time() and 0 <= verdict["seconds"] < 60
@@ -94,7 +94,7 @@ def tagged(name, *tags):
     return {"short_id": name, "tags": list(tags) or None}
 
 
-def test_only_last_verified_snapshot_keeps_tag(monkeypatch, capsys):
+def test_only_the_last_verified_snapshot_keeps_the_verified_tag(monkeypatch, capsys):
     monkeypatch.setattr(verify.time, "time", lambda: 1795867200.9)
     called = []
     restic = types.SimpleNamespace(call=lambda *words: called.append(words))

@@ -27,7 +27,7 @@ def coordinator(monkeypatch):
     return found
 
 
-def test_worker_waits_for_lock_on_coordinator(tmp_path, coordinator):
+def test_worker_backup_waits_for_the_backup_lock_on_the_coordinator(tmp_path, coordinator):
     coordinator.answers = [False, False, True]
     with nodes.cluster_backup_lock(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
         # The lock is held while the connection is open.
@@ -35,7 +35,7 @@ def test_worker_waits_for_lock_on_coordinator(tmp_path, coordinator):
     assert coordinator.reached == [("10.0.0.1", 5432, "chat")] and coordinator.closed == 1
 
 
-def test_coordinator_locks_over_local_connection(tmp_path, coordinator):
+def test_coordinator_takes_the_backup_lock_over_a_local_connection(tmp_path, coordinator):
     with nodes.cluster_backup_lock(Job(tmp_path, Repository("db1"))) as note:
         assert note == "" and coordinator.reached == []
 

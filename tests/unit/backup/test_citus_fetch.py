@@ -51,7 +51,7 @@ def request(tmp_path, **more):
     return {**known, "label": FULL["label"], "addresses": {"1": ["10.0.0.2", 5432]}, **more}
 
 
-def test_restores_exactly_to_requested_point(tmp_path, fake_server):
+def test_pgbackrest_restore_targets_the_requested_restore_point(tmp_path, fake_server):
     repository = Repository("db2")
     assert fetch.restore_and_verify(Job(tmp_path, repository), repository, request(tmp_path)) == COUNTED
     [(command, *options)] = repository.calls
@@ -67,7 +67,7 @@ def test_restores_exactly_to_requested_point(tmp_path, fake_server):
     assert fake_server.settled == {"1": ["10.0.0.2", 5432]}
 
 
-def test_fetch_returns_row_counts(tmp_path, fake_server, monkeypatch):
+def test_restore_fetch_returns_the_counts_of_the_restored_data(tmp_path, fake_server, monkeypatch):
     job = Job(tmp_path, Repository("db2"))
     (tmp_path / "state/request.json").write_text(json.dumps(request(tmp_path)), "utf-8")
     monkeypatch.setattr(fetch, "open_repository", lambda job, _request: contextlib.nullcontext(job.pgbackrest))
@@ -81,7 +81,7 @@ def test_fetch_returns_row_counts(tmp_path, fake_server, monkeypatch):
         ({"missing": ["messages_102008", "messages_102009"]}, ("BACKUP_SHARDS_MISSING", 2, "messages_102008")),
     ],
 )
-def test_rejects_wrong_node_group_and_missing_shards(tmp_path, fake_server, counted, why):
+def test_restore_rejects_data_of_another_node_group_or_with_missing_shards(tmp_path, fake_server, counted, why):
     fake_server.counted.update(counted)
     with raises(BackupFailed, *why):
         fetch.restore_and_verify(Job(tmp_path, Repository("db2")), Repository("db2"), request(tmp_path))
@@ -134,14 +134,14 @@ def run_verify(tmp_path, fake_server, monkeypatch):
     return run
 
 
-def test_verifies_newest_backup_that_precedes_a_restore_point(run_verify):
+def test_verification_uses_the_newest_backup_before_a_restore_point(run_verify):
     text, words = run_verify([("noon", "0/4000000")])
     assert text == Message("BACKUP_VERIFY", "20261128-120000F", "noon", [2, 9])
     assert {"--target=noon", "--set=20261128-120000F", "--target-timeline=1"} <= set(words)
     assert (run := run_verify.job.load_state()["verify"])["ok"] is True and run["verified"] == run["at"]
 
 
-def test_verifies_to_end_of_backup_without_restore_point(run_verify):
+def test_verification_without_a_restore_point_recovers_to_the_end_of_the_backup(run_verify):
     text, words = run_verify()
     assert text == Message("BACKUP_VERIFY", "20261129-120000F") and "noon" not in text and "--type=immediate" in words
 

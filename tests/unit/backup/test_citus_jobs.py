@@ -40,7 +40,7 @@ def commands(job):
 # -- Stanza
 
 
-def test_creates_stanza_and_checks_archiving(tmp_path):
+def test_pgbackrest_setup_creates_the_stanza_and_checks_wal_archiving(tmp_path):
     job = Job(tmp_path, Repository("db1"))
     assert stanza.main(job)["text"] == Message("BACKUP_WAL_ARCHIVING_OK", "s3:backups/chat", "db1")
     assert commands(job) == ["stanza-create", "check"]
@@ -62,7 +62,7 @@ def test_stanza_job_tolerates_pending_restart_and_running_backup(tmp_path, fails
 @pytest.mark.parametrize(
     "fails", [{"stanza_create": failure(32)}, {"check": failure(82)}, {"stanza_create": UNREACHABLE}]
 )
-def test_records_failed_stanza_job(tmp_path, fails):
+def test_failed_stanza_creation_is_recorded_in_the_job_state(tmp_path, fails):
     job = Job(tmp_path, Repository("db1", **fails))
     with pytest.raises(BackupFailed):
         stanza.main(job)
@@ -85,7 +85,7 @@ def test_rejects_stanza_of_other_cluster_except_after_restore(tmp_path):
 
 
 @pytest.mark.parametrize(("operation", "kind"), [("full", "full"), ("differential", "diff"), ("check", "full")])
-def test_takes_and_records_backup(tmp_path, operation, kind):
+def test_backup_job_runs_pgbackrest_and_records_success(tmp_path, operation, kind):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), operation)
     found = take.main(job)
     assert job.pgbackrest.calls[0] == ("backup", f"--type={kind}", "--no-expire-auto")
@@ -113,7 +113,7 @@ def test_failed_backup_keeps_last_good_backup_in_state(tmp_path, error):
     assert [each["label"] for each in facts["backups"]] == [FULL["label"]]
 
 
-def test_does_not_report_previous_backup_if_info_fails(tmp_path):
+def test_backup_result_omits_the_previous_label_if_pgbackrest_info_fails(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), coordinates=False)
     take.main(job)
     job.pgbackrest.fails["info"] = UNREACHABLE
@@ -131,7 +131,7 @@ def test_page_checksum_errors_fail_the_backup(tmp_path):
 # -- Hourly check
 
 
-def test_records_successful_archiving_check(tmp_path):
+def test_successful_wal_archiving_check_is_recorded_in_the_job_state(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), "check")
     job.remember(reachable=False)
     assert check.main(job)["text"] == Message("BACKUP_WAL_ARCHIVING_OK", "db1", "s3:backups/chat")
@@ -139,13 +139,13 @@ def test_records_successful_archiving_check(tmp_path):
     assert commands(job) == ["check"] and (facts["check"]["ok"], facts["reachable"]) == (True, True)
 
 
-def test_check_takes_first_backup(tmp_path):
+def test_archiving_check_takes_a_full_backup_if_none_exists(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", code=2)), "check")
     check.main(job)
     assert job.pgbackrest.calls == [("check",), ("backup", "--type=full", "--no-expire-auto")]
 
 
-def test_check_skips_first_backup_taken_concurrently(tmp_path, monkeypatch):
+def test_archiving_check_takes_no_backup_if_another_job_just_took_the_first(tmp_path, monkeypatch):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", code=2)), "check")
 
     @contextlib.contextmanager
@@ -159,7 +159,7 @@ def test_check_skips_first_backup_taken_concurrently(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("error", [UNREACHABLE, failure(82)])
-def test_records_failed_archiving_check(tmp_path, error):
+def test_failed_wal_archiving_check_is_recorded_in_the_job_state(tmp_path, error):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL), check=error), "check")
     with pytest.raises(BackupFailed):
         check.main(job)
@@ -168,7 +168,7 @@ def test_records_failed_archiving_check(tmp_path, error):
 
 
 @pytest.mark.parametrize(("point_at", "full", "differential"), [(1, 3, 5), (2, 3, 4), (3, 2, 3), (5, 1, 2)])
-def test_retention_extends_to_the_backup_of_a_required_point(point_at, full, differential):
+def test_retention_keeps_the_base_backup_of_a_required_restore_point(point_at, full, differential):
     kinds = ("full", "diff", "full", "full", "diff")
     backups = [{"type": kind, "at": at, "timeline": 1, "lsn": f"0/{at}"} for at, kind in enumerate(kinds, 1)]
     point = {"at": point_at, "nodes": {"0": ["db1", 1, f"0/{point_at}", []], "1": ["db2", 1, "0/1", []]}}

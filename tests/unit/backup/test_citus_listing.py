@@ -11,7 +11,7 @@ from pgbackrest_fakes import NOON, Repository, backup, stanza
 FULL = backup("20261128-120000F")
 
 
-def test_lists_points_newest_first_with_their_cluster():
+def test_restore_points_are_listed_newest_first_with_their_cluster():
     record = {"at": NOON, "nodes": {"0": ["db1", 1, "0/5000000", []]}}
     noted = {f"point.{name}": json.dumps({**record, "at": at}) for name, at in (("noon", NOON), ("evening", NOON + 9))}
     other = {"point.noon": json.dumps({**record, "at": NOON + 5}), "owner": "unrelated"}
@@ -24,7 +24,7 @@ def test_lists_points_newest_first_with_their_cluster():
     assert listed[0]["nodes"] == record["nodes"]
 
 
-def test_lists_backup_with_its_stop_position():
+def test_backup_list_includes_the_timeline_and_stop_lsn():
     found = listing.list_backups(
         {"db1": stanza("db1", backup("20261128-120000F", timeline=18, lsn="0/3000100", error=True))}
     )
@@ -32,7 +32,7 @@ def test_lists_backup_with_its_stop_position():
     assert found == {"db1": [{**expected, "bytes": 23213879, "error": True}]}
 
 
-def test_list_operation_reads_repository(tmp_path):
+def test_list_job_returns_the_backups_in_the_repository(tmp_path):
     job = Job(tmp_path, Repository("db1"))
     with pytest.MonkeyPatch.context() as patched:
         patched.setattr(listing.PgBackRest, "info", lambda _self: {"db1": stanza("db1", FULL)})
@@ -40,7 +40,7 @@ def test_list_operation_reads_repository(tmp_path):
     assert (found["text"], found["points"], len(found["backups"]["db1"])) == (Message("BACKUP_LIST", 0), [], 1)
 
 
-def test_opens_source_repository_with_private_files(tmp_path, monkeypatch):
+def test_secrets_of_another_repository_are_written_to_private_files(tmp_path, monkeypatch):
     monkeypatch.setattr(listing, "SOURCE", str(tmp_path / "source"))
     job = Job(tmp_path, Repository("db1"))
     with listing.open_repository(
@@ -62,7 +62,7 @@ def test_opens_source_repository_with_private_files(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("lsn", "number"), [("0/0", 0), ("0/4028170", 67273072), ("1/0", 1 << 32), ("A/FFFFFFFF", (11 << 32) - 1)]
 )
-def test_parses_lsn(lsn, number):
+def test_lsn_string_is_parsed_to_an_integer(lsn, number):
     assert base_backup.parse_lsn(lsn) == number
 
 
@@ -89,7 +89,7 @@ BACKUPS = [
         (1, "1/0", [], "b"),
     ],
 )
-def test_base_backup_must_precede_point_in_timeline_history(timeline, lsn, history, label):
+def test_base_backup_must_precede_the_restore_point_in_the_timeline_history(timeline, lsn, history, label):
     found = base_backup.find_base_backup(["db1", timeline, lsn, history], BACKUPS, 5)
     assert (found and found["label"]) == label
 
@@ -100,7 +100,7 @@ def test_uses_backup_with_checksum_errors_as_last_resort():
     assert base_backup.find_base_backup(["db1", 1, "0/9000000", []], damaged[1:], 5)["label"] == "b"
 
 
-def test_ignores_backup_taken_after_the_point():
+def test_base_backup_selection_ignores_backups_after_the_restore_point():
     node, later = (
         ["db1", 1, "0/9000000", []],
         {"label": "later", "at": 9 + base_backup.CLOCK_SKEW_SECONDS, "timeline": 1, "lsn": "0/3000100"},

@@ -26,7 +26,7 @@ def collect_metrics(facts, coordinates=True, periods=PERIODS):
     return {name: value for name, value in metrics.values(facts, periods, coordinates).items() if value is not None}
 
 
-def test_each_metric_is_reported():
+def test_every_defined_backup_metric_is_exported():
     assert collect_metrics(FACTS) == {
         "timestamp_seconds": NOON,
         "bytes": 900,
@@ -85,11 +85,11 @@ def test_only_coordinator_reports_restore_points():
         ({"backups": [NEWEST]}, "bytes", 900),
     ],
 )
-def test_metrics_reflect_job_state(change, name, value):
+def test_backup_metrics_reflect_the_saved_job_state(change, name, value):
     assert collect_metrics({**FACTS, **change}).get(name) == value
 
 
-def test_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
+def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
     monkeypatch.setattr(metrics, "period", {"weekly": 604800.0, "daily": 86400.0, "hourly": 3600.0}.get)
     file = tmp_path / "x.prom"
     job = Job(tmp_path, Repository("db1", stanza("db1", OLDER, NEWEST)), metrics=str(file))
@@ -112,7 +112,7 @@ def test_backup_succeeds_without_prometheus_client(tmp_path, monkeypatch, capsys
     assert "[BACKUP_METRICS_NOT_WRITTEN]" in capsys.readouterr().err
 
 
-def test_omits_interval_of_disabled_schedule(tmp_path, monkeypatch):
+def test_period_metric_is_omitted_for_a_disabled_schedule(tmp_path, monkeypatch):
     monkeypatch.setattr(metrics, "period", lambda calendar: 60.0 if calendar else 1 / 0)
     file = tmp_path / "x.prom"
     for verify, coordinates in (("weekly", True), ("", False)):

@@ -82,7 +82,7 @@ def read_annotations(job):
     return {name: json.loads(text) for name, _equals, text in found}, [call[1] for call in calls]
 
 
-def test_records_timeline_and_lsn_of_each_node(tmp_path, cluster):
+def test_restore_point_records_timeline_and_lsn_of_each_node(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL, backup("20261128-180000D"))))
     write_request(job, name="noon")
     assert point.main(job)["text"] == Message("BACKUP_CREATE_RESTORE_POINT", "noon", 2)
@@ -95,7 +95,7 @@ def test_records_timeline_and_lsn_of_each_node(tmp_path, cluster):
     assert job.load_state()["point"]["ok"] is True
 
 
-def test_waits_until_all_nodes_have_archived_wal(tmp_path, cluster, monkeypatch):
+def test_restore_point_waits_until_all_nodes_have_archived_wal(tmp_path, cluster, monkeypatch):
     # Later segments need not be archived yet.
     cluster.waits = ["000000030000000000000005", "000000030000000000000006", "000000030000000000000007"]
     point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL))))
@@ -108,14 +108,14 @@ def test_waits_until_all_nodes_have_archived_wal(tmp_path, cluster, monkeypatch)
     assert job.load_state()["point"]["ok"] is False and read_annotations(job)[0] == {}
 
 
-def test_refuses_point_if_node_is_not_in_inventory(tmp_path, cluster):
+def test_restore_point_is_refused_if_a_node_is_not_in_the_inventory(tmp_path, cluster):
     cluster.nodes[(THREE, 5432)] = 2
     with raises(BackupFailed, "BACKUP_UNKNOWN_NODE", THREE, 5432):
         point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL))))
     assert cluster.done == ["look"]
 
 
-def test_defers_annotation_while_backup_is_running(tmp_path, cluster):
+def test_restore_point_annotation_is_deferred_while_a_backup_runs(tmp_path, cluster):
     locked = Failure("pgbackrest annotate: [050]")
     locked.code = LOCKED
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL), annotate=locked))
@@ -130,7 +130,7 @@ def test_defers_annotation_while_backup_is_running(tmp_path, cluster):
     assert point.annotate(job) is True and len(job.pgbackrest.calls) == 1
 
 
-def test_defers_annotation_until_first_backup(tmp_path, cluster):
+def test_restore_point_annotation_is_deferred_until_the_first_backup(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1"))
     assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"]) and len(job.load_state()["points"]) == 1
 
@@ -141,7 +141,7 @@ def test_defers_annotation_until_first_backup(tmp_path, cluster):
 @pytest.mark.parametrize(
     "name", ["a=b", "before migration", "latest", "previous", "former", "x" * 64, "-x", "ü", "a\nb", "2026-11-28 20:15"]
 )
-def test_rejects_invalid_point_name(tmp_path, cluster, name):
+def test_rejects_invalid_restore_point_name(tmp_path, cluster, name):
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
     write_request(job, name=name)
     with raises(BackupFailed, "BACKUP_POINT_NAME_INVALID"):
@@ -149,7 +149,7 @@ def test_rejects_invalid_point_name(tmp_path, cluster, name):
     assert cluster.done == []
 
 
-def test_rejects_duplicate_point_name(tmp_path, cluster):
+def test_rejects_duplicate_restore_point_name(tmp_path, cluster):
     """Recovery would stop at the first point with that name."""
     job = Job(tmp_path, Repository("db1", stanza("db1", {**FULL, "annotation": {"point.noon": '{"at": 1}'}})))
     for name in ("noon", "x" * 63):
@@ -163,7 +163,7 @@ def test_rejects_duplicate_point_name(tmp_path, cluster):
             point.main(job)
 
 
-def test_failed_job_still_reserves_point_name(tmp_path, cluster, monkeypatch):
+def test_failed_job_still_reserves_the_restore_point_name(tmp_path, cluster, monkeypatch):
     """The name may already be in the WAL of some nodes."""
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
     monkeypatch.setattr(point, "ARCHIVE_SECONDS", -1)
@@ -178,14 +178,14 @@ def test_failed_job_still_reserves_point_name(tmp_path, cluster, monkeypatch):
 
 
 @pytest.mark.parametrize(("version", "pauses"), [("13.2-1", True), ("14.0-1", False)])
-def test_pauses_worker_commits_only_before_citus_14(tmp_path, cluster, version, pauses):
+def test_restore_point_pauses_worker_commits_only_before_citus_14(tmp_path, cluster, version, pauses):
     cluster.version = version
     point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL)), pause_workers=True))
     locks = [step for step in cluster.done if step.split()[0] in ("lock", "release")]
     assert locks == ([f"lock {TWO}", f"release {TWO}"] if pauses else [])
 
 
-def test_releases_worker_locks_between_retries(tmp_path, cluster):
+def test_restore_point_releases_worker_locks_between_retries(tmp_path, cluster):
     cluster.busy = 2
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)), pause_workers=True)
     write_request(job, name="noon")
@@ -194,7 +194,7 @@ def test_releases_worker_locks_between_retries(tmp_path, cluster):
     assert cluster.done[1:-2] == [*tried, *tried, f"lock {TWO}", "create noon", f"release {TWO}"]
 
 
-def test_lock_retries_time_out(monkeypatch, cluster):
+def test_restore_point_lock_retries_stop_at_the_timeout(monkeypatch, cluster):
     monkeypatch.setattr(nodes, "LOCK_SECONDS", -1)
     cluster.busy = 9
     with pytest.raises(Busy):
@@ -202,7 +202,7 @@ def test_lock_retries_time_out(monkeypatch, cluster):
     assert cluster.done == ["try"]
 
 
-def test_unreachable_repository_fails_before_point_is_created(tmp_path, cluster):
+def test_unreachable_repository_fails_before_the_restore_point_is_created(tmp_path, cluster):
     with pytest.raises(NotReachable):
         point.main(Job(tmp_path, Repository("db1", info=NotReachable("the repository does not answer"))))
     assert cluster.done == []

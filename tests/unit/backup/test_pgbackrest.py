@@ -35,13 +35,13 @@ def fake_pgbackrest(monkeypatch, tmp_path):
     return answer
 
 
-def test_command_line_has_stanza_and_no_secrets(fake_pgbackrest, tmp_path):
+def test_pgbackrest_command_line_has_stanza_and_no_secrets(fake_pgbackrest, tmp_path):
     assert fake_pgbackrest("done\n").call("backup", "--type=full") == "done\n"
     words = "--config=/etc/x.conf --stanza=db1 --log-level-console=off --log-level-stderr=error --type=full backup\n"
     assert (tmp_path / "words").read_text("utf-8") == words
 
 
-def test_hung_repository_times_out(fake_pgbackrest):
+def test_pgbackrest_times_out_on_an_unresponsive_repository(fake_pgbackrest):
     with raises(NotReachable, "BACKUP_REPOSITORY_TIMEOUT", 0.2):
         fake_pgbackrest(ends="exec sleep 5").call("info", seconds=0.2)
 
@@ -114,7 +114,7 @@ ERRORS = {
 
 
 @pytest.mark.parametrize("name", ERRORS)
-def test_classifies_known_errors(fake_pgbackrest, name):
+def test_known_pgbackrest_errors_map_to_error_codes(fake_pgbackrest, name):
     complaint, kind, meaning = ERRORS[name]
     with pytest.raises(BackupFailed) as raised:
         fake_pgbackrest(stderr=f"ERROR: {complaint}\n", code=int(complaint[1:4])).call("backup")
@@ -131,7 +131,7 @@ def test_full_disk_during_restore_is_attributed_to_node(fake_pgbackrest):
 
 
 @pytest.mark.parametrize("name", ["db507", "tls-checksum", "ssl.cipher.example", "quota"])
-def test_quoted_names_do_not_affect_classification(fake_pgbackrest, name):
+def test_file_names_in_pgbackrest_errors_do_not_affect_the_error_code(fake_pgbackrest, name):
     complaint = f"[050]: unable to acquire lock on file '/x/{name}.lock': Resource temporarily unavailable"
     with pytest.raises(pgbackrest.Failure) as raised:
         fake_pgbackrest(stderr=f"ERROR: {complaint}\n       HINT: is another process running?\n", code=50).call(
@@ -142,7 +142,7 @@ def test_quoted_names_do_not_affect_classification(fake_pgbackrest, name):
     )
 
 
-def test_strips_binary_data_from_errors(fake_pgbackrest):
+def test_binary_data_is_stripped_from_pgbackrest_errors(fake_pgbackrest):
     with raises(BackupFailed, "BACKUP_PGBACKREST_FAILED", "check", "[029]: line 1: O2..."):
         fake_pgbackrest(stderr=b"ERROR: [029]: line 1: O2\xe4\x17$ ab\n", code=29).call("check")
     with raises(BackupFailed, "BACKUP_PGBACKREST_FAILED", "check"):
@@ -162,7 +162,7 @@ def encode_info(*found):
     return json.dumps(found).encode().replace(rb"\u0008", b"\x08").replace(rb"\u0017", b"\x17")
 
 
-def test_info_returns_backups_by_stanza(fake_pgbackrest):
+def test_pgbackrest_info_returns_backups_by_stanza(fake_pgbackrest):
     found = fake_pgbackrest(encode_info(stanza("db1", backup("20261128-120000F")), stanza("db2", code=2))).info()
     assert [each["label"] for each in found["db1"]["backup"]] == ["20261128-120000F"]
     assert found["db2"]["backup"] == [] and fake_pgbackrest("[]\n").info() == fake_pgbackrest("").info() == {}
@@ -176,13 +176,13 @@ def test_detects_wrong_password_despite_invalid_json(fake_pgbackrest):
         fake_pgbackrest(answer).info()
 
 
-def test_info_skips_unreadable_stanzas_of_others(fake_pgbackrest):
+def test_pgbackrest_info_skips_unreadable_stanzas_of_other_clusters(fake_pgbackrest):
     """They may belong to a cluster with another password, or be in creation."""
     half = stanza("db3", code=3, message="missing stanza data")
     found = fake_pgbackrest(encode_info(stanza("db1"), stanza("db2", code=99, message=UNDECRYPTABLE), half)).info()
     assert list(found) == ["db1"]
 
 
-def test_info_fails_if_no_stanza_is_readable(fake_pgbackrest):
+def test_pgbackrest_info_fails_if_no_stanza_is_readable(fake_pgbackrest):
     with raises(NotReachable, "BACKUP_WRONG_PASSWORD"):
         fake_pgbackrest(encode_info(stanza("db2", code=99, message=UNDECRYPTABLE))).info()

@@ -34,14 +34,14 @@ def wait_for_creation(path, host, appears=False):
         ("d", 2),
     ],
 )
-def test_waits_for_each_preceding_machine(host, waits, clock):
+def test_repository_creation_on_a_shared_mount_is_staggered_by_host(host, waits, clock):
     """A directory on a separate file system may be a shared mount. /proc simulates one."""
     assert wait_for_creation("/proc/backup", host) is False
     assert sum(clock) == waits * repository.DELAY_PER_HOST_SECONDS
     assert wait_for_creation("/proc/backup", host, appears=True) is (waits > 0)
 
 
-def test_does_not_wait_for_repository_on_root_file_system(clock):
+def test_repository_creation_on_the_root_file_system_is_not_delayed(clock):
     assert wait_for_creation("/usr/nonexistent/backup", "d") is False
     assert clock == []
 

@@ -117,7 +117,7 @@ UNREACHABLE = [
     ],
 )
 @pytest.mark.parametrize("as_object", [False, True])
-def test_classifies_known_errors(monkeypatch, tmp_path, complaint, kind, meaning, as_object):
+def test_known_restic_errors_map_to_error_codes(monkeypatch, tmp_path, complaint, kind, meaning, as_object):
     # With --json, restic 0.18 reports errors in this format.
     text = json.dumps({"message_type": "exit_error", "code": 1, "message": complaint}, separators=(",", ":")) + "\n"
     found, _called = fake_restic(monkeypatch, tmp_path, (1, "", text if as_object else complaint))
@@ -142,7 +142,7 @@ def test_classifies_known_errors(monkeypatch, tmp_path, complaint, kind, meaning
         (f"Fatal: {'x' * 400}", "x" * 300),
     ],
 )
-def test_extracts_relevant_error_lines(complaint, words):
+def test_restic_error_summary_keeps_only_the_relevant_lines(complaint, words):
     assert restic._summarize_errors(restic._decode_errors(complaint)) == words
 
 
@@ -169,7 +169,7 @@ def test_existence_check_fails_for_unreachable_repository(monkeypatch, tmp_path)
             fake_restic(monkeypatch, tmp_path, (1, "", complaint))[0].repository_exists()
 
 
-def test_init_tolerates_existing_repository(monkeypatch, tmp_path):
+def test_restic_init_tolerates_existing_repository(monkeypatch, tmp_path):
     again = "Fatal: create repository at /srv/backup failed: config file already exists\n\n"
     assert fake_restic(monkeypatch, tmp_path, (0, "created", ""))[0].make() is True
     assert fake_restic(monkeypatch, tmp_path, (1, "", again))[0].make() is False
@@ -182,7 +182,7 @@ def test_init_tolerates_existing_repository(monkeypatch, tmp_path):
 # -- Command lines
 
 
-def test_lists_snapshots_of_one_series(monkeypatch, tmp_path):
+def test_restic_snapshots_are_filtered_by_deployment(monkeypatch, tmp_path):
     found, called = fake_restic(monkeypatch, tmp_path, (0, '[{"short_id":"1"},{"short_id":"2"}]\n', ""))
     assert found.snapshots("cache") == [{"short_id": "1"}, {"short_id": "2"}]
     assert called.commands[0][1:] == ["snapshots", "--host", "cache", "--tag", "redis", "--json"]
@@ -190,14 +190,14 @@ def test_lists_snapshots_of_one_series(monkeypatch, tmp_path):
         assert fake_restic(monkeypatch, tmp_path, (0, nothing, ""))[0].snapshots("cache") == []
 
 
-def test_parses_json_lines_output(monkeypatch, tmp_path):
+def test_restic_json_lines_output_is_parsed(monkeypatch, tmp_path):
     printed = '{"message_type":"status"}\n\n{"message_type":"summary","snapshot_id":"4e00c3e7"}\n'
     found, called = fake_restic(monkeypatch, tmp_path, (0, printed, ""))
     assert [each["message_type"] for each in found.objects("backup", "dump.rdb", cwd="/srv")] == ["status", "summary"]
     assert called.commands[0][1:] == ["backup", "dump.rdb", "--json"] and called.options[0]["cwd"] == "/srv"
 
 
-def test_arguments_contain_no_secrets(monkeypatch, tmp_path):
+def test_restic_arguments_contain_no_secrets(monkeypatch, tmp_path):
     secrets = {"AWS_SECRET_ACCESS_KEY": "geheim-1", "SSH_AUTH_SOCK": "/geheim-2"}
     for name, text in (("repository.password", "geheim-3"), ("ssh.key", "geheim-4")):
         (tmp_path / name).write_text(text, encoding="utf-8")
@@ -243,7 +243,7 @@ def test_builds_ssh_command_for_sftp_repository(monkeypatch, tmp_path, repositor
 
 
 @pytest.mark.parametrize("repository", ["/srv/sftp:backup", "s3:s3.example.net/b", "rest:https://vault/"])
-def test_other_backends_get_no_ssh_option(monkeypatch, tmp_path, repository):
+def test_restic_gets_no_ssh_option_for_backends_other_than_sftp(monkeypatch, tmp_path, repository):
     found, called = fake_restic(monkeypatch, tmp_path, (0, "", ""), repository=repository)
     found.call("snapshots")
     assert called.commands[0][1:] == ["snapshots"]
@@ -269,7 +269,7 @@ CHOWN_ERROR = "ignoring error for /dump.rdb: lchown /var/lib/x/dump.rdb: invalid
         ("Fatal: There were 0 errors\n", True),
     ],
 )
-def test_restore_ignores_only_ownership_errors(monkeypatch, tmp_path, complaint, passes):
+def test_restic_restore_ignores_only_ownership_errors(monkeypatch, tmp_path, complaint, passes):
     found, _called = fake_restic(monkeypatch, tmp_path, (1, "", complaint))
     if passes:
         assert found.call("restore", "1") == ""
@@ -278,7 +278,7 @@ def test_restore_ignores_only_ownership_errors(monkeypatch, tmp_path, complaint,
             found.call("restore", "1")
 
 
-def test_other_commands_fail_on_ownership_errors(monkeypatch, tmp_path):
+def test_restic_backup_fails_on_ownership_errors(monkeypatch, tmp_path):
     found, _called = fake_restic(monkeypatch, tmp_path, (1, "", f"{CHOWN_ERROR}Fatal: There were 1 errors\n"))
     with pytest.raises(BackupFailed):
         found.call("backup", "1")

@@ -184,7 +184,7 @@ def connection(text, enabled="1"):
     return types.SimpleNamespace(info=lambda _section: {"cluster_enabled": enabled}, call=lambda *_words: text.encode())
 
 
-def test_warming_writes_only_keys_of_owned_slots():
+def test_cache_warming_writes_only_keys_of_owned_slots():
     slots = Slots(connection(CLUSTER_NODES))
     assert [slots.have(key) for key in (OWN, MIGRATING, IMPORTING, STRAY)] == [True, True, False, False]
     assert slots.moved("MOVED 7 192.0.2.2:6379") and slots.moved("ASK 7 a:1") and not slots.moved("OOM of memory")
@@ -233,7 +233,7 @@ def shard_results(**more):
     }
 
 
-def test_report_merges_one_scan_per_shard():
+def test_cache_report_merges_one_scan_per_shard():
     last = scan_result((b"x:3", 5, 10, "set"), slots=["10923-16383"], primary="3")
     report = cache_pages.build_report("feed", POLICY, shard_results(d=last))
     assert report["total"] == {"keys": 5, "bytes": 830, "without_ttl": 1}
@@ -249,7 +249,7 @@ def test_report_merges_one_scan_per_shard():
     assert scan["reason"] in cache_html.render_page(report, TEMPLATE)
 
 
-def test_report_lists_the_slots_that_were_not_scanned():
+def test_cache_report_lists_the_slots_that_were_not_scanned():
     unreachable = {"scanned": False, "reason": "the server does not answer"}
     report = cache_pages.build_report("feed", POLICY, shard_results(d=unreachable))
     assert report["scan"]["reason"] == Message("CACHE_SLOTS_NOT_SCANNED", 5461, "10923-16383")

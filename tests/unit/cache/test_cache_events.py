@@ -25,7 +25,7 @@ POLICY = cache_policy.resolve_policy("cache", {}, BASELINE)
 
 
 @CASES.each
-def test_invalidation_request_matches_case_file(path):
+def test_invalidation_request_resolves_to_the_expected_keys_or_errors(path):
     case = CASES.read(path)
     policies = {name: {**POLICY, "deployment": name} for name in case.get("deployments", ["cache"])}
     request, errors = cache_events.resolve_request(case["says"], policies)

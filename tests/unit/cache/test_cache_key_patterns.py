@@ -129,5 +129,5 @@ def test_invalid_pattern_error_names_the_placeholder(text, message):
     assert str(error.value) == message
 
 
-def test_no_key_has_a_family_under_an_empty_policy():
+def test_no_key_matches_a_family_if_the_cache_policy_is_empty():
     assert Families({"families": {}}).of(b"a") is None

@@ -32,7 +32,7 @@ def check(hosts, cluster=None):
 
 
 @CASES.each
-def test_cache_policy_errors_match_case_file(path):
+def test_cache_policy_validation_reports_the_expected_errors(path):
     case = CASES.read(path)
     policies, errors = check(hosts_of(case), case.get("cluster"))
     assert errors == expected(case.get("errors"))
@@ -124,13 +124,13 @@ def find_file(units, suffix):
     return next(file for file in units["files"] if file["path"].endswith(suffix))
 
 
-def test_converts_numbers_from_the_command_line():
+def test_cache_warming_options_given_as_strings_are_converted_to_numbers():
     given = {"cache_warm_rate": "5000", "cache_warm_maxmemory_ratio": "0.8", "cache_warm_query_timeout": "60"}
     job = find_file(derive("units", {**QUERY, "every": "1h"}, **given), "cache-warm-redis.json")["vars"]["job"]
     assert (job["rate"], job["memory"], job["database"]["seconds"]) == (5000, 0.8, 60)
 
 
-def test_metrics_job_lists_the_nodes_and_only_the_keys_that_a_scan_needs():
+def test_cache_metrics_job_file_contains_only_the_settings_needed_for_a_scan():
     units = derive("units", QUERY, groups={"monitoring": ["m"]}, cistern_monitoring=True, cache_metrics_rate="100")
     job = find_file(units, "cache-metrics-redis.json")["vars"]["job"]
     assert job["rate"] == 100 and job["nodes"] == [{"host": "a", "address": "192.0.2.1", "port": 6379}]
@@ -139,11 +139,11 @@ def test_metrics_job_lists_the_nodes_and_only_the_keys_that_a_scan_needs():
 
 
 @pytest.mark.parametrize(("warms", "needed"), [((), False), ((None,), True), ((QUERY,), True), ((FILE,), True)])
-def test_role_runs_on_hosts_with_any_family(warms, needed):
+def test_cache_role_runs_only_on_hosts_with_a_key_family(warms, needed):
     assert derive("is_needed", *warms) is needed
 
 
-def test_copies_the_data_files_of_all_families():
+def test_cache_role_copies_the_warming_data_files_of_all_key_families():
     files = derive("data_files", {**FILE, "every": "1h"}, FILE, QUERY)["files"]
     assert files == [{"family": name, **FILE} for name in ("f0", "f1")]
     assert any("jsonl" in path for path in derive("units", QUERY)["remove_unlisted"])
@@ -158,7 +158,7 @@ def test_copies_the_data_files_of_all_families():
         ({**FILE, "after": ["restart"]}, ["cistern-cache-watch-redis.service"], False),
     ],
 )
-def test_installs_units_only_for_automatic_warming(warm, units, has_database):
+def test_systemd_units_are_installed_only_for_automatic_cache_warming(warm, units, has_database):
     found = derive("units", warm, None)
     assert [unit["name"] for unit in found["units"] if not unit.get("absent")] == units
     assert ("python3-psycopg2" in found["packages"]) is has_database
@@ -169,13 +169,13 @@ def test_installs_units_only_for_automatic_warming(warm, units, has_database):
         assert paths == ["/var/lib/cistern/cache-warm-data/redis/f0.jsonl"]
 
 
-def test_changed_credentials_restart_the_watcher():
+def test_changed_credentials_restart_the_cache_warming_service():
     units = derive("units", {**QUERY, "after": ["restart"]})
     read = {file["path"] for file in units["files"] if "/etc/cistern/cache-warm" in file["path"]}
     assert len(read) == 3 and read <= set(units["units"][0]["files"])
 
 
-def test_warming_trusts_the_citus_ca_variable():
+def test_cache_warming_trusts_the_ca_in_citus_ca_certificate():
     pem = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"
     citus = {"groups": {"citus_coordinator": ["a"]}, "citus_ca_dir": "/missing"}
     citus["citus_ca_certificate"] = f"{pem}\n-----BEGIN PRIVATE KEY-----\nBBBB\n-----END PRIVATE KEY-----\n"
@@ -205,7 +205,7 @@ def test_missing_database_ca_is_an_error_only_when_applying():
         ("invalidate_problem", "__cache_invalidated", [{**PRIMARY, "moved": True}], ["CACHE_SLOTS_MOVED"]),
     ],
 )
-def test_reports_slots_that_an_operation_missed(part, register, results, codes):
+def test_cache_operation_reports_cluster_slots_that_it_did_not_cover(part, register, results, codes):
     registers = {f"h{n}": {register: result} for n, result in enumerate(results)}
     variables = local_role.resolve("cache", "h0", {host: {} for host in registers}, {}, registers)
     assert list(codes_in(model.SPECS[part](variables))) == codes

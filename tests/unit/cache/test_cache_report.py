@@ -111,7 +111,7 @@ def build_observations(case):
 
 
 @CASES.each
-def test_cache_advice_matches_case_file(path):
+def test_cache_report_gives_the_expected_advice_for_each_observation(path):
     case = CASES.read(path)
     found = advise(build_observations(case))
     assert [finding["id"] for finding in found] == case["advice"]
@@ -198,7 +198,7 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
         ("persistence", {"fork_usec": 200_000, "snapshots": ""}, {"fork_usec": 200_000, "snapshots": "", "aof": 1}),
     ],
 )
-def test_instance_finding_starts_at_its_threshold(name, below, above):
+def test_cache_advice_about_a_server_is_triggered_only_from_its_threshold(name, below, above):
     assert name not in [each["id"] for each in advise(build_observations({"instance": below}))]
     assert name in [each["id"] for each in advise(build_observations({"instance": above}))]
 
@@ -222,20 +222,20 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
         ],
     ],
 )
-def test_key_finding_starts_at_its_threshold(name, below, above):
+def test_cache_advice_about_keys_is_triggered_only_from_its_threshold(name, below, above):
     for change, found in ((below, False), (above, True)):
         report = build_observations({"families": {"user_profile": change}})
         assert (name in [each["id"] for each in advise(report)]) == found
 
 
-def test_reports_unknown_keys_above_one_percent():
+def test_cache_report_flags_undeclared_keys_above_one_percent():
     for keys, found in ((10, False), (11, True)):
         unknown = {"keys": keys, "bytes": 9, "biggest": [{"key": "x", "bytes": 9}]}
         report = build_observations({"families": {"user_profile": {"keys": 1000 - keys}}, "unknown": unknown})
         assert ("unknown" in [each["id"] for each in advise(report)]) == found
 
 
-def test_every_finding_is_covered_by_a_case_file():
+def test_every_kind_of_cache_advice_has_a_test_case():
     summary = {name for case in CASES.read_all().values() for name in case["advice"]}
     text = "".join((ROOT / f"plugins/plugin_utils/cache/advice{part}.py").read_text("utf-8") for part in ("", "_keys"))
     implemented = set(re.findall(r"finding\(\s*\"(\w+)\"", text))
@@ -280,7 +280,7 @@ def test_counts_keys_that_violate_the_ttl_or_type_of_their_family():
     assert found["keys"] == 6 and found["bytes"] == 1150
 
 
-def test_keeps_the_five_biggest_keys_and_three_samples():
+def test_cache_report_keeps_the_five_biggest_keys_and_three_samples_per_family():
     sizes = [10, 70, 30, 50, 20, 60, 40]
     keys = [(b"user_profile:%d" % size, -1, size, "string") for size in sizes]
     family = summarize_keys(*keys)["families"]["user_profile"]
@@ -289,7 +289,7 @@ def test_keeps_the_five_biggest_keys_and_three_samples():
     assert (family["keys"], family["bytes"], family["without_ttl"]) == (7, 280, 7)
 
 
-def test_reports_the_twenty_most_frequent_unknown_patterns():
+def test_cache_report_lists_the_twenty_most_frequent_undeclared_key_patterns():
     letters = "abcdefghijklmnopqrstu"
     keys = [(f"{letter}:{number}".encode(), 5, 10, "string") for letter in letters for number in (1, 2)]
     found = summarize_keys(*keys, (b"u:3", 5, 10, "string"))["unknown"]
@@ -357,7 +357,7 @@ def online(number, **other):
         ({**REPLICA, "master_sync_in_progress": 1}, "redis2", ("redis3",), False, Text("redis2")),
     ],
 )
-def test_scans_the_first_synchronized_replica(replication_info, me, in_sync, is_elected, reason):
+def test_cache_report_scans_the_first_synchronized_replica(replication_info, me, in_sync, is_elected, reason):
     found = election.elect(replication_info, me, NODES, lambda node: node["host"] in in_sync)
     assert found.mine == is_elected and found.why == reason
 
@@ -400,14 +400,14 @@ def test_sync_probe_accepts_only_an_authenticated_connected_replica(monkeypatch,
     assert not election.make_sync_probe("secret")(NODES[1])
 
 
-def test_election_normalizes_ipv6_addresses():
+def test_scan_host_election_normalizes_ipv6_addresses():
     nodes = [{"host": f"redis{n}", "address": f"2001:DB8::{n}", "port": "6379"} for n in (1, 2)]
     replica = {**REPLICA, "master_host": "2001:db8::1"}
     assert election.elect(replica, "redis2", nodes, is_up=lambda _node: True).mine
     assert not election.elect({**PRIMARY, **online(2, ip="2001:db8:0::2")}, "redis1", nodes).mine
 
 
-def test_scans_the_primary_if_it_is_the_only_server():
+def test_cache_report_scans_the_primary_if_it_is_the_only_server():
     assert election.elect({"role": "master"}, "redis1", NODES[:1]) == election.Election(True, "primary", Text("redis1"))
 
 
@@ -421,7 +421,7 @@ def test_scans_the_primary_if_it_is_the_only_server():
         ("", "", None),
     ],
 )
-def test_report_uses_the_named_or_the_only_deployment(named, policies, found):
+def test_cache_report_report_uses_the_named_or_the_only_deployment(named, policies, found):
     deployment, errors = cache_members.select_deployment(named, dict.fromkeys(policies.split(), {}))
     assert deployment == found and bool(errors) == (found is None)
 
@@ -434,7 +434,7 @@ def test_report_uses_the_named_or_the_only_deployment(named, policies, found):
         ("", "", Message("CACHE_NO_FAMILIES")),
     ],
 )
-def test_rejects_unknown_or_ambiguous_deployment(named, policies, error):
+def test_cache_report_rejects_unknown_or_ambiguous_deployment(named, policies, error):
     assert cache_members.select_deployment(named, dict.fromkeys(policies.split(), {})) == (None, [error])
 
 
@@ -456,7 +456,7 @@ def test_slow_log_entries_omit_argument_values():
     assert "secret" not in str(facts._parse_slow_entry(entry))
 
 
-def test_hit_count_excludes_lookups_by_the_scan():
+def test_cache_hit_count_excludes_lookups_made_by_the_report_scan():
     info = {"keyspace_hits": 500, "cmdstat_pttl": {"calls": 200}, "cmdstat_type": {"calls": 200}}
     assert facts.count_hits(info) == 100
     assert facts.compute_hit_rate(1, 3) == 0.25 and facts.compute_hit_rate(0, 0) is None
@@ -643,7 +643,7 @@ def test_small_histogram_buckets_have_a_minimum_height():
     assert [each["height"] for each in found[:3]] == [13.3, 40, 0]
 
 
-def test_memory_bar_is_divided_by_family_size():
+def test_report_memory_bar_has_one_segment_per_key_family():
     family = {"keys": 1, "ttl_histogram": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
     found = cache_html.build_chart_segments(
         {

@@ -37,11 +37,11 @@ def pack(row, existing="keep", chance=lambda: 0.5, **more):
 @pytest.mark.parametrize(
     ("value", "text"), [("ä", "ä"), (7, "7"), ({"a": [1, "ü"]}, '{"a":[1,"ü"]}'), (True, "true"), ("", "")]
 )
-def test_string_is_written_with_set_nx(value, text):
+def test_cache_warming_writes_a_string_with_set_nx(value, text):
     assert pack({"user_id": 7, "value": value}) == pack_command("SET", "user_profile:7", text, "PX", 95000, "NX")
 
 
-def test_replace_policy_writes_without_nx():
+def test_cache_warming_with_replace_policy_writes_without_nx():
     assert pack({"user_id": 7, "value": "x"}, "replace") == pack_command("SET", "user_profile:7", "x", "PX", 95000)
 
 
@@ -54,7 +54,7 @@ def test_replace_policy_writes_without_nx():
         ("zset", {"a": 1.5}, ["ZADD", 95000, "1.5", "a"]),
     ],
 )
-def test_collection_is_written_atomically_by_a_script(kind, value, words):
+def test_cache_warming_writes_a_collection_atomically_with_a_lua_script(kind, value, words):
     expected = pack_command("EVALSHA", "sha", 1, "user_profile:7", "keep", *words)
     assert pack({"user_id": 7, "value": value}, type=kind) == expected
 
@@ -74,13 +74,13 @@ def test_collection_is_written_atomically_by_a_script(kind, value, words):
         ({"user_id": 7, "value": {"a": "b"}}, {"type": "zset"}, ["CACHE_ROW_SCORE_INVALID"]),
     ],
 )
-def test_rejects_row_that_cannot_become_a_key(row, more, error_message):
+def test_cache_warming_rejects_row_that_cannot_become_a_key(row, more, error_message):
     with raises(values.InvalidRow, *error_message):
         pack(row, **more)
 
 
 @pytest.mark.parametrize(("value", "kind"), [(None, "string"), ([], "list"), ("{}", "hash")])
-def test_skips_row_with_an_empty_value(value, kind):
+def test_cache_warming_skips_row_with_an_empty_value(value, kind):
     with pytest.raises(values.EmptyRow):
         pack({"user_id": 7, "value": value}, type=kind)
 
@@ -108,7 +108,7 @@ def test_estimated_memory_of_a_row_exceeds_its_command_size():
 # -- Rate limit
 
 
-def test_rate_limit_does_not_burst_after_a_pause():
+def test_cache_warming_rate_limit_does_not_burst_after_a_pause():
     now = [0.0]
     pace = values.RateLimiter(1000, lambda: now[0], lambda seconds: now.__setitem__(0, now[0] + seconds))
     assert pace.batch() == 100
@@ -125,7 +125,7 @@ def test_rate_limit_does_not_burst_after_a_pause():
 # -- Checkpoints
 
 
-def test_checkpoint_is_valid_for_the_same_source_and_server_until_the_ttl(tmp_path):
+def test_warming_checkpoint_is_valid_for_the_same_source_and_server_until_the_ttl(tmp_path):
     now = [1000.0]
     checkpoints = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "one", lambda: now[0])
     assert checkpoints.position("message", "a", 300) is None
@@ -147,7 +147,7 @@ def test_checkpoint_is_valid_for_the_same_source_and_server_until_the_ttl(tmp_pa
     assert checkpoint.read(tmp_path / "checkpoint.json")["message"]["began"] == 1301
 
 
-def test_file_source_resumes_after_the_last_row(tmp_path):
+def test_warming_file_source_resumes_after_the_last_row(tmp_path):
     path = tmp_path / "rows.jsonl"
     path.write_text('{"a": 1}\n\nno json\n[1]\n{"a": "ä"}\n', encoding="utf-8")
     source = sources.File(path)
@@ -191,7 +191,7 @@ def query(sql, **more):
         ("SELECT 1 AS value FROM t WHERE a = %(a)s ORDER BY a;", True),
     ],
 )
-def test_only_queries_with_a_top_level_order_by_can_resume(sql, can_resume):
+def test_only_warming_queries_with_a_top_level_order_by_can_resume(sql, can_resume):
     assert query(sql).is_resumable == can_resume
 
 
@@ -350,7 +350,7 @@ class Rows:
             raise self.error
 
 
-def test_counts_written_kept_and_failed_keys(tmp_path):
+def test_cache_warming_counts_written_kept_and_failed_keys(tmp_path):
     answers = [b"+OK", b"$-1", b"-WRONGTYPE no", b"+OK"]
     _server, _checkpoints, report = warm_family(tmp_path, lambda number: answers[number % 4], 400)
     assert (report["written"], report["kept"], report["failed"], report["state"]) == (200, 100, 100, "done")
@@ -426,7 +426,7 @@ def test_warming_starts_over_if_the_server_lost_the_first_keys(tmp_path, change_
     assert (report["state"], report["from"], report["read"]) == ("done", resumed_at, 3500 - resumed_at)
 
 
-def test_checkpoint_expires_with_the_shortest_ttl(tmp_path, monkeypatch):
+def test_warming_checkpoint_expires_with_the_shortest_ttl(tmp_path, monkeypatch):
     """A TTL of 100 s with 10% jitter gives 90 s, counted from the start of warming, not from the first checkpoint."""
     server, source, now = Server(lambda _number: b"+OK"), Rows(3500, sources.SourceLost("lost")), [1000.0]
     checkpoints = functools.partial(checkpoint.Checkpoint, now=lambda: now[0])
@@ -440,7 +440,7 @@ def test_checkpoint_expires_with_the_shortest_ttl(tmp_path, monkeypatch):
         assert run(tmp_path, server, {"one": Rows(3600)})["reports"][0]["from"] == resumed_at
 
 
-def test_checkpoint_file_is_readable_only_by_its_owner(tmp_path):
+def test_warming_checkpoint_file_is_readable_only_by_its_owner(tmp_path):
     """It contains key names, which can be session tokens."""
     run(tmp_path, Server(lambda _number: b"+OK"), {"one": Rows(3500, sources.SourceLost("lost"))})
     path = tmp_path / "checkpoint.json"
@@ -456,7 +456,7 @@ def test_warming_stops_at_the_memory_limit(tmp_path):
     assert warm_family(tmp_path, lambda _number: b"+OK", info=info)[2]["state"] == "done"
 
 
-def test_probe_after_failover_skips_a_family_that_is_already_cached(tmp_path):
+def test_warming_after_failover_skips_a_key_family_that_is_already_cached(tmp_path):
     server, _checkpoints, report = warm_family(tmp_path, lambda _number: b"$-1", 50_000, probe=True)
     assert report["state"] == "warm" and server.sent <= 3000
     assert (
@@ -464,7 +464,7 @@ def test_probe_after_failover_skips_a_family_that_is_already_cached(tmp_path):
     )
 
 
-def test_pending_replies_are_read_before_the_next_family(tmp_path):
+def test_warming_reads_pipelined_replies_before_the_next_key_family(tmp_path):
     server = Server(lambda number: b"$-1" if number < 5000 else b"+OK")
     result = run(tmp_path, server, {"one": Rows(50_000), "two": Rows(10)}, probe=True)
     one, two = result["reports"]
@@ -476,7 +476,7 @@ def test_pending_replies_are_read_before_the_next_family(tmp_path):
     ("error", "state", "mark"),
     [(sources.SourceLost("lost"), "interrupted", (3000,)), (sources.Failed("no"), "failed", None)],
 )
-def test_pending_replies_are_read_after_the_source_fails(tmp_path, error, state, mark):
+def test_warming_reads_pipelined_replies_after_the_source_fails(tmp_path, error, state, mark):
     server = Server(lambda _number: b"+OK")
     result = run(tmp_path, server, {"one": Rows(3500, error)})
     [report] = result["reports"]
@@ -492,7 +492,7 @@ def test_persistence_error_is_reported_for_every_family(tmp_path):
     assert [(each["state"], each["why"]) for each in result["reports"]] == [failure] * 2
 
 
-def test_checkpoint_stays_before_the_first_rejected_write(tmp_path):
+def test_warming_checkpoint_stays_before_the_first_rejected_write(tmp_path):
     _server, checkpoints, report = warm_family(
         tmp_path, lambda number: b"-READONLY no" if 1000 <= number < 2000 else b"+OK", 5000
     )
@@ -500,7 +500,7 @@ def test_checkpoint_stays_before_the_first_rejected_write(tmp_path):
     assert checkpoint.read(tmp_path / "checkpoint.json")["user_profile"]["position"][0] == 1000
 
 
-def test_denied_script_load_fails_only_its_family(tmp_path):
+def test_denied_script_load_fails_warming_only_for_its_key_family(tmp_path):
     server, refusals = Server(lambda _number: b"+OK"), iter([bulk(b"sha"), b"-NOPERM this user has no permissions"])
     server.handlers["SCRIPT"] = lambda _words: next(refusals)
     families = {name: family(type="hash") for name in ("one", "two")}
@@ -607,7 +607,7 @@ def test_background_warming_stops_at_its_timeout(tmp_path, monkeypatch, value):
     assert one["why"] == Message("CACHE_WARM_TIMEOUT", 7, "cache_warm_timeout")
 
 
-def test_watcher_passes_the_timeout_to_the_warming_job(tmp_path, monkeypatch):
+def test_automatic_warming_service_passes_the_timeout_to_the_warming_job(tmp_path, monkeypatch):
     job = {"deployment": "cache", "families": {"a": {"warm": {"after": ["restart"]}}}, "seconds": 60}
     found = []
     monkeypatch.setattr(warm_program, "read_job", lambda: (job, os.fspath(tmp_path)))
@@ -679,14 +679,14 @@ def test_overdue_warming_worker_is_stopped_and_reported(module, monkeypatch):
     assert stopped == ["a"] and result["failed"] and result["msg"] == Message("CACHE_WARM_STOP_TIMEOUT")
 
 
-def test_stop_changes_nothing_if_no_warming_is_running(module, tmp_path):
+def test_stopping_warming_changes_nothing_if_none_is_running(module, tmp_path):
     assert warm_worker.list_running(tmp_path / "redis") == []
     for check in (True, False):
         result = module(stop=True, check=check, families={"user_profile": family()})
         assert (result["failed"], result["changed"], result["steps"]) == (False, False, [])
 
 
-def test_stop_in_check_mode_reports_without_stopping_the_worker(module, tmp_path, monkeypatch):
+def test_stopping_warming_in_check_mode_leaves_the_worker_running(module, tmp_path, monkeypatch):
     (tmp_path / "redis").mkdir()
     path = warm_worker.get_state_path(tmp_path / "redis", "a")
     checkpoint.write(path, {"pid": os.getpid(), "ended": False, "why": "", "reports": []})
@@ -706,7 +706,7 @@ def test_stop_in_check_mode_reports_without_stopping_the_worker(module, tmp_path
         ("replace", 2, True, Message("CACHE_WARM_REPLACE_FAMILY", [2, 0, 2])),
     ],
 )
-def test_check_mode_reports_missing_and_replaced_keys(module, existing, cached, changed, text):
+def test_warming_in_check_mode_reports_missing_and_replaced_keys(module, existing, cached, changed, text):
     server = Server(None)
     server.keys = {b"user_profile:0", b"user_profile:1"} if cached == 2 else {b"user_profile:0"}
     families = {"user_profile": family(warm={"existing": existing, "file": "/rows.jsonl"})}
@@ -757,7 +757,7 @@ def test_rejects_request_if_no_family_has_a_warming_source():
     assert request["errors"] == [Message("CACHE_WARM_NOT_CONFIGURED", "cache_families")]
 
 
-def test_parses_comma_separated_family_names():
+def test_warming_request_parses_comma_separated_key_family_names():
     families = {name: family(warm={"sql": "x"}) for name in ("a", "b", "c")}
     request = deployments.resolve_warm_request({"cache": {"families": families}}, "cache", " b, ,a ,x")
     assert list(request["families"]) == ["b", "a"]
@@ -803,7 +803,7 @@ def test_warming_plan_names_the_database_and_query():
     assert line == Message("CACHE_WARM_FAMILY", [1, "db1", 5432, "chat", "SELECT a, b AS value"]) and "\n" not in line
 
 
-def test_corrupt_checkpoint_is_ignored(tmp_path):
+def test_corrupt_warming_checkpoint_is_ignored(tmp_path):
     path = os.fspath(tmp_path / "checkpoint.json")
     with open(path, "w", encoding="utf-8") as file:
         file.write("{")

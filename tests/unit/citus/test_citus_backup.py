@@ -28,7 +28,7 @@ def options(declared):
     return {section: dict(parser[section]) for section in parser.sections()}
 
 
-def test_renders_global_and_stanza_sections():
+def test_pgbackrest_conf_has_global_and_stanza_sections():
     found = options({"repository": S3, "keep": {"full": 4}})
     assert found["db1"] == {"pg1-path": "/srv/chat", "pg1-port": "6432", "pg1-socket-path": "/run/postgresql"}
     assert found["global"] == {
@@ -44,21 +44,21 @@ def test_renders_global_and_stanza_sections():
     }
 
 
-def test_renders_retention_options():
+def test_pgbackrest_conf_contains_the_configured_retention():
     kept = {"repo1-retention-full": "2", "repo1-retention-diff": "7"}
     assert kept.items() <= options({"repository": S3, "keep": {"full": 2, "differential": 7}})["global"].items()
     # Another environment's repository is only read, so it has no retention.
     assert not [name for name in options({"repository": S3, "keep": {}})["global"] if "retention" in name]
 
 
-def test_renders_booleans_and_user_overrides():
+def test_pgbackrest_conf_renders_booleans_and_user_overrides():
     repository = {**S3, "bundle": False, "storage-verify-tls": False, "path": "/chat"}
     found = options({"repository": repository, "options": {"process-max": 4}})["global"]
     assert (found["repo1-bundle"], found["repo1-storage-verify-tls"], found["start-fast"]) == ("n", "n", "y")
     assert (found["repo1-path"], found["process-max"]) == ("/chat", "4")
 
 
-def test_sftp_uses_key_and_known_hosts_files():
+def test_sftp_repository_uses_private_key_and_known_hosts_files():
     repository = {"type": "sftp", "sftp-host": "vault", "sftp-host-user": "chat"}
     found = options({"repository": repository, "ssh_key": "geheim-key", "known_hosts": "vault AAAA"})["global"]
     assert found["repo1-sftp-private-key-file"] == "/etc/x.ssh-key"
@@ -78,14 +78,14 @@ def test_sftp_uses_key_and_known_hosts_files():
         ({"type": "posix", "path": "/srv/backup"}, "posix:/srv/backup", "/srv/backup"),
     ],
 )
-def test_describes_repository_without_secrets(repository, shown, directory):
+def test_backup_repository_description_contains_no_secrets(repository, shown, directory):
     assert backup.describe_repository({"repository": repository, "password": PASSWORD}) == {
         "shown": shown,
         "directory": directory,
     }
 
 
-def test_no_directory_without_repository():
+def test_backup_directory_is_empty_if_no_repository_is_configured():
     assert backup.describe_repository({})["directory"] == ""
 
 

@@ -58,18 +58,18 @@ CLUSTERS = {
 
 
 @pytest.mark.parametrize(("changes", "errors"), CLUSTERS.values(), ids=CLUSTERS)
-def test_compares_nodes(changes, errors):
+def test_comparing_node_metadata_detects_erased_swapped_and_foreign_nodes(changes, errors):
     assert check(changes) == (expected(errors), [])
 
 
 @pytest.mark.parametrize("host", ["c", "w1"])
-def test_confirmation_only_prepares_named_host_for_restore(host):
+def test_data_loss_confirmation_applies_only_to_the_named_host(host):
     assert check({host: EMPTY}, confirm=[host]) == ([], [host])
     assert check({host: EMPTY}, confirm=["w2", "chat"])[0]
     assert check({host: EMPTY}, "maintenance", [host], absent=["w1", "w2"])[0]
 
 
-def test_missing_shard_prevents_only_maintenance():
+def test_missing_shard_blocks_maintenance_but_not_a_normal_run():
     damaged = {"w1": member(1, shard_tables="1 2")}
     assert check(damaged) == check(damaged, "maintenance", absent=HOSTS) == ([], [])
     assert check(damaged, "maintenance")[0] == [Message("CITUS_SHARDS_MISSING", "w1", 3)]
@@ -89,7 +89,7 @@ def assess(want, have, *confirm):
         ("default_transaction_read_only", "yes", "no", "CITUS_SETTING_BLOCKS_WRITES"),
     ],
 )
-def test_unsafe_setting_needs_confirmation_once(name, unsafe, safe, code):
+def test_unsafe_postgresql_setting_needs_confirmation_only_when_first_applied(name, unsafe, safe, code):
     want, have = make_converged_state()
     want["conf"]["content"] = settings.render_settings({name: safe})
     assert not assess(want, have)
@@ -117,7 +117,7 @@ def test_refuses_changed_missing_and_unconfigured_data_directories(tmp_path):
 
 
 @pytest.mark.parametrize(("working", "code"), [("good", "CITUS_CONFIG_ROLLED_BACK"), (None, "CITUS_ROLLBACK_FAILED")])
-def test_rollback_skips_settings_that_were_never_in_effect(tmp_path, monkeypatch, working, code):
+def test_config_rollback_restores_the_last_settings_that_were_in_effect(tmp_path, monkeypatch, working, code):
     (want, have), conf = make_converged_state(), tmp_path / "settings.conf"
     want.update(conf={"path": str(conf), "owner": USER, "group": GROUP, "mode": "0644"}, data_dir=tmp_path)
     for text in ("good", "pending"):

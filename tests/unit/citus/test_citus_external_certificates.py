@@ -40,7 +40,7 @@ def test_validates_externally_issued_certificate(directory, more, wrong):
     assert errors == ([wrong] if wrong else [])
 
 
-def test_accepts_node_names_if_an_external_ca_is_used(directory):
+def test_node_names_are_accepted_as_certificate_names_with_an_external_ca(directory):
     """This includes a previous external CA, which stays in trusted/ until its certificates are replaced."""
     one = node(directory, citus_certificate_names=["db1.example.org"])
     assert inventory.list_external_common_names([one]) == []

@@ -46,12 +46,12 @@ def parse_origin_key(words):
     return tuple(words.split()) if " " in words else words
 
 
-def test_finds_case_files():
+def test_citus_inventory_case_files_exist():
     assert len(CASES) >= 25
 
 
 @CASES.each
-def test_validation_matches_case_file(path):
+def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(path):
     case = CASES.read(path)
     known = {**citus_schema.settings(), **REMOVED_SETTINGS}
     errors, warnings = citus_inventory.check(nodes(case), citus_schema.options(), known)
@@ -108,7 +108,7 @@ def test_validates_backup_key_of_any_type_without_leaking_password(key, value):
     assert errors or isinstance(value, kinds[citus_schema.options()["citus_backup"]["options"][key]["type"]])
 
 
-def test_endpoint_uses_defaults():
+def test_citus_node_endpoint_defaults_to_the_host_address_and_port_5432():
     [coordinator, worker] = nodes({"hosts": {"a": {"machine": "10.0.0.1"}, "b": {"says": {"citus_port": 6432}}}})
     options = citus_schema.options()
     assert coordinator.endpoint(options) == {

@@ -66,18 +66,18 @@ def render(variables, files, suffix):
         ("cache", set()),
     ],
 )
-def test_observation_contains_only_the_parts_of_the_host(host, parts):
+def test_observe_request_covers_only_the_components_of_the_host(host, parts):
     assert set(derive("observation", host, citus_backup=BACKUP, citus_tables={"t": {"type": "reference"}})) == parts
 
 
-def test_observation_is_empty_and_other_parts_fail_without_validation():
+def test_role_model_fails_if_the_validation_task_was_skipped():
     skipped = {"db1": {"__citus_check": {"skipped": True}}}
     assert derive("observation", "db1", skipped) == {}
     with pytest.raises(AnsibleError, match="ROLE_TASKS_SKIPPED"):
         derive("server", "db1", skipped)
 
 
-def test_play_hosts_are_the_nodes_without_a_citus_group():
+def test_play_hosts_become_the_citus_nodes_if_the_inventory_has_no_citus_group():
     groups = local_role.resolve("citus", "db", {"db": {}})["groups"]
     assert groups["citus"] == groups["citus_coordinator"] == ["db"]
 
@@ -108,13 +108,13 @@ def test_refuses_serial_that_splits_the_cluster(batch, active, is_refused):
         ({"db1": {**observed(), "__citus_validated": {"lost": ["db2"]}}}, True),
     ],
 )
-def test_all_nodes_run_if_one_needs_changes(changes, expected):
+def test_role_runs_on_all_citus_nodes_if_one_needs_changes(changes, expected):
     assert derive("needs_run", "db1", IN_SYNC | changes) is expected
     assert not derive("needs_run", "cache", IN_SYNC | changes)
 
 
 @pytest.mark.parametrize(("failed", "stops"), [("db2", True), ("cache", False)])
-def test_only_a_failed_node_stops_the_cluster(failed, stops):
+def test_citus_role_stops_only_if_the_failed_host_is_a_citus_node(failed, stops):
     active = [host for host in HOSTS if host != failed]
     assert derive("needs_run", ansible_play_hosts=active) is not stops
     assert derive("node", ansible_play_hosts=active)["has_failed_peer"] is stops
@@ -135,11 +135,11 @@ def test_reverts_a_pending_restart_if_configuring_another_node_failed(own, peer,
     assert derive("changes", "db1", registers)["needs_revert"] is reverts
 
 
-def test_every_host_derives_the_same_locks():
+def test_every_host_derives_the_same_cluster_lock_hosts():
     assert derive("locks", "cache") == [{"name": "citus-cluster", "host": host} for host in HOSTS[:3]]
 
 
-def test_topology_has_the_free_space_of_observed_nodes():
+def test_topology_includes_the_free_disk_space_of_reachable_nodes():
     registers = {"db1": observed(free_bytes=0), "db2": {"__citus_observed": {"unreachable": True}}}
     topology = derive("topology", "db1", registers)
     assert topology["free_bytes"] == {"10.0.0.1 5432": 0}
@@ -147,7 +147,7 @@ def test_topology_has_the_free_space_of_observed_nodes():
     assert [node["state"] for node in topology["nodes"]] == ["present", "absent"]
 
 
-def test_signs_only_for_nodes_that_need_a_certificate():
+def test_certificates_are_signed_only_for_nodes_that_need_one():
     signed = {"__certificates_signed": {"certificate": "PEM"}}
     registers = {"db1": observed() | signed, "db2": observed(why="expires in 3 days") | signed}
     plans = [derive("certificates", host, registers) for host in ("db1", "db2")]
@@ -156,14 +156,14 @@ def test_signs_only_for_nodes_that_need_a_certificate():
     assert not derive("certificates", "db2", registers, ansible_check_mode=True)["needs_authority"]
 
 
-def test_converts_strings_from_the_command_line():
+def test_citus_variables_given_as_strings_are_converted_to_their_types():
     variables = resolve(citus_package_hold="false", citus_port="6432", citus_backup=BACKUP)
     request = SPECS["observation"](variables)
     assert request["needs_changes"]["node"]["apt"]["hold"] is False
     assert json.loads(render(variables, request["node_backup"]["files"], ".json").partition("\n")[2])["port"] == 6432
 
 
-def test_restore_blocks_clients_but_not_nodes():
+def test_pg_hba_during_restore_blocks_clients_but_admits_nodes():
     variables = resolve(
         citus_client_networks=["192.0.2.0/24"], citus_hba=[{"user": "ops", "address": "198.51.100.0/24"}]
     )
@@ -173,7 +173,7 @@ def test_restore_blocks_clients_but_not_nodes():
         assert network in texts["open"] and network not in texts["closed"]
 
 
-def test_restore_problems_name_their_host():
+def test_restore_errors_are_prefixed_with_their_host():
     result = {"points": [], "repository_error": "", "disk": {}, "backups": {}, "journal": {}}
     registers = {
         host: {"__citus_restore_observed": result, "__citus_restore_fetched": {"problem": problem}}
@@ -197,14 +197,14 @@ def test_reports_all_errors_of_a_restore_request():
         ({**ROLE, "next": ""}, "[CITUS_ROTATION_IN_PROGRESS]"),
     ],
 )
-def test_validates_a_rotation(role, code):
+def test_password_rotation_is_validated_against_the_database_role_state(role, code):
     assert derive("rotation_error", "db1", dict.fromkeys(HOSTS, observed(role=role))).partition(" ")[0] == code
 
 
 @pytest.mark.parametrize(
     ("host", "stanza"), [("db1", "db1"), ("db-1.prod.example.net", "db-1.prod.example.net"), ("db 1/ä", "db-1--")]
 )
-def test_stanza_is_the_sanitised_host_name(host, stanza):
+def test_pgbackrest_stanza_is_the_sanitized_host_name(host, stanza):
     assert backup_model.format_stanza(host) == stanza
 
 
@@ -217,7 +217,7 @@ def test_stanza_is_the_sanitised_host_name(host, stanza):
         ("db1", {}, []),
     ],
 )
-def test_installs_and_checks_only_the_timers_that_run(host, backup, timers):
+def test_only_scheduled_backup_timers_are_installed_and_validated(host, backup, timers):
     args = derive("backup_units", host, citus_backup=backup)
     paths = [f"/etc/systemd/system/cistern-citus-backup-citus@{timer}.timer" for timer in timers]
     assert [file["path"] for file in args["files"] if file["path"].endswith(".timer") and not file["absent"]] == paths
@@ -254,11 +254,11 @@ def test_formats_addresses_for_hba_and_certificates(address, network, name):
         ({"user": "ops", "address": None, "options": ""}, "hostssl   all   ops   scram-sha-256"),
     ],
 )
-def test_formats_hba_rules(rule, line):
+def test_pg_hba_rules_are_rendered_from_inventory_entries(rule, line):
     assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line
 
 
-def test_application_rule_covers_both_roles():
+def test_pg_hba_rule_for_the_application_covers_both_rotation_roles():
     rule = {"user": "ops,chat_app", "address": "10.0.0.0/8", "method": "reject"}
     line = "hostssl   all   ops,chat_app,chat_app_b   10.0.0.0/8   reject"
     assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line
@@ -282,14 +282,14 @@ PACKAGE = "postgresql-15-citus-13.2"
         ({"postgresql-15-citus-tools": "1.0"}, "13.2", ""),
     ],
 )
-def test_finds_other_installed_version(installed, version, other):
+def test_detects_installed_citus_version_that_differs_from_the_inventory(installed, version, other):
     packages = {name: {"version": text, "hold": False} for name, text in installed.items()}
     values = {"citus_version": version, "postgresql_version": "15"}
     node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
     assert node.find_version_mismatch(packages, citus_schema.options()) == other
 
 
-def test_repository_key_is_url_or_controller_file(tmp_path):
+def test_apt_repository_key_can_be_a_url_or_a_controller_file(tmp_path):
     (tmp_path / "key.asc").write_text("KEY", encoding="utf-8")
     for address in ("https://example.org/key", "http://example.org/key"):
         assert package_model.attach_key({"key": address, "uri": "u"}) == {
@@ -300,7 +300,7 @@ def test_repository_key_is_url_or_controller_file(tmp_path):
     assert package_model.attach_key({"key": str(tmp_path / "key.asc")})["key_content"] == "KEY\n"
 
 
-def test_upgrades_omit_unchanged_packages():
+def test_upgrade_list_omits_packages_whose_version_is_unchanged():
     installed = {name: {"version": "13.2.1.citus-1"} for name in ("one", "two")}
     offered = ["one=13.2.2.citus-1", "two=13.2.1.citus-1", "three=15.20-0+deb12u1"]
     found = package_model.find_upgrades(offered, installed)
@@ -321,11 +321,11 @@ def test_upgrades_omit_unchanged_packages():
         ("2:17.11-1", "2:17.11-2", False),
     ],
 )
-def test_detects_downgrades(has, gets, down):
+def test_detects_package_downgrades(has, gets, down):
     assert bool(package_model.find_downgrades({"package": {"has": has, "gets": gets}})) is down
 
 
-def test_ca_variables_replace_the_directory():
+def test_ca_certificate_and_key_variables_replace_the_ca_directory():
     ca, registers = {"citus_ca_certificate": "CERTIFICATE", "citus_ca_key": "SECRET"}, {"db1": observed(why="none")}
     plan, server = (derive(part, "db1", registers, **ca) for part in ("certificates", "server"))
     assert plan["needs_signature"] and not plan["needs_authority"] and plan["authority"]["key"] == "SECRET"

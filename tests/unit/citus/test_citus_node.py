@@ -82,12 +82,12 @@ def load_case(case):
     return want, deep_merge(have, case.get("have", {}))
 
 
-def test_finds_case_files():
+def test_citus_membership_case_files_exist():
     assert len(CASES) >= 30
 
 
 @CASES.each
-def test_plan_matches_case_file(path):
+def test_citus_membership_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = load_case(case)
     untouched = copy.deepcopy((want, have))
@@ -101,7 +101,7 @@ def test_plan_matches_case_file(path):
     assert (want, have) == untouched
 
 
-def test_refusal_includes_every_reason():
+def test_refused_cluster_change_lists_every_reason():
     reasons = ["[CITUS_NODE_UNREACHABLE] w1", "[CITUS_EXTENSION_MISSING] w2"]
     first, second = Message("CITUS_NODE_UNREACHABLE", "w1"), Message("CITUS_EXTENSION_MISSING", "w2")
     assert citus_cluster.format_refusal(Refused(reasons[0])) == first
@@ -133,7 +133,7 @@ def test_diff_line_identifies_the_node_and_its_state():
     assert len(diff_line("w1", takes=False)) < len(usual_line) < len(diff_line("w1", active=False))
 
 
-def test_diff_shows_the_nodes():
+def test_diff_shows_added_and_removed_citus_nodes():
     want, have = load_case({"want": {"nodes": {"w3": {"state": "absent"}}}, "have": {"nodes": {"w1": None}}})
     before, after = (
         format_nodes(nodes, map_host_names(want)).splitlines() for nodes in (have["nodes"], predict_nodes(want, have))
@@ -163,7 +163,7 @@ def test_diff_shows_inactive_nodes_and_shard_eligibility():
     ]
 
 
-def test_coordinator_without_shards_stays_without_shards():
+def test_diff_keeps_a_coordinator_without_shards_ineligible_for_shards():
     want, have = load_case({})
     assert format_nodes(predict_nodes(want, have), map_host_names(want)).splitlines()[0] == diff_line(
         "c", group=0, takes=False
@@ -216,7 +216,7 @@ def fake_progress(monkeypatch, progress):
     monkeypatch.setattr(citus_moves, "read_progress", lambda *_args: {**now, **progress})
 
 
-def test_returns_progress_while_shards_move(monkeypatch, server):
+def test_citus_node_module_returns_progress_while_shards_move(monkeypatch, server):
     want, done = server
     fake_progress(monkeypatch, {})
     result = citus_node.converge_nodes(Module(), None, {**want, "poll": 0})
@@ -237,7 +237,7 @@ def test_returns_progress_while_shards_move(monkeypatch, server):
         ({"state": "cancelled"}, 10, Message("CITUS_MOVE_CANCELLED", 7, "cancelled")),
     ],
 )
-def test_failed_move_cancels_drain(monkeypatch, server, progress, seconds, error):
+def test_failed_shard_move_cancels_the_drain(monkeypatch, server, progress, seconds, error):
     want, done = server
     fake_progress(monkeypatch, progress)
     with pytest.raises(Ended) as ended:
@@ -246,12 +246,12 @@ def test_failed_move_cancels_drain(monkeypatch, server, progress, seconds, error
     assert done == [(SHORT["w3"], False), ("start", None), ("stop", None), (SHORT["w3"], True)]
 
 
-def test_task_error_omits_context():
+def test_shard_move_error_omits_the_postgresql_context_lines():
     error = "ERROR: ERROR:  logical decoding requires\n wal_level\nCONTEXT:  while executing command on 10.0.0.11:5432"
     assert citus_moves.format_task_error(error) == "logical decoding requires wal_level"
 
 
-def test_merges_results_of_repeated_polls():
+def test_steps_and_diffs_of_repeated_module_polls_are_merged():
     first = {"steps": ["add w1", "wait"], "changed": True, "diff": [1], "progress": {"message": "1 of 4"}}
     second = {"steps": ["wait", "remove w3"], "changed": False, "notes": ["x"], "diff": []}
     assert merge_results(merge_results({"steps": [], "changed": False}, first), second) == {

@@ -52,7 +52,7 @@ def test_converged_node_needs_no_changes():
     ],
     ids=str,
 )
-def test_detects_each_kind_of_drift(change):
+def test_each_kind_of_drift_marks_a_citus_node_as_needing_changes(change):
     assert detect_changes(change)
 
 
@@ -120,7 +120,7 @@ def test_detects_drift_in_backup_units():
     )
 
 
-def test_absent_node_needs_changes_only_if_it_starts_at_boot():
+def test_removed_node_needs_changes_only_if_it_still_starts_at_boot():
     leaves, starts = {"state": "absent"}, {"facts": {"files": [ARGS["start_file"]]}}
     assert detect_changes({"differs": True}, leaves) is False
     assert detect_changes({"facts": {"files": ["/etc/other"]}}, leaves) is False

@@ -26,12 +26,12 @@ def make_balanced_state():
     return {"stop": False, "shard_transfer_mode": "auto", "nodes": nodes}, {**have, "moves": []}
 
 
-def test_finds_case_files():
+def test_citus_rebalance_case_files_exist():
     assert len(CASES) >= 10
 
 
 @CASES.each
-def test_plan_matches_case_file(path):
+def test_citus_rebalance_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = make_balanced_state()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
@@ -45,7 +45,7 @@ def test_plan_matches_case_file(path):
         assert [describe(step, map_host_names(want)) for step in plan(want, have)] == expected(case["steps"])
 
 
-def test_reports_shards_of_each_node():
+def test_rebalance_reports_shard_count_and_size_per_node():
     want, have = make_balanced_state()
     have["shards"][SHORT["w2"]] = {"count": 0, "bytes": None}
     found = describe_distribution(have, map_host_names(want))
@@ -72,7 +72,7 @@ def task(status, tries=0, message=""):
     return {"status": status, "tries": tries, "message": message}
 
 
-def test_progress_describes_running_copy(monkeypatch):
+def test_rebalance_progress_shows_the_shard_being_copied(monkeypatch):
     copy = {
         "tables": ["public.messages"],
         "source": SHORT["w1"],
@@ -90,13 +90,13 @@ def test_progress_describes_running_copy(monkeypatch):
     ("status", "tries", "failed"),
     [("runnable", 1, ""), ("running", 2, ""), ("runnable", 3, "no room"), ("error", 1, "no room"), ("done", 3, "")],
 )
-def test_gives_up_on_repeatedly_failing_move(monkeypatch, status, tries, failed):
+def test_rebalance_fails_when_a_shard_move_fails_repeatedly(monkeypatch, status, tries, failed):
     fake_job(monkeypatch, "running", [task(status, tries, "ERROR: no room")])
     now = citus_moves.read_progress(None, 7, {})
     assert now["failed"] == failed
     assert status == "done" or now["message"] == Message("CITUS_MOVE_PROGRESS", [0, 1, tries], "no room")
 
 
-def test_wait_returns_immediately_for_finished_job(monkeypatch):
+def test_waiting_for_a_finished_rebalance_job_returns_immediately(monkeypatch):
     fake_job(monkeypatch, "finished", [task("done")])
     assert citus_moves.wait(None, 7, 0, 0, {}) is None

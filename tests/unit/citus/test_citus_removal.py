@@ -20,7 +20,7 @@ def cluster():
 @pytest.mark.parametrize(
     ("target", "gone"), [("db2", ["db2"]), ("chat", ["db1", "db2", "db3"]), ("db1", []), ("db9", []), ("", [])]
 )
-def test_selects_hosts_to_remove(target, gone):
+def test_citus_remove_selects_the_hosts_of_its_target(target, gone):
     assert citus_removal.select_hosts(cluster(), OPTIONS, target) == gone
 
 
@@ -35,12 +35,12 @@ CHOICES = ("db2, db3", "chat")
         ("db9", Message("CITUS_REMOVE_TARGET_UNKNOWN", "cistern_target", "db9", *CHOICES)),
     ],
 )
-def test_rejects_invalid_target(target, error):
+def test_citus_remove_rejects_invalid_target(target, error):
     assert list(citus_removal.validate_target(cluster(), OPTIONS, target)) == [error]
 
 
 @pytest.mark.parametrize("target", ["db3", "chat"])
-def test_accepts_worker_or_database_as_target(target):
+def test_citus_remove_accepts_worker_or_database_as_target(target):
     assert list(citus_removal.validate_target(cluster(), OPTIONS, target)) == []
 
 
@@ -51,12 +51,12 @@ def test_removes_single_node_cluster_by_database_name():
     assert error == Message("CITUS_REMOVE_TARGET_UNKNOWN", "db9", "chat")
 
 
-def test_removes_nothing_without_a_cluster():
+def test_citus_remove_selects_no_hosts_if_the_inventory_has_no_cluster():
     assert citus_removal.select_hosts([], OPTIONS, "db2") == []
     assert list(citus_removal.validate_target([], OPTIONS, "db2")) == []
 
 
-def test_null_target_is_reported_as_missing():
+def test_citus_remove_reports_a_null_target_as_missing():
     assert citus_removal.select_hosts(cluster(), OPTIONS, None) == []
     assert list(citus_removal.validate_target(cluster(), OPTIONS, None)) == [
         Message("VAR_MISSING", "cistern_target", *CHOICES)

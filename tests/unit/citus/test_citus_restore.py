@@ -29,14 +29,14 @@ def node(make_node):
     return make_node()
 
 
-def test_fetch_does_not_affect_clients(node):
+def test_fetching_a_backup_does_not_interrupt_clients(node):
     node.go("fetch")
     assert node.serves() and node.has() == ("now", ["noon"])
     [(operation, request)] = node.requests
     assert operation == "fetch" and {**request, **PLAN} == request and request["source"] == {}
 
 
-def test_restore_swaps_data_and_admits_clients(node):
+def test_restore_swaps_the_data_directory_and_readmits_clients(node):
     node.go("fetch", "close")
     assert (node.active, node.hba, (node.state / journal.CLOSED).exists()) == (False, "closed", True)
     node.go("replace")
@@ -58,7 +58,7 @@ def test_rerun_completes_restore_interrupted_at_any_step(make_node):
 
 
 @pytest.mark.parametrize("phases", [("fetch",), ("fetch", "close"), ("fetch", "close", "replace")], ids=len)
-def test_rolls_back_after_each_phase(node, phases):
+def test_restore_can_be_rolled_back_after_each_phase(node, phases):
     node.go(*phases)
     node.go("roll_back")
     assert node.serves() and node.has() == ("now", []) and list(node.state.iterdir()) == []
@@ -89,7 +89,7 @@ def test_interrupted_rollback_can_be_repeated_or_restore_resumed(make_node, phas
         assert steps > 3
 
 
-def test_rollback_ignores_previous_data_of_older_restore(node):
+def test_rollback_ignores_data_set_aside_by_an_older_restore(node):
     node.go(point="noon")
     node.go("fetch", "close", point="evening")
     node.go("roll_back")
@@ -109,27 +109,27 @@ def test_resumed_restore_skips_finished_node(node):
 # -- Previous data
 
 
-def test_restoring_previous_data_twice_swaps_back(node):
+def test_undoing_a_restore_twice_returns_to_the_restored_data(node):
     node.go(point="noon")
     for has in (("now", ["noon"]), ("noon", ["now"])):
         node.go(point=FORMER)
         assert node.has() == has and node.serves()
 
 
-def test_rollback_keeps_previous_data_in_place(node):
+def test_rollback_of_an_undo_keeps_the_pre_restore_data(node):
     node.go(point="noon")
     node.go("fetch", "close", "replace", point=FORMER)
     node.go("roll_back")
     assert node.has() == ("noon", ["now"]) and node.serves()
 
 
-def test_refuses_to_restore_missing_previous_data(node):
+def test_undoing_a_restore_is_refused_without_pre_restore_data(node):
     with raises(Refused, "RESTORE_PREVIOUS_DATA_MISSING"):
         node.go(point=FORMER)
     assert node.serves() and node.has() == ("now", [])
 
 
-def test_deleted_previous_data_is_not_replaced_by_older_data(node):
+def test_undo_does_not_use_older_data_if_the_pre_restore_data_was_deleted(node):
     """The other nodes would return to a different point in time."""
     node.go(point="noon")
     node.go(point="evening")
@@ -143,7 +143,7 @@ def test_deleted_previous_data_is_not_replaced_by_older_data(node):
 
 
 @pytest.mark.parametrize("point", ["evening", FORMER])
-def test_discards_data_fetched_for_another_point(node, point):
+def test_restore_discards_data_fetched_for_another_restore_point(node, point):
     node.go(point="noon")
     node.go("fetch", point="morning")
     assert node.has() == ("noon", ["morning", "now"])
@@ -151,7 +151,7 @@ def test_discards_data_fetched_for_another_point(node, point):
     assert node.has() == ("noon", ["evening", "now"] if point == "evening" else ["now"])
 
 
-def test_admits_clients_even_if_backups_cannot_resume(node):
+def test_restore_readmits_clients_even_if_backups_cannot_resume(node):
     node.go("fetch", "close", "replace")
     node.fails["stanza"] = Refused("the repository does not answer")
     [where, why] = node.restore().finish("secret")

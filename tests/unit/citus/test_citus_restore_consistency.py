@@ -77,14 +77,14 @@ def make_cluster(tmp_path, monkeypatch):
     return lambda: Cluster(tmp_path / "cluster", monkeypatch)
 
 
-def test_restores_all_nodes_to_same_point(make_cluster):
+def test_restore_brings_all_nodes_to_the_same_restore_point(make_cluster):
     cluster = make_cluster()
     assert cluster.play("noon") == [] and cluster.is_consistent() and cluster.moments() == {"noon"}
     assert cluster.play("previous") == [] and cluster.is_consistent() and cluster.moments() == {"now"}
 
 
 @pytest.mark.parametrize(("fails", "error"), [("fetch", Refused("no room")), ("start", RuntimeError("it ended"))])
-def test_failure_on_one_node_keeps_nodes_consistent(make_cluster, fails, error):
+def test_restore_failure_on_one_node_keeps_nodes_consistent(make_cluster, fails, error):
     cluster = make_cluster()
     cluster.nodes["db2"].fails = {fails: error}
     found = cluster.play("noon")
@@ -95,7 +95,7 @@ def test_failure_on_one_node_keeps_nodes_consistent(make_cluster, fails, error):
     assert cluster.is_consistent() and cluster.moments() == {"now" if fails == "fetch" else "noon"}
 
 
-def test_rerun_after_interruption_makes_nodes_consistent(make_cluster):
+def test_rerun_of_an_interrupted_restore_makes_nodes_consistent(make_cluster):
     steps = 1
     while (cluster := make_cluster()).kill(steps, "noon"):
         assert len(cluster.moments()) < 2, steps
@@ -105,7 +105,7 @@ def test_rerun_after_interruption_makes_nodes_consistent(make_cluster):
 
 
 @pytest.mark.parametrize("what", ["start", "verify"])
-def test_failure_during_rerun_keeps_nodes_consistent(make_cluster, what):
+def test_failure_during_a_resumed_restore_keeps_nodes_consistent(make_cluster, what):
     steps = 1
     while (cluster := make_cluster()).kill(steps, "noon"):
         cluster.nodes["db2"].fails = {"start": RuntimeError("it ended")} if what == "start" else {}

@@ -81,7 +81,7 @@ def phases(monkeypatch):
     return found
 
 
-def test_observe_lists_restore_points_in_check_mode_too(module, programs):
+def test_restore_module_lists_restore_points_in_check_mode_too(module, programs):
     source = {"conf": "geheim"}
     for check in (False, True):
         found = module(citus_restore, check, phase="observe", source=source)
@@ -89,20 +89,20 @@ def test_observe_lists_restore_points_in_check_mode_too(module, programs):
     assert programs.requests == [("list", {"source": source})] * 2
 
 
-def test_observe_returns_journal_despite_unreachable_repository(module, programs):
+def test_restore_module_returns_its_journal_if_the_repository_is_unreachable(module, programs):
     programs.answer = Refused("the repository does not answer")
     found = module(citus_restore, phase="observe")
     assert (found["repository_error"], found["points"]) == ("the repository does not answer", []) and "journal" in found
 
 
-def test_runs_only_requested_phase(module, phases):
+def test_restore_module_runs_only_the_requested_phase(module, phases):
     for phase in ("fetch", "close", "replace", "finish"):
         found = module(citus_restore, phase=phase, source={"conf": "x"}, password="secret")
         assert (found["changed"], found["problem"], len(found["steps"])) == (True, "", 1)
     assert phases.taken == [("fetch", {"conf": "x"}), ("close",), ("replace",), ("finish", "secret")]
 
 
-def test_check_mode_reports_same_steps_without_running_them(module, phases):
+def test_restore_in_check_mode_reports_same_steps_without_running_them(module, phases):
     for phase in ("fetch", "close", "replace", "verify", "finish"):
         reported = module(citus_restore, True, phase=phase)
         taken, phases.taken = phases.taken, []
@@ -131,7 +131,7 @@ def test_check_mode_reports_same_steps_without_running_them(module, phases):
         ),
     ],
 )
-def test_describes_each_phase(module, plan, steps):
+def test_restore_module_reports_one_step_for_each_phase(module, plan, steps):
     assert [module(citus_restore, True, phase=phase, plan=plan)["steps"] for phase in PHASES[1:4]] == [
         [s] for s in steps
     ]
@@ -144,25 +144,25 @@ def test_phase_error_is_returned_as_a_change_without_failing(module, phases, pha
     assert (found["failed"], found["changed"], found["problem"]) == (False, True, Message("RESTORE_FAILED", "no room"))
 
 
-def test_verification_problems_are_returned(module, phases):
+def test_restore_module_returns_all_verification_problems(module, phases):
     phases.problems = ["db2 does not answer", "db3 does not answer"]
     assert module(citus_restore, phase="verify")["problem"] == "db2 does not answer; db3 does not answer"
 
 
-def test_finish_rolls_back_after_a_problem(module, phases):
+def test_final_restore_phase_rolls_back_if_any_node_had_a_problem(module, phases):
     found = module(citus_restore, phase="finish", problems=["db2: no room"])
     assert phases.taken == [("roll_back",)] and found["steps"] == [Message("RESTORE_ROLL_BACK")]
     assert module(citus_restore, True, phase="finish", problems=["db2: no room"])["changed"] is False
 
 
-def test_refuses_rollback_after_other_nodes_admit_clients(module, phases):
+def test_restore_rollback_is_refused_once_other_nodes_admit_clients(module, phases):
     """Those nodes would have the restored data, and this node the previous data."""
     found = module(citus_restore, phase="finish", problems=["db2: no room"], plan={**PLAN, "admits_clients": True})
     assert phases.taken == [] and found["failed"]
     assert found["msg"] == Message("RESTORE_FAILED", "db2: no room", "RESTORE_ROLLBACK_REFUSED", "RESTORE_INCOMPLETE")
 
 
-def test_error_in_finish_fails_the_module(module, phases):
+def test_error_in_the_final_restore_phase_fails_the_module(module, phases):
     for problems, phase in (([], "finish"), (["db2: no room"], "roll_back")):
         phases.fails = {phase: Failed("the server does not answer")}
         found = module(citus_restore, phase="finish", problems=problems)
@@ -172,7 +172,7 @@ def test_error_in_finish_fails_the_module(module, phases):
         )
 
 
-def test_failure_to_resume_backups_is_a_note(module, phases):
+def test_failure_to_resume_backups_does_not_fail_the_restore(module, phases):
     phases.note = ["backups could not be resumed"]
     assert module(citus_restore, phase="finish")["notes"] == phases.note
 
@@ -193,7 +193,7 @@ def test_backup_module_starts_requested_job(module, programs, options, request_o
     assert programs.requests == [(options["operation"], request_of_it)]
 
 
-def test_check_mode_takes_no_backup(module, programs):
+def test_citus_backup_takes_no_backup_in_check_mode(module, programs):
     found = module(citus_backup, True, operation="point")
     assert (found["changed"], found["steps"], programs.requests) == (True, [Message("BACKUP_CREATE_RESTORE_POINT")], [])
 

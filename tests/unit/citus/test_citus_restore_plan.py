@@ -67,12 +67,12 @@ def summarize_plan(plan):
     return f"{plan['point']} by {plan['label']} of {plan['stanza']} as group {plan['group']}"
 
 
-def test_finds_case_files():
+def test_citus_restore_case_files_exist():
     assert len(CASES) >= 20
 
 
 @CASES.each
-def test_plan_matches_case_file(path):
+def test_citus_restore_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     given = build_arguments(case)
     untouched = copy.deepcopy(given)
@@ -83,7 +83,7 @@ def test_plan_matches_case_file(path):
     assert given == untouched
 
 
-def test_node_plan_includes_all_node_addresses():
+def test_restore_plan_of_each_node_includes_all_node_addresses():
     [_db1, db2, _db3] = restore.plan(*build_arguments({"want": {"nodes": {"db3": {"port": 6432}}}}))["nodes"].values()
     assert db2 == {
         "point": "evening",
@@ -125,7 +125,7 @@ def test_every_plan_reports_whether_restore_is_resumed(journals, is_resumed, adm
         ({"is_mount": True}, [Message("RESTORE_DATA_DIR_IS_MOUNT", "db2", "/srv/citus")]),
     ],
 )
-def test_refuses_unsuitable_disk_despite_confirmation(disk, errors):
+def test_restore_refuses_unsuitable_disk_despite_confirmation(disk, errors):
     arguments = build_arguments({})
     arguments[1]["disks"] = {"db2": {"data_dir": "/srv/citus", "free": (1 << 30) + 9, "is_mount": False, **disk}}
     assert restore.plan(*arguments, "chat", "chat,db2")["errors"] == errors
@@ -136,7 +136,7 @@ def test_refuses_unsuitable_disk_despite_confirmation(disk, errors):
     [([0, 0], [0, 0], True), ([0, 16], [10**7, 16], True), ([0, 0], [2 * 10**7, 32], False)],
     ids=["dropped", "one node emptied", "one node drained"],
 )
-def test_shrunk_point_needs_confirmation(db2, db3, is_shrunk):
+def test_restore_point_with_much_less_data_needs_confirmation(db2, db3, is_shrunk):
     before, after = {"db2": [10**7, 16], "db3": [10**7, 16]}, {"db2": db2, "db3": db3}
     arguments = build_arguments({"have": {"points": {"noon": {"sizes": before}, "evening": {"sizes": after}}}})
     refusal = Message("RESTORE_BACKUP_SHRUNK", "evening", "citus_restore_to=noon", "cistern_confirm=chat")
@@ -148,7 +148,7 @@ def test_shrunk_point_needs_confirmation(db2, db3, is_shrunk):
 # -- Listing
 
 
-def test_lists_only_points_with_base_backups_for_all_nodes():
+def test_lists_only_restore_points_with_base_backups_for_all_nodes():
     found = build_arguments({"have": {"backups": {"db3": {"early": "gone"}}}})[1]
     assert restore.format_points(found) == ["evening  2026-11-28 18:00:00 UTC  db1, db2, db3"]
     none = [Message("RESTORE_NO_USABLE_POINTS")]

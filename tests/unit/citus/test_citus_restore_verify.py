@@ -39,7 +39,7 @@ def cluster(monkeypatch, tmp_path):
     return found
 
 
-def test_verification_queries_every_table(cluster):
+def test_restore_verification_queries_every_table(cluster):
     assert cluster.prove() == []
     assert cluster.ran[0].endswith("recover_prepared_transactions()")
     assert cluster.ran[1:] == ["SELECT 1 FROM messages LIMIT 1", 'SELECT 1 FROM "order" LIMIT 1']
@@ -61,7 +61,7 @@ PROBLEMS = [
 
 
 @pytest.mark.parametrize(("what", "found", "why"), PROBLEMS)
-def test_retries_transient_problems_and_reports_persistent_ones(cluster, what, found, why):
+def test_restore_verification_retries_and_reports_only_persistent_problems(cluster, what, found, why):
     getattr(cluster, what).extend([found] * 5)
     assert cluster.prove() == []
     getattr(cluster, what).extend([found] * 999)

@@ -18,7 +18,7 @@ def have(*states):
 
 
 @pytest.mark.parametrize("role", ["chat_app", "a" * 62, "a" * 63])
-def test_second_role_name_fits_identifier_limit(role):
+def test_alternate_role_name_fits_the_postgresql_identifier_limit(role):
     first, second = citus_roles.derive_role_names(role)
     assert first == role != second and len(second) <= 63
 
@@ -44,11 +44,11 @@ def test_second_role_name_fits_identifier_limit(role):
         ([{**NONE, "login": False}, NEW], "chat_app_b", "chat_app_b", False),
     ],
 )
-def test_derives_active_role_from_passwords(states, name, following, whole):
+def test_active_application_role_is_derived_from_the_stored_passwords(states, name, following, whole):
     assert citus_roles.determine_state(ROLES, have(*states)) == {"name": name, "next": following, "whole": whole}
 
 
-def test_no_role_is_active_before_creation():
+def test_no_application_role_is_active_before_the_roles_exist():
     assert citus_roles.determine_state(ROLES, {}) is None
 
 
@@ -96,7 +96,7 @@ def test_matches_password_against_scram_hash():
         ([], "", [CREATE_A, GIVE_A]),
     ],
 )
-def test_restored_data_gets_current_credentials(monkeypatch, states, role, steps):
+def test_restore_sets_the_current_application_password_on_restored_roles(monkeypatch, states, role, steps):
     taken = []
     monkeypatch.setattr(citus_roles, "observe", lambda *_words: have(*states))
     monkeypatch.setattr(citus_roles, "apply", lambda _connection, step, *_words: taken.append(step))
@@ -118,7 +118,7 @@ class Ended(Exception):
         (True, 500, 60),
     ],
 )
-def test_grace_period_ends_early_only_if_all_applications_restarted(monkeypatch, restarted, leaves, seconds):
+def test_rotation_grace_period_ends_early_only_if_all_applications_restarted(monkeypatch, restarted, leaves, seconds):
     clock = [0]
     times = types.SimpleNamespace(
         monotonic=lambda: clock[0], sleep=lambda spent: clock.__setitem__(0, clock[0] + spent)

@@ -64,12 +64,12 @@ def make_converged_state():
     return want, have
 
 
-def test_finds_case_files():
+def test_postgresql_server_case_files_exist():
     assert len(CASES) >= 20
 
 
 @CASES.each
-def test_plan_matches_case_file(path):
+def test_postgresql_server_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = (deep_merge(each, case.get(key, {})) for each, key in zip(make_converged_state(), ("want", "have")))
     untouched = copy.deepcopy((want, have))
@@ -124,7 +124,7 @@ def params(**change):
 @pytest.mark.parametrize(
     ("version", "has"), [(None, True), ((15, 20), True), ((15, 18), False)], ids=["fresh", "new", "old"]
 )
-def test_settings_depend_on_hardware_and_installed_version(version, has):
+def test_postgresql_settings_depend_on_hardware_and_installed_version(version, has):
     have = {"version": version, "facts": {"memory_mb": 1024, "cores": 2}}
     want = drift.build_desired_state(params(layers=[{"work_mem": "1MB"}]), have)
     assert want["conf"]["content"] == "# header\n" + citus_settings.render_settings(want["settings"])
@@ -134,6 +134,6 @@ def test_settings_depend_on_hardware_and_installed_version(version, has):
 
 
 @pytest.mark.parametrize(("phase", "restart"), [("observe", False), ("change", False), ("restart", True)])
-def test_only_restart_phase_allows_restart(phase, restart):
+def test_postgresql_may_restart_only_in_the_restart_phase(phase, restart):
     have = {"version": (15, 20), "facts": {"memory_mb": 1024, "cores": 2}}
     assert drift.build_desired_state(params(phase=phase), have)["restart"] is restart

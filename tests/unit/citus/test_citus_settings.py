@@ -40,7 +40,7 @@ def test_max_connections_covers_clients_and_all_node_pools(nodes, clients):
     ("nodes", "clients", "pool", "most"),
     [(3, 100, 100, 910), (3, 10, 20, 180), (16, 100, 62, 1102), (60, 100, 20, 1390)],
 )
-def test_pools_shrink_as_node_count_grows(nodes, clients, pool, most):
+def test_connection_pools_shrink_as_node_count_grows(nodes, clients, pool, most):
     found = citus_settings.compute_connections(cluster(nodes=nodes, clients=clients))
     assert (found["citus.max_shared_pool_size"], found["max_connections"]) == (pool, most)
 
@@ -52,7 +52,7 @@ def test_fewer_clients_get_more_work_mem():
 
 
 @pytest.mark.parametrize(("nodes", "more"), [(1, 8), (9, 16), (17, 32)])
-def test_settings_change_only_when_node_capacity_doubles(nodes, more):
+def test_default_settings_change_only_when_the_node_count_doubles(nodes, more):
     few, many, next_one = (
         citus_settings.compute_baseline(MACHINE, cluster(nodes=each)) for each in (nodes, more, more + 1)
     )
@@ -89,7 +89,7 @@ def test_memory_settings_fit_in_host_memory(memory, nodes):
         (262144, (65536, 196608, 2048, 64)),
     ],
 )
-def test_memory_settings_for_sample_hosts(memory, sizes):
+def test_memory_settings_scale_with_host_memory(memory, sizes):
     found = citus_settings.compute_baseline({"memory_mb": memory, "cores": 2}, cluster())
     names = ("shared_buffers", "effective_cache_size", "maintenance_work_mem", "work_mem")
     assert tuple(megabytes(found[name]) for name in names) == sizes
@@ -100,7 +100,7 @@ def test_memory_settings_for_sample_hosts(memory, sizes):
 
 @pytest.mark.parametrize("cores", [1, 2, 16, 128])
 @pytest.mark.parametrize("nodes", [1, 3, 60])
-def test_enough_workers_for_parallel_queries_and_shard_moves(cores, nodes):
+def test_worker_processes_suffice_for_parallel_queries_and_shard_moves(cores, nodes):
     found = citus_settings.compute_baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
     moves = found["citus.max_background_task_executors"]
     assert 1 <= found["max_parallel_workers_per_gather"] <= found["max_parallel_workers"]
@@ -125,7 +125,7 @@ def test_enough_workers_for_parallel_queries_and_shard_moves(cores, nodes):
         (64, 60, 64, 4, 96, 266),
     ],
 )
-def test_worker_settings_for_sample_hosts(cores, nodes, queries, of_one, processes, slots):
+def test_worker_process_settings_scale_with_cores_and_nodes(cores, nodes, queries, of_one, processes, slots):
     found = citus_settings.compute_baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
     assert (found["max_parallel_workers"], found["max_parallel_workers_per_gather"]) == (queries, of_one)
     assert (found["max_worker_processes"], found["max_logical_replication_workers"]) == (processes, 12)
@@ -233,7 +233,7 @@ def test_validation_rejects_managed_settings_but_not_baseline_settings():
 # -- Layers
 
 
-def test_layers_override_baseline_in_order():
+def test_config_layers_override_defaults_in_order_of_precedence():
     layers = [
         {"work_mem": "1MB", "max_wal_size": "1GB", "log_temp_files": 0},
         {"work_mem": "2MB", "max_wal_size": "2GB"},
@@ -251,12 +251,12 @@ def test_null_removes_setting_and_later_layer_restores_it():
     assert found["log_temp_files"] == "1MB"
 
 
-def test_layers_cannot_override_managed_settings():
+def test_config_layers_cannot_override_managed_settings():
     found = citus_settings.merge_layers(MACHINE, cluster(), [{"port": 1, "wal_level": None, "ssl": False}])
     assert (found["port"], found["wal_level"], found["ssl"]) == (5432, "logical", True)
 
 
-def test_merging_does_not_modify_layers():
+def test_merging_config_layers_does_not_modify_them():
     layer = {"work_mem": "1MB", "log_temp_files": None}
     citus_settings.merge_layers(MACHINE, cluster(), [layer])
     assert layer == {"work_mem": "1MB", "log_temp_files": None}
@@ -299,19 +299,19 @@ def test_quotes_values_for_postgresql_conf(value, spelled):
     assert citus_settings.quote_value(value) == spelled
 
 
-def test_renders_one_setting_per_line_sorted_by_name():
+def test_postgresql_conf_has_one_setting_per_line_sorted_by_name():
     assert citus_settings.render_settings({"work_mem": "4MB", "log_checkpoints": True, "citus.shard_count": 32}) == (
         "citus.shard_count = 32\nlog_checkpoints = on\nwork_mem = '4MB'\n"
     )
 
 
-def test_renders_port_line_in_parsable_form():
+def test_postgresql_conf_has_a_port_line_that_port_detection_can_parse():
     """find_current_port() parses this line to reach a server whose port is changing."""
     lines = citus_settings.render_settings(citus_settings.merge_layers(MACHINE, cluster(port=6432), [])).splitlines()
     assert "port = 6432" in lines
 
 
-def test_baseline_logs_slow_queries_and_lock_waits():
+def test_default_settings_log_slow_queries_and_lock_waits():
     found = citus_settings.compute_baseline(MACHINE, cluster(nodes=3))
     assert found["log_checkpoints"] is found["log_lock_waits"] is True
     assert all(found[name] not in (-1, "0", 0) for name in found if name.startswith("log_"))

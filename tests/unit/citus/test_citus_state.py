@@ -41,18 +41,18 @@ def make_scram_hash(password, salt, iterations):
 
 @pytest.mark.parametrize("iterations", [1, 2, 4096])
 @pytest.mark.parametrize("password", ["pencil", PASSWORD, "a" * 200, "16 letters: öäüß", " blanks "])
-def test_matches_password_against_generated_hash(password, iterations):
+def test_password_matches_its_generated_scram_hash(password, iterations):
     made = make_scram_hash(password, b"sixteen bytes ..", iterations)
     assert is_password_match(password, made)
     assert not is_password_match(f"{password} ", made)
 
 
-def test_matches_hash_created_by_postgresql():
+def test_password_matches_a_scram_hash_created_by_postgresql():
     assert is_password_match(PASSWORD, VERIFIER)
     assert not is_password_match(PASSWORD.replace("dich", "mich"), VERIFIER)
 
 
-def test_applies_saslprep_like_postgresql():
+def test_scram_hash_applies_saslprep_like_postgresql():
     assert is_password_match(SPECIAL, SPECIAL_VERIFIER)
 
 
@@ -73,7 +73,7 @@ def test_malformed_or_non_scram_hash_never_matches(kept):
         ("7\n", "port = 6432\n", 6432),
     ],
 )
-def test_finds_port_of_running_server(tmp_path, pid_file, conf, port):
+def test_current_postgresql_port_comes_from_the_pid_file_or_config(tmp_path, pid_file, conf, port):
     if pid_file:
         (tmp_path / "postmaster.pid").write_text(pid_file, encoding="utf-8")
     want = {"data_dir": str(tmp_path), "conf": {"path": "/c"}, "port": 5432}

@@ -88,12 +88,12 @@ def load_case(case):
     return {name: table for name, table in want.items() if table is not None}, {"tables": tables, "keys": keys}
 
 
-def test_finds_case_files():
+def test_citus_table_case_files_exist():
     assert len(CASES) >= 35
 
 
 @CASES.each
-def test_plan_matches_case_file(path):
+def test_table_distribution_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = load_case(case)
     untouched = copy.deepcopy((want, have))
@@ -114,7 +114,7 @@ def test_plan_matches_case_file(path):
     assert (want, have) == untouched
 
 
-def test_colocates_tables_with_first_of_their_group():
+def test_tables_are_colocated_with_the_first_table_of_their_group():
     """The first table of a group is colocated with `none`, or with `default` if nothing is declared."""
     case = {
         "fresh": "every",
@@ -148,6 +148,6 @@ def row(method=None, model=None, colocation=None):
         (("n", "s", 7), "single-shard", False),
     ],
 )
-def test_classifies_table_from_catalog_row(of_citus, kind, managed):
+def test_citus_table_type_is_derived_from_its_catalog_row(of_citus, kind, managed):
     table = _parse_table(row(*of_citus))
     assert (table["type"], table["managed"]) == (kind, managed)

@@ -77,7 +77,7 @@ def project(created, tmp_path):
 
 @pytest.mark.parametrize("source", ["mine", "mine/hosts.yml"])
 @pytest.mark.parametrize("has_own_config", [False, True])
-def test_inventory_parses_after_ca_creation(project, source, has_own_config):
+def test_created_ca_directory_does_not_break_inventory_parsing(project, source, has_own_config):
     (project / "empty.cfg").touch()
     config = project / "empty.cfg" if has_own_config else ROOT / "ansible.cfg"
     output = ansible(project, "ansible-inventory", "-i", source, "--graph", config=config)
@@ -93,7 +93,7 @@ def test_git_ignores_private_keys(project):
     assert {Path(line).name for line in listed.splitlines()} == {".gitignore", "ca.crt"}
 
 
-def test_ca_at_previous_default_stays_in_use_until_moved(project):
+def test_ca_in_the_old_default_directory_stays_in_use_until_moved(project):
     current, previous = Path(certificates.default_ca_dir(project / "mine", "citus")), project / "mine/pki/citus"
     previous.mkdir(parents=True)
     assert certificates.default_ca_dir(project / "mine", "citus") == str(current)
@@ -110,7 +110,7 @@ def test_ca_at_previous_default_stays_in_use_until_moved(project):
     assert [*certificates.find_ca_warnings(current, "citus_ca_dir", is_default=True)] == []
 
 
-def test_signs_with_vault_encrypted_key(project):
+def test_certificates_are_signed_with_a_vault_encrypted_ca_key(project):
     [key] = project.rglob("ca.key")
     plain = key.read_text()
     key.write_bytes(VaultLib().encrypt(plain, VaultSecret(b"secret")))
@@ -176,7 +176,7 @@ def test_new_deployment_does_not_replace_a_shared_ca(tmp_path, observed, error):
 
 
 @pytest.mark.parametrize(("role", "group", "host"), [("redis", "redis", "cache2"), ("citus", "citus_worker", "db3")])
-def test_rejects_members_with_different_default_directories(project, role, group, host):
+def test_rejects_members_with_different_default_ca_directories(project, role, group, host):
     (project / "more.yml").write_text(json.dumps({group: {"hosts": {host: {}}}}))
     with pytest.raises(AssertionError, match=rf"\[VAR_DIFFERS_BETWEEN_HOSTS\].*{role}_ca_dir"):
         ansible(project, "ansible-playbook", "-i", "mine", "-i", "more.yml", f"cistern.core.{role}_validate")

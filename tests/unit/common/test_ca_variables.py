@@ -92,7 +92,7 @@ def test_validates_ca_certificate_key_and_passphrase_variables(pem, tmp_path, ro
 
 
 @for_each_role
-def test_omits_key_of_wrong_type_from_error(pem, tmp_path, role):
+def test_ca_key_of_the_wrong_type_is_not_printed_in_the_error(pem, tmp_path, role):
     own = {"certificate": pem["root.crt"], "key": ["not this"]}
     [error] = validate(role, tmp_path, a=own, b=own)
     assert error == Message("VAR_WRONG_TYPE") and "not this" not in error
@@ -111,7 +111,7 @@ def test_rejects_members_with_different_cas(pem, tmp_path, role):
     ("path", "name", "codes"),
     [("ca.crt", "root", []), ("ca.crt", "other", ["TLS_CA_CONFLICT"]), ("trusted/old.crt", "other", [])],
 )
-def test_rejects_different_ca_in_directory(pem, tmp_path, role, path, name, codes):
+def test_rejects_ca_variable_that_differs_from_the_ca_directory(pem, tmp_path, role, path, name, codes):
     (tmp_path / "trusted").mkdir()
     (tmp_path / path).write_text(pem[f"{name}.crt"])
     own = {"certificate": pem["root.crt"]}
@@ -120,13 +120,13 @@ def test_rejects_different_ca_in_directory(pem, tmp_path, role, path, name, code
 
 @for_each_role
 @pytest.mark.parametrize(("name", "codes"), [("root", []), ("other", ["TLS_CERT_UNTRUSTED"])])
-def test_checks_issued_certificates_against_variable(pem, source, role, name, codes):
+def test_issued_certificates_are_checked_against_the_ca_variable(pem, source, role, name, codes):
     own = {"certificate": pem[f"{name}.crt"]}
     assert codes_in(validate(role, source, a=own, b=own)) == codes
 
 
 @pytest.mark.parametrize(("name", "is_rejected"), [("root", False), ("other", True)])
-def test_deployments_with_a_shared_sentinel_need_the_same_certificate(pem, tmp_path, name, is_rejected):
+def test_deployments_that_share_a_sentinel_need_the_same_ca_certificate(pem, tmp_path, name, is_rejected):
     hosts = {
         host: {"redis_deployment": host, "redis_ca_certificate": pem[f"{ca}.crt"], "redis_ca_dir": f"{tmp_path}/{host}"}
         for host, ca in (("a", "root"), ("b", name))
@@ -141,7 +141,7 @@ def test_deployments_with_a_shared_sentinel_need_the_same_certificate(pem, tmp_p
     assert [code for code in codes_in(errors) if "TLS" in code] == ["TLS_SENTINEL_CA_MISMATCH"] * is_rejected
 
 
-def test_application_receives_certificate_without_key(pem, tmp_path):
+def test_application_receives_the_ca_certificate_but_not_the_ca_key(pem, tmp_path):
     groups = {"app": {"hosts": {"app1": {"app_env_owner": tmp_path.owner(), "app_env_group": tmp_path.group()}}}}
     groups["app"]["vars"] = {"app_env_path": f"{tmp_path}/srv/.env", "ansible_python_interpreter": sys.executable}
     own = {"citus_password": PASSWORD, "citus_ca_certificate": pem["root.crt"], "citus_ca_key": pem["root.key"]}
@@ -168,7 +168,7 @@ def test_ca_variable_needs_no_directory_but_must_trust_existing_certificates(pem
     assert certificates.check_presence(tmp_path, "citus_ca_dir", reports, "/ca.crt", pem["root.crt"]) == (errors, [])
 
 
-def test_signs_with_vaulted_key_in_memory(pem, tmp_path):
+def test_vaulted_ca_key_signs_without_being_written_to_disk(pem, tmp_path):
     vaulted = VaultLib().encrypt(pem["intermediate.key"], VaultSecret(b"secret")).decode()
     (tmp_path / "vault.yml").write_text(f"redis_ca_key: !vault {json.dumps(vaulted)}")
     (tmp_path / "password").write_text("secret")

@@ -108,7 +108,7 @@ def test_host_without_drift_needs_no_changes(name):
         ("node", {}, {"state": "absent"}),
     ],
 )
-def test_detects_drift_that_needs_changes(name, observed, requirements):
+def test_host_with_drift_needs_changes(name, observed, requirements):
     assert needs_changes(name, observed, requirements) is True
 
 

@@ -49,27 +49,27 @@ def test_replication_lag_is_not_a_health_problem():
     assert instance({**HEALTHY, "10.0.0.1 6379": {**PRIMARY, "offset": 1 << 40}})["deployment"] == []
 
 
-def test_health_reports_replica_with_link_down():
+def test_health_check_reports_replica_with_link_down():
     seen = {**HEALTHY, "10.0.0.3 6379": {**REPLICA, "link": False}}
     assert instance(seen)["deployment"] == [Message("REDIS_REPLICA_LINK_DOWN", ["c", "a"])]
 
 
-def test_health_reports_unreachable_replica():
+def test_health_check_reports_unreachable_replica():
     seen = {**HEALTHY, "10.0.0.3 6379": {"answers": False, "why": "timed out"}}
     assert instance(seen)["deployment"] == [Message("REDIS_REPLICA_UNREACHABLE", "c", "timed out")]
 
 
-def test_health_reports_why_the_primary_is_unknown():
+def test_health_check_reports_why_the_primary_is_unknown():
     unsettled = Decision(None, False, "a failover of cache is in progress")
     assert instance(decision=unsettled)["deployment"] == [Message("REDIS_PRIMARY_UNKNOWN", unsettled.why)]
 
 
-def test_health_reports_failed_persistence():
+def test_health_check_reports_failed_persistence():
     [text] = instance(unsaved={"rdb_last_bgsave_status": "err"})["instance"]
     assert text == Message("REDIS_PERSISTENCE_FAILED", "rdb_last_bgsave_status", "err")
 
 
-def test_health_reports_stopped_server_only_if_it_is_installed():
+def test_health_check_reports_stopped_server_only_if_it_is_installed():
     want = {"unit": "redis-server.service", "deployment": {}}
     assert redis_health.check_instance(want, NOT_RUNNING)["instance"] == [
         Message("UNIT_NOT_RUNNING", "redis-server.service")
@@ -105,7 +105,7 @@ def sentinel(**more):
         ({"running_version": None}, Message("UNIT_NOT_RUNNING", "s.service")),
     ],
 )
-def test_health_reports_sentinel_problems(more, message):
+def test_health_check_reports_sentinel_problems(more, message):
     [text] = sentinel(**more)["cache"]
     assert text == message
 
@@ -232,7 +232,7 @@ STEADY, UNAVAILABLE = {"may_recover": False}, {"may_recover": False, "unavailabl
         pytest.param([UNAVAILABLE, None, None], True, "a", id="peers dropped out"),
     ],
 )
-def test_selects_hosts_for_the_final_check(instances, applies, verifiers):
+def test_final_health_check_runs_on_the_expected_hosts(instances, applies, verifiers):
     observed = {host: each and {"instance": each} for host, each in zip("abc", instances, strict=False)}
     changing = {"instances": [] if instances == [STEADY] * 3 else list(observed), "sentinels": [], "clusters": []}
     assert "".join(select_verifiers({"cache": DEPLOYMENT}, observed, changing, applies)) == verifiers

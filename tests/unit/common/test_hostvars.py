@@ -17,7 +17,7 @@ from messages import Message
         ("{{ nowhere }}", "nowhere"),
     ],
 )
-def test_reports_a_value_that_cannot_be_evaluated(text, hint):
+def test_variable_with_a_template_error_is_reported_with_a_hint(text, hint):
     inventory = resolve("redis", "redis1", {"redis1": {"redis_password": trust_as_template(text)}}).inventory
     inventory.source.create_evaluator = lambda variables: Templar(DataLoader(), variables).template
     error = inventory.read("redis1", "redis", ("redis_",), ())["broken"]["redis_password"]
@@ -38,7 +38,7 @@ HOSTS = {"a": {}, "b": {}, "c": {"redis_password": "of the inventory"}, "s": {}}
         ({"redis": ["a"], "caches": ["b"]}, {"cistern_groups": {"redis": "caches"}}, ["b"]),
     ],
 )
-def test_selects_the_redis_instances(groups, play, expected):
+def test_redis_instances_come_from_the_inventory_group_or_the_play(groups, play, expected):
     variables = resolve("redis", "a", HOSTS, groups, ansible_play_hosts_all=["a", "b"], **play)
     assert variables["groups"]["redis"] == expected
 

@@ -32,7 +32,7 @@ def contend(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     "other", [ME, {**LOCAL, "pid": 2**30}, {**LOCAL, "started": "1"}], ids=["own", "exited", "reused"]
 )
-def test_takes_own_or_abandoned_local_lease_at_once(contend, other):
+def test_own_or_abandoned_local_lock_is_acquired_without_waiting(contend, other):
     assert contend(other) == (None, 0)
 
 
@@ -40,7 +40,7 @@ def test_lock_held_by_a_running_local_process_is_refused_immediately(contend):
     assert contend(LOCAL) == (LOCAL, 0)
 
 
-def test_abandoned_remote_lease_expires(contend):
+def test_lock_abandoned_by_a_remote_run_expires(contend):
     assert contend(REMOTE) == (None, DURATION)
 
 
@@ -53,7 +53,7 @@ def test_lock_is_refused_if_another_run_finished_during_the_wait(contend, tmp_pa
 
 
 @pytest.mark.parametrize("content", ["", "[]", "{}", '{"renewed": 1e18, "duration": 60}'])
-def test_replaces_invalid_lease(tmp_path, content):
+def test_corrupt_lock_file_is_replaced(tmp_path, content):
     (tmp_path / "other.json").write_text(content)
     assert lease.acquire(tmp_path, ME, DURATION)["holder"] == ME
 

@@ -6,7 +6,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import Origin, origin, position
 
 
-def test_origin_of_a_file_value_is_its_path_and_line(tmp_path, monkeypatch):
+def test_source_location_of_a_variable_from_a_file_is_its_path_and_line(tmp_path, monkeypatch):
     path = tmp_path / "vars.yml"
     path.write_text("a: 1\nb: two\n", encoding="utf-8")
     read = DataLoader().load_from_file(os.fspath(path))
@@ -18,13 +18,13 @@ def test_origin_of_a_file_value_is_its_path_and_line(tmp_path, monkeypatch):
     assert origin(read["b"]) == f"{path}:2"
 
 
-def test_origin_of_a_command_line_value_is_its_description():
+def test_source_location_of_an_extra_var_is_the_command_line_option():
     tagged = Origin(description="<CLI option '-e'>").tag("x")
     assert origin(tagged) == "<CLI option '-e'>" and origin("x") == "" == origin()
     assert position("x") == (None, None, None)
 
 
-def test_origin_without_a_line_number_is_the_path(tmp_path, monkeypatch):
+def test_source_location_without_a_line_number_is_the_file_path(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     tagged = Origin(path=os.fspath(tmp_path / "vars.yml")).tag("x")
     assert origin(tagged) == "vars.yml" and position(tagged) == (os.fspath(tmp_path / "vars.yml"), None, None)

@@ -19,7 +19,7 @@ def test_normalizes_absolute_paths(path, normalized):
     assert normalize_path(path) == normalized
 
 
-def test_normalization_resolves_known_symlinks():
+def test_path_normalization_resolves_known_symlinks():
     real = {"/var/run": "/run", "/var/lock": "/run/lock"}
     assert [normalize_path(path, real) for path in ("/var/run/", "/var/lock", "/var/log")] == [
         "/run",

@@ -21,12 +21,12 @@ PROGRAMS = {
 }
 
 
-def test_different_programs_share_no_files():
+def test_jobs_installed_on_hosts_share_no_python_files():
     paths = [{file["path"] for file in base.program_files(path, name)} for name, path in set(PROGRAMS.values())]
     assert not any(one & other for one, other in itertools.combinations(paths, 2))
 
 
-def test_units_import_from_the_directory_of_their_program():
+def test_pythonpath_of_each_systemd_unit_points_to_its_own_job_directory():
     for role, (_name, directory) in PROGRAMS.items():
         templates = "".join(path.read_text() for path in (ROLES / role / "templates").rglob("*.j2"))
         assert set(re.findall(r"PYTHONPATH=(\S+)", templates)) == {str(PurePosixPath(directory).parent)}

@@ -76,7 +76,7 @@ def test_names_the_replacement_for_renamed_keys_and_choices(name, value, problem
     assert validation.validate_value(value, schema.load_options()[name]) == problem
 
 
-def test_suggested_directives_are_accepted():
+def test_directives_suggested_for_variables_of_other_roles_are_valid():
     assert not variable_names.FOREIGN_VARIABLES.keys() & schema.load_options().keys()
     for name in variable_names.FOREIGN_DIRECTIVES.values():
         found = str(

@@ -41,7 +41,7 @@ def test_accepts_unambiguous_yaml_values(tmp_path, text):
     assert list(find_yaml_misreadings(read(tmp_path, text))) == []
 
 
-def test_skips_the_ambiguity_check_if_the_source_line_is_gone(tmp_path):
+def test_yaml_ambiguity_check_is_skipped_if_the_source_line_no_longer_exists(tmp_path):
     gone, short = read(tmp_path, "a: 0770"), tmp_path / "short.yml"
     (tmp_path / "vars.yml").unlink()
     assert list(find_yaml_misreadings(gone)) == []

@@ -41,16 +41,16 @@ def evaluate_case(path, part):
 @pytest.mark.parametrize(
     "base", [make_healthy_deployment, doctor_cluster.make_healthy_cluster], ids=["sentinels", "cluster"]
 )
-def test_healthy_deployment_has_no_findings(base):
+def test_doctor_has_no_findings_for_a_healthy_deployment(base):
     assert evaluate_changes({}, base)[0] == []
 
 
-def test_every_finding_has_a_case_file():
+def test_every_doctor_finding_has_a_test_case():
     assert {path.stem for path in CASES.paths} == set(doctor_case.load_catalogue()) and len(CASES) > 100
 
 
 @CASES.each
-def test_case_triggers_its_finding(path):
+def test_each_fault_triggers_its_doctor_finding(path):
     case, name = CASES.read(path), path.stem
     found, _evidence = evaluate_case(path, "fires")
     assert sorted(f"{each.host} {each.id}" for each in found) == sorted(case["fires"]["findings"])
@@ -60,7 +60,7 @@ def test_case_triggers_its_finding(path):
     assert all(isinstance(value, (str, list)) for value in finding.evidence.values())
 
 
-def test_remedies_are_valid_shell_commands():
+def test_fixes_suggested_by_the_doctor_are_valid_shell_commands():
     offered = [each.fix for path in CASES.paths for each in evaluate_case(path, "fires")[0]]
     subprocess.run(["sh", "-n"], input="\n".join(offered), text=True, check=True)
     assert {"redis-cli", "ansible-playbook", "systemctl", "du"} <= {shlex.split(each)[0] for each in offered}
@@ -75,7 +75,7 @@ def test_suggested_playbooks_tags_and_variables_exist():
     assert set(re.findall(r" -e (\w+)=", commands)) <= variables - {"cistern_confirm", "redis_failover_force"}
 
 
-def test_remedies_quote_names_and_select_addresses():
+def test_suggested_fixes_quote_names_and_use_the_right_address():
     odd = "/srv/the app's; rm -rf x/.env"
     case = doctor_case.Diagnosis({"inventory": "-i inventories/staging", "limits": {}}, {})
     assert shlex.split(case.format_playbook("app_env", limit="app 1")) == [
@@ -93,7 +93,7 @@ def test_remedies_quote_names_and_select_addresses():
 
 
 @CASES.each
-def test_near_miss_does_not_trigger_the_finding(path):
+def test_harmless_variant_of_a_fault_triggers_no_doctor_finding(path):
     quiet = CASES.read(path)["quiet"]
     assert quiet.get("have") or quiet.get("want")
     found, _evidence = evaluate_case(path, "quiet")
@@ -108,7 +108,7 @@ def numbers_in(text):
     return [int(number) for number in re.findall(r"\d+", text)]
 
 
-def test_report_has_severity_host_evidence_and_command():
+def test_doctor_report_has_severity_host_evidence_and_command():
     found, evidence = evaluate_changes(CASES.read("redis-failed")["fires"])
     lines = doctor_report.format_report(found, evidence)
     assert lines[0] == doctor_report.format_summary(found, evidence) and numbers_in(lines[0]) == [5, 0, 1, 0]
@@ -118,7 +118,7 @@ def test_report_has_severity_host_evidence_and_command():
     )
 
 
-def test_report_is_grouped_by_severity_and_by_host():
+def test_doctor_report_is_grouped_by_severity_and_by_host():
     def found(severity, host, deployment, evidence, fix):
         return doctor_case.Finding("id", severity, host, deployment, "It is so.", evidence, fix)
 
@@ -188,7 +188,7 @@ def test_formats_counts_and_percentages():
     assert (doctor_case.format_percent(1, 8), doctor_case.format_percent(1, 0)) == ("12.5 %", "")
 
 
-def test_json_keys_are_documented():
+def test_doctor_json_keys_are_documented():
     found, evidence = evaluate_changes(CASES.read("host-unreachable")["fires"])
     document = json.loads(json.dumps(doctor_report.build_document(found, evidence, "2026-01-01T00:00:00Z")))
     page = PAGE.read_text(encoding="utf-8")
@@ -196,7 +196,7 @@ def test_json_keys_are_documented():
     assert document["hosts"]["redis3"] == "unreachable" and document["counts"]["critical"] == 1
 
 
-def test_every_finding_is_documented():
+def test_every_doctor_finding_is_documented():
     page = PAGE.read_text(encoding="utf-8")
     rows = [line.split("|") for line in page.splitlines() if line.startswith("| `")]
     documented = {
@@ -228,7 +228,7 @@ def test_documented_thresholds_match_the_defaults():
         ),
     ],
 )
-def test_severity_depends_on_context(have, outcome):
+def test_severity_of_a_doctor_finding_depends_on_the_server_state(have, outcome):
     [found] = evaluate_changes({"have": {"redis1": have}})[0]
     assert (found.id, found.severity) == outcome
 
@@ -251,7 +251,7 @@ def test_severity_depends_on_context(have, outcome):
         ({"doctor_stict": True}, ["VAR_UNKNOWN", "doctor_stict", "doctor_strict"]),
     ],
 )
-def test_validates_variables(values, error):
+def test_invalid_doctor_variables_are_rejected(values, error):
     host = doctor_variables.Host("redis1", values, {}, {})
     errors = doctor_variables.check([host, host], role_files.load_options("doctor"), LIMITS)
     assert errors == expected([error] if error else [])
@@ -267,14 +267,14 @@ def test_validates_variables(values, error):
         (5, False, ["VAR_WRONG_TYPE", "doctor_json"]),
     ],
 )
-def test_json_directory_must_be_writable(path, may_write, error, monkeypatch):
+def test_doctor_json_output_directory_must_be_writable(path, may_write, error, monkeypatch):
     monkeypatch.setattr(doctor_variables.os, "access", lambda *_words: may_write)
     host = doctor_variables.Host("redis1", {"doctor_json": path}, {}, {})
     errors = doctor_variables.check([host], role_files.load_options("doctor"), LIMITS)
     assert errors == expected([error] if error else [])
 
 
-def test_accepts_fractional_thresholds():
+def test_doctor_accepts_fractional_thresholds():
     want, evidence = make_healthy_deployment()
     want["limits"].update(replica_lag_mb=0.5, fragmentation_mb=0.5)
     doctor_judgement.collect_findings(want, evidence)

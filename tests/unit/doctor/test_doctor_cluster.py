@@ -59,7 +59,7 @@ def test_fully_stopped_cluster_has_only_service_findings():
     assert set(diagnose(stopped(*HOSTS))) == {f"{host} redis-stopped" for host in HOSTS}
 
 
-def test_ignores_the_view_of_an_isolated_node():
+def test_doctor_ignores_the_cluster_view_of_an_isolated_node():
     others = {f"id-{host}": {"flags": ["fail?"], "linked": False} for host in HOSTS if host != "feed3"}
     cut_off = {"id-feed3": {"flags": ["master", "fail"], "linked": False}}
     have = {host: {"redis": {"node": {"knows": cut_off}}} for host in HOSTS}
@@ -67,7 +67,7 @@ def test_ignores_the_view_of_an_isolated_node():
     assert set(diagnose(have)) == {"feed1 cluster-bus-blocked", "feed3 cluster-down"}
 
 
-def test_reports_duplicate_node_id():
+def test_doctor_reports_duplicate_node_id():
     finding = diagnose(node("feed5", id="id-feed4"))["feed4 cluster-foreign"]
     assert finding.message == Message("CLUSTER_DUPLICATE_NODE_ID", "feed4", "feed5")
 
@@ -90,11 +90,11 @@ def test_slots_taken_by_unknown_node_cause_no_replica_finding():
     assert set(diagnose(node("feed1", knows=taken))) == {"feed1 cluster-unknown-node"}
 
 
-def test_reports_unprotected_bus_without_tls_support():
+def test_doctor_reports_unprotected_bus_without_tls_support():
     assert "feed1 cluster-bus-open" in diagnose(config(tls_cluster="gone"))
 
 
-def test_bus_protection_depends_on_loaded_firewall_rules():
+def test_cluster_bus_protection_depends_on_loaded_firewall_rules():
     want = make_healthy_cluster()[0]["deployments"]["feed"]
     guarded = {**want, "nodes": [{**each, "guarded": True} for each in want["nodes"]]}
     opened = config(tls_cluster="no")
@@ -104,18 +104,18 @@ def test_bus_protection_depends_on_loaded_firewall_rules():
     assert diagnose(opened) == {}
 
 
-def test_reports_chained_replica_in_a_cluster():
+def test_doctor_reports_chained_replica_in_a_cluster():
     wrong = {"feed4": {"redis": {"later": {"master_host": "192.0.2.22", "master_port": 6380}}}}
     assert set(diagnose(wrong)) == {"feed4 replication-wrong-primary"}
 
 
-def test_reports_broken_replication_link_in_a_cluster():
+def test_doctor_reports_broken_replication_link_in_a_cluster():
     assert set(diagnose({"feed4": {"redis": {"later": {"master_link_status": "down"}}}})) == {
         "feed4 replication-link-down"
     }
 
 
-def test_reports_bus_vulnerability_only_if_the_bus_is_exposed():
+def test_doctor_reports_bus_vulnerability_only_if_the_bus_is_exposed():
     """The distribution has fixed all other vulnerabilities, so an upgrade would not help."""
     closed = [each["id"] for each in advisories.load()["advisories"] if each["id"] != "CVE-2026-92925"]
     package = {"version": "5:8.0.2-3+deb13u3", "offered": "", "closed": closed}

@@ -10,7 +10,7 @@ def variables(groups=None, **own):
     return local_role.resolve("doctor", "a", {"a": {"ansible_host": "192.0.2.1", **own}}, groups)
 
 
-def test_paths_and_unit_follow_the_instance_name():
+def test_expected_paths_and_unit_name_include_the_redis_instance_name():
     found = expected.describe_redis(
         variables(redis_instance="sessions", redis_port="6380", redis_password="sesame"), False
     )
@@ -57,7 +57,7 @@ def test_citus_paths_follow_the_version_and_cluster_name():
     }
 
 
-def test_probes_only_the_components_of_the_hosts_groups():
+def test_doctor_probes_only_the_components_in_the_groups_of_a_host():
     def list_components(sentinels=(), **groups):
         groups = {group: ["a"] for group in groups}
         topology = {"deployments": {}, "sentinels": sentinels, "cluster": {}}
@@ -71,7 +71,7 @@ def test_probes_only_the_components_of_the_hosts_groups():
     assert list_components(app=True) == (["app"], ["/"])
 
 
-def test_expects_only_generated_env_keys(monkeypatch):
+def test_doctor_compares_only_the_generated_keys_of_the_env_file(monkeypatch):
     values = {
         "REDIS_URL": "redis://a",
         "REDIS_PASSWORD": "sesame",
@@ -95,7 +95,7 @@ def test_expects_only_generated_env_keys(monkeypatch):
 
 
 @pytest.mark.parametrize(("host_vars", "path"), [({}, "/srv/app/.env"), ({"app_env_path": "/opt/.env"}, "/opt/.env")])
-def test_expects_only_the_path_if_env_variables_are_invalid(host_vars, path, monkeypatch):
+def test_doctor_checks_only_the_env_file_path_if_its_variables_are_invalid(host_vars, path, monkeypatch):
     def file(*_words):
         raise expected.InvalidVariables("app_env_deployment is missing")
 
@@ -104,7 +104,7 @@ def test_expects_only_the_path_if_env_variables_are_invalid(host_vars, path, mon
     assert found == {"path": path, "values": {}, "secrets": {}}
 
 
-def test_identifies_machine_by_address_and_ssh_port():
+def test_hosts_share_a_machine_if_address_and_ssh_port_match():
     hostvars = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1", "ansible_port": 2222}, "c": {}}
     doctor = model.Doctor(local_role.resolve("doctor", "a", hostvars))
     found = [doctor.describe_host(host)["machine"] for host in hostvars]

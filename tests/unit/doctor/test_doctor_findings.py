@@ -537,7 +537,7 @@ def kernel(container, **state):
         ),
     ],
 )
-def test_finding_variant(have, name, expected):
+def test_doctor_finding_has_the_expected_details_for_each_fault_variant(have, name, expected):
     found = [each for each in evaluate_changes({"have": have})[0] if each.id == name]
     assert len(found) == (expected is not None)
     for finding in found:
@@ -573,7 +573,7 @@ def test_finding_variant(have, name, expected):
         ),
     ],
 )
-def test_each_cause_has_its_own_explanation(name, variants):
+def test_each_cause_of_a_doctor_finding_has_its_own_explanation(name, variants):
     found = [each for have in variants for each in evaluate_changes({"have": have})[0] if each.id == name]
     # Ignore entries with numbers or a unit state, which differ anyway.
     texts = {

@@ -25,7 +25,7 @@ def read_by_dotenv(text):
     return {key: value for key, value in dotenv.dotenv_values(stream=io.StringIO(text)).items() if value is not None}
 
 
-def test_parses_files_written_by_the_role():
+def test_doctor_parses_env_files_written_by_the_role():
     read, wrong = doctor_dotenv.parse("\n".join(["# a comment", *env.format_lines(VALUES), ""]))
     assert wrong == []
     assert {key: read[key] for key in VALUES} == {key: env.format_value(value) for key, value in VALUES.items()}
@@ -43,18 +43,18 @@ def test_parses_files_written_by_the_role():
         "A=redis://h:6379/0\r\nB=2\r\n",
     ],
 )
-def test_parses_hand_written_files_like_python_dotenv(text):
+def test_doctor_parses_hand_written_env_files_like_python_dotenv(text):
     assert doctor_dotenv.parse(text) == (read_by_dotenv(text), [])
 
 
 @pytest.mark.parametrize(
     ("text", "wrong"), [("A=1\nnonsense\nB=2", [2]), ("A='open\nB=2", [1]), ("\n\nA='x' y\n", [3])]
 )
-def test_reports_invalid_line_numbers(text, wrong):
+def test_doctor_reports_the_numbers_of_invalid_env_file_lines(text, wrong):
     assert doctor_dotenv.parse(text)[1] == wrong
 
 
-def test_reports_only_the_file_mode_without_python_dotenv(tmp_path, monkeypatch):
+def test_doctor_checks_only_the_env_file_mode_without_python_dotenv(tmp_path, monkeypatch):
     monkeypatch.setattr(doctor_dotenv, "dotenv", None)
     (tmp_path / ".env").touch(0o600)
     result = doctor_app.observe({"path": tmp_path / ".env", "values": {"REDIS_URL": "redis://h"}, "secrets": {}})
@@ -77,7 +77,7 @@ def test_strips_credentials_from_urls():
         ("postgresql://chat_app_b:another@db1:5432/chat", False),
     ],
 )
-def test_accepts_either_database_role(url, same):
+def test_doctor_accepts_either_rotation_role_in_the_database_url(url, same):
     assert doctor_app._is_expected_value("DATABASE_URL", url, "postgresql://chat_app:x%20y@db1:5432/chat") is same
     assert not doctor_app._is_expected_value("REDIS_PASSWORD", "//a_b:", "//a:")
 
@@ -115,18 +115,18 @@ def answering(*replies, wait=0):
         ([b"+OK\r\n", b"-MASTERDOWN Link with MASTER is down\r\n"], "accepted"),
     ],
 )
-def test_classifies_login_replies(replies, says):
+def test_doctor_classifies_redis_replies_to_auth(replies, says):
     with redis_queries.Connection(*answering(*replies)) as connection:
         assert redis_queries.try_login(connection, "secret")[0] == says
 
 
-def test_incomplete_reply_times_out():
+def test_doctor_probe_times_out_on_an_incomplete_redis_reply():
     with redis_queries.Connection(*answering(b"$100\r\nhalf", wait=60)) as connection, pytest.raises(socket.timeout):
         connection.extend(0.3)
         connection.call("PING")
 
 
-def test_rejects_reply_in_another_protocol():
+def test_doctor_probe_rejects_a_reply_that_is_not_redis_protocol():
     with redis_queries.Connection(*answering(b"HTTP/1.1 400\r\n")) as connection, pytest.raises(ConnectionError):
         connection.call("PING")
 
@@ -143,13 +143,13 @@ def test_invalid_database_url_does_not_leak_the_password(password, listener):
     assert result["why"] == Message("DOCTOR_DATABASE_URL_INVALID") and "cret" not in str(result)
 
 
-def test_checks_only_the_tcp_connection_without_psycopg2(listener, monkeypatch):
+def test_doctor_checks_only_the_tcp_connection_without_psycopg2(listener, monkeypatch):
     monkeypatch.setattr(doctor_postgres, "psycopg2", None)
     result = doctor_postgres.observe(f"postgresql://me:secret@{listener}/chat")
     assert (result["connects"], result["login"], result["missing_package"]) == (True, "", "python3-psycopg2")
 
 
-def test_reports_unreachable_database():
+def test_doctor_reports_unreachable_database():
     result = doctor_postgres.observe("postgresql://me:secret@127.0.0.1:1/chat")
     assert not result["connects"] and result["why"] == "Connection refused" and "secret" not in str(result)
 
@@ -169,18 +169,18 @@ def test_reports_unreachable_database():
         ("Ready to accept connections", "Ready to accept connections"),
     ],
 )
-def test_masks_secrets_in_logs(line, shown):
+def test_doctor_masks_secrets_in_logs(line, shown):
     assert logs.extract_last_lines(f"\n{line}\n") == [shown]
 
 
-def test_reads_memory_disks_and_clock():
+def test_doctor_collects_memory_disk_and_clock_state_of_the_host():
     state = doctor_machine.observe(["/", "/of/nothing"])
     assert state["memory"]["total"] > 0 and state["disks"]["/"]["total"] > 0
     assert state["disks"]["/"]["exists"] and not state["disks"]["/of/nothing"]["exists"]
     assert state["clock"]["synchronized"] in (True, False, None)
 
 
-def test_checks_directory_write_permission(tmp_path):
+def test_doctor_checks_directory_write_permission(tmp_path):
     tmp_path.chmod(0o700)
     assert doctor_machine.is_writable_by(str(tmp_path), "nobody") is False
     tmp_path.chmod(0o777)
@@ -188,14 +188,14 @@ def test_checks_directory_write_permission(tmp_path):
     assert doctor_machine.is_writable_by("/of/nothing", "nobody") is None
 
 
-def test_cluster_client_may_start_at_a_replica(monkeypatch):
+def test_doctor_accepts_a_replica_as_a_cluster_startup_node(monkeypatch):
     monkeypatch.setattr(doctor_app, "_probe_server", lambda end, *_who: {"connects": True, "role": "slave", "end": end})
     found = doctor_app._probe_redis({"REDIS_CLUSTER_NODES": "192.0.2.1:6379,[2001:db8::1]:6380", "REDIS_PASSWORD": "x"})
     assert found["redis"]["2001:db8::1 6380"] == {"connects": True, "role": "", "end": ("2001:db8::1", 6380)}
     assert list(found["redis"]) == ["192.0.2.1 6379", "2001:db8::1 6380"]
 
 
-def test_queries_role_with_info_if_role_command_is_denied():
+def test_doctor_queries_role_with_info_if_role_command_is_denied():
     answers = {"INFO": "# Replication\r\nrole:slave\r\nmaster_host:192.0.2.1\r\n"}
     assert doctor_app._query_role(types.SimpleNamespace(query=lambda name, *_more: answers.get(name))) == "slave"
     assert doctor_app._query_role(types.SimpleNamespace(query=lambda *_words: None)) == ""

@@ -139,6 +139,6 @@ THIRTY_DAYS = 30 * 86400
         ),
     ],
 )
-def test_finding_starts_exactly_at_its_threshold(name, fires, quiet):
+def test_doctor_finding_is_triggered_exactly_at_its_threshold(name, fires, quiet):
     for have, is_expected in ((fires, True), (quiet, False)):
         assert (name in [each.id for each in evaluate_changes({"have": have})[0]]) is is_expected

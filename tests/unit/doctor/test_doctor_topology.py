@@ -128,7 +128,7 @@ def with_mode(mode, **deployment):
         ),
     ],
 )
-def test_findings_depend_on_the_desired_state(want, have, name, expected):
+def test_doctor_findings_depend_on_the_declared_topology(want, have, name, expected):
     found = [each for each in evaluate_changes({"want": want, "have": have})[0] if each.id == name]
     assert [(each.host, each.fix) for each in found] == ([expected] if expected else [])
 
@@ -140,7 +140,7 @@ def test_deployment_without_sentinels_has_no_sentinel_findings(mode):
     assert [each.id for each in found if each.id.startswith("sentinel-")] == []
 
 
-def test_two_hosts_are_enough_to_compare_clocks():
+def test_doctor_detects_clock_skew_with_only_two_hosts():
     off = {"clock": {"least": 4.0, "most": 5.0}}
     rest = dict.fromkeys(("redis3", "watch1", "db1"), {"clock": "gone"})
     assert [(each.id, each.host) for each in evaluate_changes({"have": {"redis2": off, **rest}})[0]] == [
@@ -149,7 +149,7 @@ def test_two_hosts_are_enough_to_compare_clocks():
     assert evaluate_changes({"have": {"redis2": off, "redis1": {"clock": "gone"}, **rest}})[0] == []
 
 
-def test_checks_each_directory_once_per_machine():
+def test_doctor_reports_a_full_directory_once_per_machine():
     want, evidence = make_healthy_deployment()
     want["hosts"]["db1"]["machine"] = want["hosts"]["redis1"]["machine"]
     for host, directories in (("redis1", ["/srv"]), ("db1", ["/srv", "/var/lib/postgresql"])):
@@ -168,7 +168,7 @@ def test_checks_each_directory_once_per_machine():
     ],
 )
 @pytest.mark.parametrize("part", ["app", "sentinel"])
-def test_checks_redis_machine_even_if_another_host_on_it_comes_first(part, have, found):
+def test_doctor_runs_redis_host_checks_on_a_machine_shared_with_another_host(part, have, found):
     want, evidence = make_healthy_deployment()
     evidence["redis1"] = deep_merge(evidence["redis1"], have)
     machine = evidence["redis1"]["machine"]

@@ -33,7 +33,7 @@ def allowed_sources(hosts, name="a"):
     return {rule["port"]: rule["networks"] for rule in found[name]["protected_ports"]}
 
 
-def test_allows_peers_and_networks_in_firewall_allow():
+def test_firewall_admits_peers_and_the_configured_networks():
     allow = ["198.51.100.0/24", "198.51.100.7", "2001:db8::/32"]
     hosts = [
         host("a", "192.0.2.1", REDIS, BUS, callers="abc", firewall_allow=allow),
@@ -61,7 +61,7 @@ def test_machine_protects_only_the_ports_of_hosts_with_the_firewall_enabled():
     assert [each["is_owner"] for each in found.values()] == [False, True, False]
 
 
-def test_rejects_port_out_of_range_unless_it_is_a_spare():
+def test_firewall_rejects_an_out_of_range_port_unless_it_is_unused():
     spare = {"variable": "redis_tls_port", "port": 66535, "spare": True}
     assert port_rules.check([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []
     assert port_rules.check([host("a", "192.0.2.1", {**REDIS, "port": 65536}, spare)], OPTIONS) == [

@@ -76,11 +76,11 @@ def test_plaintext_and_tls_ports_are_protected_even_with_tls_off(allowed_sources
     assert allowed_sources["h4"] == {6379: [APP], 7379: [APP], **EXPORTERS}
 
 
-def test_port_order_does_not_depend_on_the_tls_stage(allowed_sources):
+def test_firewall_port_order_does_not_depend_on_the_tls_rollout_stage(allowed_sources):
     assert [*allowed_sources["h1"]] == [6379, 7379, 9100, 9121] == [*allowed_sources["h4"]]
 
 
-def test_spare_tls_port_yields_to_another_server_on_that_port(allowed_sources):
+def test_unused_tls_port_gets_the_rule_of_another_server_on_that_port(allowed_sources):
     assert allowed_sources["h5"] == allowed_sources["second"] == {6379: [APP], 7379: [APP], 8379: [APP], **EXPORTERS}
 
 

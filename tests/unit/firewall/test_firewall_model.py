@@ -28,13 +28,13 @@ def test_firewall_is_enabled_if_any_server_sets_the_variable(host, variables, ex
     assert SPECS["is_enabled"](resolve("firewall", "a", {**HOSTS, host: variables}, {"redis": ["a", "b"]})) is expected
 
 
-def test_renders_the_nftables_rules():
+def test_firewall_ruleset_is_rendered_in_nftables_syntax():
     variables = resolve_host("a")
     rules = render_file("firewall", variables, SPECS["units"](variables)["files"][-1])["content"]
     assert rules.startswith("# Written") and "tcp dport 6379 ip saddr { 192.0.2.8 } accept" in rules
 
 
-def test_firewall_is_observed_once_per_machine():
+def test_firewall_state_is_read_once_per_machine():
     assert [SPECS["observation"](resolve_host(host)).get("needs_changes") for host in HOSTS] == [
         {"firewall": {}},
         None,
@@ -45,7 +45,7 @@ def test_firewall_is_observed_once_per_machine():
 
 
 @pytest.mark.parametrize(("programs", "expected"), [(None, True), ([UNIT_FILE], True), ([], False)])
-def test_removes_rules_unless_they_are_known_to_be_absent(programs, expected):
+def test_disabled_firewall_is_cleaned_up_unless_known_to_be_absent(programs, expected):
     observed = {} if programs is None else {"__observed": {"facts": {"programs": programs}}}
     state = SPECS["state"](resolve_host("a", [], a=observed))
     assert (state["is_needed"], state["needs_inspection"]) == (expected, programs is None)

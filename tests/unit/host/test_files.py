@@ -50,7 +50,7 @@ def test_comparison_by_checksum_agrees_with_comparison_by_content(want, change, 
     assert bool(files.list_differences({**want, **change}, observe_file(want))) == differs
 
 
-def test_written_file_no_longer_differs(want):
+def test_written_file_matches_its_desired_state(want):
     assert files.list_differences(want, observe_file(want)) == ["missing"]
     files.write(want)
     assert files.list_differences(want, observe_file(want)) == []
@@ -65,7 +65,7 @@ def test_file_comparison_names_the_differing_attribute(want, change, attributes)
     assert files.list_differences({**want, **change}, observe_file(want)) == attributes
 
 
-def test_entry_without_content_creates_a_directory(want):
+def test_file_entry_without_content_creates_a_directory(want):
     directory = {**want, "content": None, "mode": "0750"}
     files.write(directory)
     assert os.path.isdir(directory["path"]) and files.list_differences(directory, observe_file(directory)) == []

@@ -116,7 +116,7 @@ def test_host_check_case_files_exist():
 
 
 @CASES.each
-def test_host_conflicts_match_case_file(path):
+def test_host_check_reports_the_expected_resource_conflicts(path):
     case = CASES.read(path)
     groups = {"redis": check_redis, "citus": check_citus, "watched": check_monitoring}
     check = next(each for group, each in groups.items() if group in case)
@@ -130,7 +130,7 @@ class HostVars(dict):
         return self[name].get(register, {})
 
 
-def test_reads_facts_from_a_register_or_one_of_its_parts():
+def test_facts_are_read_from_a_registered_result_or_one_of_its_sections():
     hostvars = HostVars(a={"told": {"facts": {"of": "all"}, "redis": {"facts": {"of": "redis"}}}}, b={})
     assert host_checks.get_facts(hostvars, "a", "told") == {"of": "all"}
     assert host_checks.get_facts(hostvars, "a", "told", "redis") == {"of": "redis"}
@@ -150,7 +150,7 @@ def test_collects_observations_only_from_checked_hosts_that_responded():
     assert host_checks.collect_observations(required, hostvars, "told", "redis") == {"c": {"own": ["10.0.0.3"]}}
 
 
-def test_no_conflicts_without_required_resources():
+def test_host_check_finds_no_conflicts_if_no_resources_are_required():
     assert conflicts.find_conflicts({}, {}) == []
 
 
@@ -237,7 +237,7 @@ def test_lists_resources_required_by_instances_and_sentinels():
     assert found["d"]["names"] == []
 
 
-def test_sentinel_host_without_a_monitored_deployment_requires_nothing():
+def test_sentinel_host_that_monitors_nothing_requires_no_host_resources():
     claims, *_hosts = claims_of_redis({"redis": {"a": {}}, "sentinels": {"s": {"says": {"redis_deployment": "cache"}}}})
     assert list(claims) == ["a"]
 

@@ -33,7 +33,7 @@ def server(tmp_path):
         process.stdin.close()
 
 
-def test_observes_listener_with_its_process(server, tmp_path):
+def test_listening_port_is_reported_with_its_process(server, tmp_path):
     process, port = server
     [found] = ports.observe([port])
     assert (found["port"], found["address"]) == (port, "127.0.0.1")
@@ -278,11 +278,11 @@ def test_detects_overlapping_bind_addresses(wanted, listening, overlaps):
     assert conflicts.has_address_overlap(wanted, listening) is overlaps
 
 
-def test_observes_nothing_if_no_resources_are_required():
+def test_host_inspection_is_empty_if_no_resources_are_required():
     assert claims.observe({}) == {} and claims.observe(None) == {}
 
 
-def test_observes_a_listener_with_all_other_resources(server):
+def test_host_inspection_finds_a_listener_when_all_resource_types_are_requested(server):
     required = {
         "ours": [],
         "ports": [{"port": server[1]}],

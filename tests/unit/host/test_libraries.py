@@ -41,7 +41,7 @@ def test_accepts_system_python_that_will_get_the_library_from_apt(monkeypatch, t
     assert libraries.check_libraries(["nobody_has_this"], ["python3-nobody"]) != []
 
 
-def test_offers_packages_only_to_the_system_python(monkeypatch):
+def test_apt_packages_for_missing_libraries_are_used_only_with_the_system_python(monkeypatch):
     packages = {"json": "python3-json", "no_such_library": "python3-missing"}
     for is_system, expected in ((True, ["python3-missing"]), (False, [])):
         monkeypatch.setattr(libraries, "_is_system_python", lambda answer=is_system: answer)

@@ -18,7 +18,7 @@ def find_refusals(result, variables, **others):
 
 
 @pytest.mark.parametrize(("value", "members"), [(None, []), (False, []), ("false", []), (True, ["m"]), ("yes", ["m"])])
-def test_monitoring_group_needs_the_opt_in(value, members):
+def test_monitoring_group_is_ignored_unless_cistern_monitoring_is_set(value, members):
     variables = resolve("redis", "a", {"a": {"cistern_monitoring": value}, "m": {}}, {"monitoring": ["m"]})
     assert variables["groups"]["monitoring"] == members
 
@@ -35,11 +35,11 @@ def test_monitoring_group_needs_the_opt_in(value, members):
         ({"unreachable": True}, {}, []),
     ],
 )
-def test_refuses_installed_features_without_their_variable(result, variables, errors):
+def test_run_is_refused_if_an_installed_feature_has_no_opt_in_variable(result, variables, errors):
     assert find_refusals(result, variables) == errors
 
 
 @pytest.mark.parametrize(("address", "errors"), [("192.0.2.1", []), ("192.0.2.2", [FIREWALL])])
-def test_one_host_decides_on_the_firewall_of_its_machine(address, errors):
+def test_firewall_opt_in_of_one_host_covers_its_whole_machine(address, errors):
     other = {"ansible_host": address, "cistern_firewall": True}
     assert find_refusals(INSTALLED, {"cistern_monitoring": False}, b=other) == errors

@@ -12,7 +12,7 @@ def make_start_fail(monkeypatch, log, text):
     monkeypatch.setattr(systemd, "run_systemctl", do)
 
 
-def test_start_error_includes_only_new_log_lines(monkeypatch, tmp_path):
+def test_unit_start_error_includes_only_new_log_lines(monkeypatch, tmp_path):
     log = tmp_path / "server.log"
     log.write_text("an old complaint\n")
     make_start_fail(monkeypatch, log, "Can't chdir to '/srv/data': Permission denied\n")
@@ -21,7 +21,7 @@ def test_start_error_includes_only_new_log_lines(monkeypatch, tmp_path):
     assert str(error.value) == "systemctl start a.service failed\nCan't chdir to '/srv/data': Permission denied"
 
 
-def test_start_error_masks_secrets_from_the_log(monkeypatch, tmp_path):
+def test_unit_start_error_masks_secrets_from_the_log(monkeypatch, tmp_path):
     log = tmp_path / "server.log"
     make_start_fail(monkeypatch, log, ">>> 'requirepass hunter2 more'\n")
     with pytest.raises(RuntimeError) as error:
@@ -29,7 +29,7 @@ def test_start_error_masks_secrets_from_the_log(monkeypatch, tmp_path):
     assert "hunter2" not in str(error.value) and "requirepass" in str(error.value)
 
 
-def test_start_error_without_a_log_is_the_systemctl_error(monkeypatch, tmp_path):
+def test_unit_start_error_without_a_log_is_the_systemctl_error(monkeypatch, tmp_path):
     make_start_fail(monkeypatch, tmp_path / "elsewhere", "x\n")
     with pytest.raises(RuntimeError, match="^systemctl start a.service failed$"):
         unit_start.run("start", "a.service")

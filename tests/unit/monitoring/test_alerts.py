@@ -36,7 +36,7 @@ def recorded_thresholds():
     return {rule["record"].rpartition(":")[2]: float(re.search(r"[\d.]+", rule["expr"])[0]) for rule in rules}
 
 
-def test_finds_alerts_recording_rules_suites_and_dashboards():
+def test_alert_rules_promtool_suites_and_dashboards_exist():
     assert len(ALERTS) >= 50 and len(RECORDS) >= 30 and len(SUITES) >= 6 and len(queries.dashboards()) == 4
 
 

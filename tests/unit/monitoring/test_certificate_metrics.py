@@ -11,7 +11,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from promtool import check_metrics
 
 
-def test_exports_only_certificates_in_use(tmp_path):
+def test_expiry_metric_is_exported_only_for_certificates_in_use(tmp_path):
     command = "openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=test -days 2"
     pem = subprocess.check_output(command.split())
     in_use = [tmp_path / "cistern-citus/node.crt", tmp_path / "cistern-redis/tls/ca.crt"]
@@ -28,7 +28,7 @@ def test_exports_only_certificates_in_use(tmp_path):
     assert {each.labels["path"]: each.value for each in family.samples} == {str(path): expiry for path in in_use}
 
 
-def test_names_the_missing_package(tmp_path, monkeypatch):
+def test_certificate_metrics_error_names_the_missing_python_package(tmp_path, monkeypatch):
     monkeypatch.setitem(sys.modules, "prometheus_client", None)
     with raises(ImportError, "HOST_PYTHON_LIBRARY_MISSING", "python3-prometheus-client"):
         certificates.write_metrics(tmp_path / "certificates.prom", tmp_path)

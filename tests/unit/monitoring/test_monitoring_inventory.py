@@ -43,7 +43,7 @@ def hosts(case):
 
 
 @CASES.each
-def test_monitoring_errors_match_case_file(path):
+def test_monitoring_validation_reports_the_expected_errors(path):
     case = CASES.read(path)
     errors = monitoring_inventory.check(hosts(case), OPTIONS, THRESHOLDS)
     assert errors == expected(case["errors"])
@@ -58,7 +58,7 @@ def test_monitoring_case_files_exist():
 @pytest.mark.parametrize(
     ("number", "named"), [(1, ["redis1"]), (2, []), (4, [])], ids=["one host", "both of two", "all of several"]
 )
-def test_error_that_affects_all_of_several_hosts_has_no_host_list(number, named):
+def test_error_that_affects_all_hosts_omits_the_host_list(number, named):
     all_hosts = hosts({"all": {"monitoring_bind": "localhost"}})[:number]
     [error] = monitoring_inventory.check(all_hosts, OPTIONS, THRESHOLDS)
     assert error == Message("VAR_INVALID_ADDRESS", "monitoring_bind", "localhost")

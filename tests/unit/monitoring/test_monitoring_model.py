@@ -52,11 +52,11 @@ def test_writes_prometheus_targets_and_rules(contents):
     assert shipped and shipped <= contents.keys()
 
 
-def test_reaches_a_wildcard_address_through_loopback(contents):
+def test_prometheus_reaches_alertmanager_on_a_wildcard_address_through_loopback(contents):
     assert "[::1]:9093" in contents["/etc/prometheus/prometheus.yml"]
 
 
-def test_routes_alerts_to_nobody_by_default(contents):
+def test_alertmanager_sends_no_notifications_by_default(contents):
     assert yaml.safe_load(contents["/etc/prometheus/alertmanager.yml"])["route"]["receiver"] == "nobody"
 
 
@@ -72,7 +72,7 @@ def test_check_mode_does_not_need_the_password_file():
     assert found == [["password"], []]
 
 
-def test_monitoring_is_observed_once_per_machine():
+def test_monitoring_state_is_read_once_per_machine():
     assert [bool(SPECS["observation"](resolve_host(host))) for host in ("a", "b", "app")] == [True, False, False]
     assert SPECS["observation"](resolve_host("a", {"__monitoring_check": {"skipped": True}})) == {}
 

@@ -22,7 +22,7 @@ def test_monitoring_remove_rejects_target_that_is_not_a_host(tmp_path, target):
 
 
 @pytest.mark.parametrize("playbook", ["monitoring", "monitoring_validate", "monitoring_remove"])
-def test_monitoring_playbooks_require_the_opt_in(tmp_path, playbook):
+def test_monitoring_playbooks_fail_unless_cistern_monitoring_is_set(tmp_path, playbook):
     inventory = tmp_path / "hosts.yml"
     inventory.write_text("monitoring: {hosts: {watch1: {ansible_host: 192.0.2.1}}}\n")
     command = [Path(sys.executable).with_name("ansible-playbook"), f"playbooks/{playbook}.yml", "-i", inventory]

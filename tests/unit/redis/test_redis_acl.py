@@ -135,5 +135,5 @@ def test_rejects_empty_user_name_or_name_with_whitespace(name):
         (["vadd ''"], "8.0", Message("REDIS_RENAME_UNKNOWN_COMMAND", "vadd", "8.0")),
     ],
 )
-def test_validates_rename_command(lines, version, message):
+def test_rename_command_directive_is_validated_for_the_redis_version(lines, version, message):
     assert errors_for("rename-command", lines, version) == ([message] if message else [])

@@ -48,7 +48,7 @@ def bulk(text):
     return b"$%d\r\n%s\r\n" % (len(text.encode()), text.encode())
 
 
-def test_parses_info_for_the_topology(server):
+def test_info_reply_is_parsed_into_role_keys_and_replicas(server):
     port, replies, _seen, thread = server
     replies.append(bulk(INFO))
     thread.start()
@@ -58,7 +58,7 @@ def test_parses_info_for_the_topology(server):
     assert (state["role"], state["keys"], state["replicas"]) == ("primary", 3, ["10.0.0.2 6379"])
 
 
-def test_logs_in_and_raises_error_replies(server):
+def test_client_authenticates_and_raises_on_error_replies(server):
     port, replies, seen, thread = server
     replies += [b"+OK\r\n", b"*2\r\n$4\r\nport\r\n$4\r\n6379\r\n", b"-NOPERM no\r\n"]
     thread.start()
@@ -78,7 +78,7 @@ def test_rejected_login_raises_redis_error(server):
         redis_server.Client("127.0.0.1", port, password="former").execute_command("PING")
 
 
-def test_recognizes_errors_that_imply_a_successful_login():
+def test_misconf_loading_and_busy_errors_count_as_a_successful_login():
     for text in ("MISCONF cannot save", "LOADING Redis is loading the dataset in memory", "BUSY a script runs"):
         assert redis_server.is_logged_in_error(RuntimeError(text))
     assert not redis_server.is_logged_in_error(RuntimeError("NOAUTH Authentication required."))
@@ -95,7 +95,7 @@ def start_client(server, *replies):
 
 
 @pytest.mark.parametrize("words", [("CONFIG", "SET", "maxmemory", "1"), ("ACL", "SAVE"), ("INFO",)])
-def test_reconnects_if_closed_between_commands(server, words):
+def test_client_reconnects_if_the_server_closed_the_idle_connection(server, words):
     client = start_client(server, b"+PONG\r\n" + THEN_CLOSES, b"+OK\r\n")
     assert client.execute_command("PING") == "PONG"
     until = time.monotonic() + 10
@@ -107,27 +107,27 @@ def test_reconnects_if_closed_between_commands(server, words):
 @pytest.mark.parametrize(
     "words", [("INFO", "server"), ("config", "get", "*"), ("ACL", "LIST"), ("SENTINEL", "MASTERS")]
 )
-def test_retries_a_read_only_command_after_a_lost_reply(server, words):
+def test_client_retries_a_read_only_command_after_a_lost_reply(server, words):
     client = start_client(server, None, b"+answer\r\n")
     assert client.execute_command(*words) == "answer"
 
 
 @pytest.mark.parametrize("words", [("CONFIG", "SET", "maxmemory", "1"), ("BGSAVE",), ("SENTINEL", "RESET", "cache")])
-def test_never_repeats_a_modifying_command(server, words):
+def test_client_never_retries_a_write_command(server, words):
     client = start_client(server, None, b"+OK\r\n")
     with pytest.raises(OSError):
         client.execute_command(*words)
     assert client.execute_command("PING") == "OK"
 
 
-def test_retries_only_once(server):
+def test_client_retries_a_failed_command_only_once(server):
     client = start_client(server, None, None, b"+PONG\r\n")
     with pytest.raises(OSError):
         client.info()
     assert client.execute_command("PING") == "PONG"
 
 
-def test_does_not_continue_a_transaction_on_a_new_connection(server):
+def test_client_does_not_continue_a_transaction_on_a_new_connection(server):
     client = start_client(server, b"+OK\r\n" + THEN_CLOSES, b"+OK\r\n")
     with pytest.raises(OSError):
         client.together(("INFO",), ("CONFIG", "SET", "maxmemory", "1"))
@@ -144,7 +144,7 @@ def test_does_not_continue_a_transaction_on_a_new_connection(server):
         ([b"+OK\r\n", b"-ERR unknown\r\n"], "unknown", "CLIENT"),
     ],
 )
-def test_runs_a_transaction_completely_or_not_at_all(server, answers, refused, sent):
+def test_client_runs_a_transaction_completely_or_not_at_all(server, answers, refused, sent):
     port, replies, seen, thread = server
     replies += [*answers, b"+PONG\r\n"]
     thread.start()
@@ -233,7 +233,7 @@ def test_pipeline_returns_strings_and_raises_the_first_error(server):
         (b"\n-NOMASTERLINK\r\n", redis_connection.ErrorReply),
     ],
 )
-def test_streams_a_snapshot_or_fails(server, reply, error):
+def test_client_streams_an_rdb_snapshot_or_raises_an_error(server, reply, error):
     port, replies, _seen, thread = server
     replies.append(reply + THEN_CLOSES)
     thread.start()

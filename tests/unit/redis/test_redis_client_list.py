@@ -33,7 +33,7 @@ def waited(monkeypatch):
     return found
 
 
-def test_ignores_replicas_sentinels_and_connections_without_a_command():
+def test_client_list_ignores_replicas_sentinels_and_connections_without_a_command():
     """A connection is listed as `default` until it logs in, but may be only a TCP health check."""
     server = Server([REPLICA, SENTINEL, SILENT, WORKS, CART])
     assert client_list.list_addresses_by_user(server) == {"default": ["10.0.0.5"], "cart": ["fd00::7"]}
@@ -58,7 +58,7 @@ def test_distinguishes_application_clients_from_health_checks(lists, found, look
     assert len(waited) == looks - 1
 
 
-def test_filters_by_port_with_and_without_laddr(monkeypatch):
+def test_client_list_is_filtered_by_port_with_and_without_laddr(monkeypatch):
     """CLIENT LIST has no laddr before 6.2."""
     old = [" ".join(word for word in line.split() if word[:6] != "laddr=") for line in (WORKS, IDLE, CART)]
     monkeypatch.setattr(ports, "list_clients", lambda port: {6379: {("10.0.0.5", 5005), ("fd00::7", 5007)}}[port])

@@ -90,7 +90,7 @@ def test_cluster_case_files_exist():
 
 
 @CASES.each
-def test_cluster_plan_matches_case_file(path):
+def test_cluster_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, cluster = build_state(case)
     have = cluster.observe(want)
@@ -143,12 +143,12 @@ def test_unobserved_cluster_node_is_reported_as_unreachable():
         plan(want, have)
 
 
-def test_finds_no_unknown_nodes_before_any_server_runs():
+def test_finds_no_unknown_cluster_nodes_before_any_server_runs():
     want, _cluster = build_state({})
     assert find_unknown_nodes(want, {"nodes": {}}) == []
 
 
-def test_weighted_shares_add_up_to_all_slots():
+def test_weighted_slot_counts_add_up_to_16384():
     assert moves.divide_slots({"a": 1, "b": 1, "c": 1}) == {"a": 5462, "b": 5461, "c": 5461}
     assert moves.divide_slots({"a": 3, "b": 1}) == {"a": 12288, "b": 4096}
 
@@ -227,7 +227,7 @@ def test_does_not_promote_a_replica_with_too_little_memory():
         hazards.guard([{"do": "fail over", "at": endpoint_of("r4"), "of": endpoint_of("r1")}], want, have)
 
 
-def test_detached_replicas_receive_functions_again():
+def test_replicas_that_become_primaries_receive_the_function_libraries():
     want, have = with_data({"want": {"replicas": 0}}, libraries={"shop": "v1"})
     targets = [step["to"] for step in guarded_plan(want, have) if step["do"] == "copy functions"]
     assert sorted(targets) == [endpoint_of(host) for host in ("r4", "r5", "r6")]
@@ -241,7 +241,7 @@ def validate(want, have, stopped, confirm=()):
     return compare_clusters({"feed": {**want, "mode": "cluster"}}, observed)[1]
 
 
-def test_controller_distinguishes_a_stopped_shard_from_a_reinstalled_one():
+def test_validation_distinguishes_a_stopped_shard_from_a_reinstalled_one():
     want, have = with_data({})
     assert validate(want, have, {host: {"is_member": True} for host in ("r1", "r4")}) == []
     reinstalled = {host: {"is_member": False} for host in ("r1", "r4")}
@@ -249,7 +249,7 @@ def test_controller_distinguishes_a_stopped_shard_from_a_reinstalled_one():
     assert validate(want, have, reinstalled, ["feed"]) == []
 
 
-def test_controller_checks_new_nodes_before_they_start():
+def test_validation_checks_keys_and_memory_of_new_nodes_before_they_start():
     want, cluster = build_state({"want": GROWING["want"]})
     have = {"nodes": cluster.observe(want)["nodes"] | with_data({})[1]["nodes"]}
     assert validate(want, have, {}) == []

@@ -112,7 +112,7 @@ def test_migrates_slots_atomically_and_keeps_the_importing_mark_of_remaining_slo
     assert moved_key_by_key == []
 
 
-def test_batch_size_grows_after_a_fast_migration():
+def test_slot_batch_size_grows_after_a_fast_migration():
     moves = mover(Server(), Server())
     moves.move(list(range(moves.chunk)))
     assert moves.chunk == 4 * 64
@@ -129,7 +129,7 @@ def test_half_migrated_slots_are_moved_key_by_key(moved_key_by_key):
 
 
 @pytest.mark.parametrize("end", ["source", "target"])
-def test_keeps_open_slots_of_other_migrations(end, moved_key_by_key):
+def test_slot_migration_leaves_open_slots_of_other_migrations_unchanged(end, moved_key_by_key):
     ends = {"source": Server(), "target": Server()}
     ends[end].marks = {5: ("migrating", "d" * 40)}
     mover(**ends).move([1])

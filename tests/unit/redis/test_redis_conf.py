@@ -50,7 +50,7 @@ def test_rendered_value_is_parsed_back_unchanged_and_masked(word):
         (" \v\fx", ["x"]),
     ],
 )
-def test_splits_arguments_like_the_server(line, words):
+def test_redis_conf_arguments_are_split_like_redis_server_splits_them(line, words):
     assert redis_conf.split_arguments(line) == words
 
 
@@ -58,7 +58,7 @@ def test_splits_arguments_like_the_server(line, words):
     "line",
     ['x "open', 'x "open\\"', 'x "closed"then', 'x "closed"t', "x 'open", 'x "open\\', "x 'open\\'", "x 'closed'then"],
 )
-def test_rejects_line_with_malformed_quotes(line):
+def test_rejects_redis_conf_line_with_malformed_quotes(line):
     with raises(ValueError, "REDIS_TEXT_AFTER_QUOTE" if "closed" in line else "REDIS_QUOTE_UNCLOSED"):
         redis_conf.split_arguments(line)
     assert list(redis_conf.parse_directives(f"# x\n{line}\n")) == [("x", None, line)]
@@ -86,11 +86,11 @@ def test_masks_secrets_in_redis_conf():
     assert "port 1" in shown and shown.count(secrets.HIDDEN) == 4
 
 
-def test_removes_directives_by_name():
+def test_removing_a_directive_deletes_all_its_lines_from_redis_conf():
     assert redis_conf.remove_directives("dir /a\nport 1\ndir /b\n", ["dir"]) == "port 1\n"
 
 
-def test_last_line_needs_no_trailing_newline():
+def test_last_line_of_redis_conf_needs_no_trailing_newline():
     assert redis_conf.split_lines("a\n\nb") == ["a", "", "b"]
     assert redis_conf.split_lines("a\n\n") == ["a", ""] and redis_conf.split_lines("") == []
 

@@ -29,13 +29,13 @@ def test_restart_times_out_only_while_the_old_process_is_stopping(stuck_unit):
     apply._restart_unit(UNIT, PID - 1, "", 0.1)
 
 
-def test_unit_that_keeps_stopping_is_not_treated_as_stopped(stuck_unit, monkeypatch):
+def test_unit_stuck_in_shutdown_times_out_instead_of_counting_as_stopped(stuck_unit, monkeypatch):
     monkeypatch.setattr(observe, "SHUTDOWN_WAIT_SECONDS", 0)
     with raises(Refused, "REDIS_SHUTDOWN_TIMEOUT", UNIT, PID):
         observe._observe_unit(UNIT)
 
 
-def test_endless_synchronization_times_out(monkeypatch):
+def test_replica_synchronization_that_never_finishes_times_out(monkeypatch):
     state = {"role": "replica", "of": "10.0.0.1 6379", "link": False, "syncs": True}
     monkeypatch.setattr(apply.redis_topology, "parse_node_state", lambda _info: state)
     monkeypatch.setattr(apply, "FULL_SYNC_TIMEOUT_SECONDS", 0)

@@ -21,7 +21,7 @@ def test_directive_case_files_exist():
 @pytest.mark.parametrize(
     ("name", "version"), CASE_VERSIONS, ids=[f"{name}-{version}" for name, version in CASE_VERSIONS]
 )
-def test_directive_errors_match_case_file(name, version):
+def test_directive_validation_reports_the_expected_errors(name, version):
     """The errors of a case are [CODE, directive, value, ...], sorted by directive."""
     case = CASES.read(name)
     found = sorted(redis.find_problems(case["config"], SCHEMA, version), key=lambda one: str(one.key))
@@ -216,7 +216,7 @@ BUS_PORT_TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
         ({"aclfile": "/etc/redis/users.acl"}, []),
     ],
 )
-def test_validates_combinations_of_directives(config, found):
+def test_rejects_inconsistent_combinations_of_directives(config, found):
     assert [(one.key, one.message) for one in redis.find_problems(config, SCHEMA, "8.0.2")] == found
 
 

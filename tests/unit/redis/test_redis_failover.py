@@ -81,7 +81,7 @@ def test_switchover_case_files_exist():
 
 
 @CASES.each
-def test_switchover_plan_matches_case_file(path):
+def test_switchover_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))

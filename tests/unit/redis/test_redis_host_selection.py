@@ -22,7 +22,7 @@ def select_hosts(observed=None):
     return select_hosts_to_change(instances, MONITORED, results)
 
 
-def test_selects_no_hosts_without_drift():
+def test_no_redis_hosts_are_selected_for_changes_without_drift():
     assert select_hosts() == {"instances": [], "sentinels": [], "reached": ["a", "b", "c", "d", "w"], "clusters": []}
 
 

@@ -51,7 +51,7 @@ def test_include_glob_expands_in_order_and_may_match_nothing(directory):
         ("nested.conf", ["REDIS_INCLUDE_UNREADABLE", "gone.conf", "nested.conf"]),
     ],
 )
-def test_rejects_invalid_include(directory, name, error):
+def test_rejects_invalid_include_directive(directory, name, error):
     with raises(redis_include.Unreadable, *error):
         redis_include.expand_includes(f"include {directory}/{name}\n")
 
@@ -114,7 +114,7 @@ def test_accepts_default_user_with_password_and_required_permissions():
     )
 
 
-def test_acl_file_for_the_temporary_server_keeps_all_lines_and_opens_default():
+def test_acl_file_for_the_validation_server_keeps_all_users_and_allows_login():
     text = redis_acl_file.adapt_for_temporary_server(
         "# a comment\nuser default off +@all\nuser app on #aa ~app:* +@read\n"
     )

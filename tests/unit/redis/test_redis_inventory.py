@@ -73,7 +73,7 @@ def test_inventory_case_files_exist():
 
 
 @CASES.each
-def test_inventory_errors_and_warnings_match_case_file(path):
+def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(path):
     case = CASES.read(path)
     found = instances(case)
     known = {instance.name: instance for instance in found}
@@ -113,7 +113,7 @@ def test_backup_messages_contain_no_secrets(path):
     assert "geheim" not in "".join([*errors, *warnings])
 
 
-def test_secrets_of_finds_every_backup_secret():
+def test_every_backup_secret_is_found_for_masking():
     declared = instances(CASES.read("backup_accepts_complete_configuration"))[0].values["redis_backup"]
     assert secrets_of(declared) == {"geheim", "geheim-geheim-geheim", "geheim-id", "geheim-2"}
     assert secrets_of("s3:https://a:b@c") == {"s3:https://a:b@c"}
@@ -220,7 +220,7 @@ def test_removing_a_deployment_removes_all_its_instances_and_sentinels():
     assert set(removed["instances"]) == {"a", "b", "c"} == set(removed["sentinels"])
 
 
-def test_removes_nothing_without_a_target():
+def test_redis_remove_without_a_target_removes_nothing():
     remaining, removed = split_removed(None)
     assert [each.name for each in remaining["instances"]] == ["a", "b", "c", "d"]
     assert remaining["deployments"]["cache"]["initial_primary"] == "a"
@@ -341,7 +341,7 @@ def test_invalid_deployment_name_creates_no_deployment():
         ),
     ],
 )
-def test_validates_the_target_of_an_operation(value, hosts, modes, found):
+def test_operation_target_must_be_a_known_deployment_in_a_supported_mode(value, hosts, modes, found):
     single = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "single"}}
     declared = deployments({"common": SENTINEL, "hosts": {**THREE_HOSTS, "d": single}})
     target_errors = redis_deployments.validate_target(value, declared, hosts=hosts, modes=modes)

@@ -18,7 +18,7 @@ OBSERVED = {"changed": False, "notes": []}
 APT_FAILED = {"failed": True, "msg": "No package matching 'python3-redis' is available"}
 
 
-def test_listening_server_is_not_reported_as_down_without_the_library(monkeypatch):
+def test_listening_server_is_not_reported_as_down_if_redis_py_is_missing(monkeypatch):
     monkeypatch.setitem(sys.modules, "redis", None)
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
@@ -28,7 +28,7 @@ def test_listening_server_is_not_reported_as_down_without_the_library(monkeypatc
         client.connect_remote("127.0.0.1", port, ["secret"], 5)
 
 
-def test_imports_the_packaged_library_lazily_in_an_interpreter_that_does_not_search_it():
+def test_redis_py_is_imported_lazily_from_system_packages_outside_sys_path():
     script = """
 import sys
 from plugins.module_utils.host import libraries
@@ -52,7 +52,7 @@ def run_action(results, check=False, play_check=False):
     return result, [call.args[1] for call in execute.call_args_list if call.args]
 
 
-def test_action_calls_only_the_module_if_the_library_is_present():
+def test_observe_action_installs_nothing_if_redis_py_is_present():
     assert run_action([OBSERVED]) == (OBSERVED, [])
 
 
@@ -60,19 +60,19 @@ def test_action_calls_only_the_module_if_the_library_is_present():
     ("results", "updates"),
     [([MISSING, {}, OBSERVED], [False]), ([MISSING, APT_FAILED, MISSING, {}, OBSERVED], [False, True])],
 )
-def test_action_installs_the_library_and_observes_again(results, updates):
+def test_observe_action_installs_missing_redis_py_and_runs_again(results, updates):
     result, calls = run_action(results)
     assert result == {**OBSERVED, "changed": True, "steps": [Message("REDIS_LIBRARY_INSTALL")]}
     assert [call["update_cache"] for call in calls] == updates
 
 
-def test_action_fails_if_the_installation_fails():
+def test_observe_action_fails_if_redis_py_cannot_be_installed():
     result, _calls = run_action([MISSING, *[APT_FAILED, MISSING] * 2])
     assert result["failed"] and result["msg"] == Message("HOST_PYTHON_LIBRARY_MISSING", APT_FAILED["msg"])
 
 
 @pytest.mark.parametrize("mode", ["check", "play_check"])
-def test_action_installs_nothing_in_check_mode(mode):
+def test_observe_action_does_not_install_redis_py_in_check_mode(mode):
     assert run_action([MISSING], **{mode: True}) == (
         {"failed": True, "msg": Message("REDIS_NOT_INSPECTED", "cache1")},
         [],

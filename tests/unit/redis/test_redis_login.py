@@ -8,7 +8,7 @@ DEFAULT_OFF = "port 0\ntls-port 7380\nuser default off sanitize-payload #12 ~* &
 USERS = ["", "cistern-admin"]
 
 
-def test_orders_users_by_the_configuration_file_with_that_port(tmp_path, monkeypatch):
+def test_login_user_order_follows_the_config_file_of_the_target_port(tmp_path, monkeypatch):
     monkeypatch.setattr(connection, "CONFIG_FILES", f"{tmp_path}/*.conf")
     assert connection.list_login_users(6379) == USERS
     (tmp_path / "redis.conf").write_text(DEFAULT_ON)
@@ -32,7 +32,7 @@ class FakeConnection(connection.Connection):
             raise connection.ErrorReply("WRONGPASS invalid username-password pair or user is disabled.")
 
 
-def test_tries_the_next_user_after_a_rejected_login():
+def test_client_tries_the_next_acl_user_after_a_rejected_login():
     for accepted, tried in ((USERS, [""]), (USERS[1:], USERS)):
         fake = FakeConnection(*accepted)
         fake.log_in("sesame", USERS)

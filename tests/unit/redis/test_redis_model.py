@@ -42,7 +42,7 @@ def replicated(names, deployment="cache", mode="replication"):
 
 
 @pytest.mark.parametrize("variables", [{}, {"redis_instance": "b", "redis_port": 7000, "redis_mode": "sentinel"}])
-def test_validation_assumes_the_defaults_of_the_role(variables):
+def test_validation_and_the_role_derive_the_same_default_values(variables):
     model = RedisInstance(resolve_checked({"a": variables}))
     validated, options = model.validated, schema.load_options()
     assert {
@@ -78,7 +78,7 @@ def test_validation_rejects_every_managed_directive(mode):
         ({"redis_mode": "sentinel", "redis_sentinel_config": {"down-after-milliseconds": "30000"}}, 60),
     ],
 )
-def test_crashed_server_waits_for_twice_the_failure_detection_time(variables, seconds):
+def test_restart_delay_after_a_crash_is_twice_the_failure_detection_time(variables, seconds):
     assert RedisInstance(resolve_checked({"a": variables})).restart_seconds == seconds
 
 
@@ -161,7 +161,7 @@ def test_certificate_tasks_keep_their_input_after_another_member_fails():
     assert (issuing["is_needed"], issuing["reason"]) == (False, "expired")
 
 
-def test_ignores_the_plan_of_an_earlier_play():
+def test_role_ignores_deployments_registered_by_an_earlier_play():
     earlier = {"__redis_plan": {"id": "earlier", "deployments": {"sessions": {}}}}
     assert [*RedisInstance(resolve_checked(replicated("a"), registers={"a": earlier})).deployments] == ["cache"]
 
@@ -205,13 +205,13 @@ UNREACHABLE = {"unreachable": True}
         ({"x": {"needs_changes": {"node": True}}, "y": {}}, {"citus": ["x"]}),  # --limit excludes y
     ],
 )
-def test_site_applies_roles_to_whole_machines_deployments_and_clusters(results, expected):
+def test_site_playbook_extends_changes_to_whole_machines_deployments_and_clusters(results, expected):
     registers = {host: {"__observed": results.get(host, {"needs_changes": {"instance": False}})} for host in SITE}
     variables = resolve_checked(SITE, registers=registers, groups={"redis": [*"abcd"], "citus": [*"xy"]})
     assert site.select_changing_hosts(variables) == expected
 
 
-def test_summary_prefers_the_roles_after_a_switchover():
+def test_run_summary_shows_the_primary_and_replicas_after_a_switchover():
     facts = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u1"}}}
     registers = {
         host: {"__redis_observed": {"facts": facts, "instance": {"role": role}}}
@@ -230,7 +230,7 @@ def test_summary_prefers_the_roles_after_a_switchover():
     assert PASSWORD not in "".join(describe())
 
 
-def test_ca_variables_replace_the_directory():
+def test_ca_certificate_and_key_variables_replace_the_ca_directory():
     ca = {"redis_tls": "required", "redis_ca_certificate": "CERTIFICATE", "redis_ca_key": "SECRET"}
     model = RedisInstance(resolve_checked({"a": ca}))
     assert model.certificate["ca_content"] == "CERTIFICATE\n" and model.authority["key"] == "SECRET"

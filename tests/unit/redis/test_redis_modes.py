@@ -58,11 +58,11 @@ def test_mode_table_matches_the_choices_of_redis_mode():
 
 
 @pytest.mark.parametrize("name", ["", None, 5, [], {"sentinel": 1}, "Sentinel"])
-def test_unknown_mode_has_no_features(name):
+def test_unknown_redis_mode_has_no_capabilities(name):
     assert modes.get_mode(name) is modes.UNKNOWN and not any(modes.UNKNOWN)
 
 
-def test_looks_up_the_mode_of_a_deployment():
+def test_redis_mode_of_a_deployment_is_looked_up_by_name():
     assert [modes.get_deployment_mode({"mode": name}).name for name in modes.NAMES] == list(modes.NAMES)
 
 

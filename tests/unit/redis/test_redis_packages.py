@@ -66,7 +66,7 @@ def test_package_or_configuration_drift_marks_a_host_as_needing_changes(packages
     assert redis_packages.needs_sentinel_changes(observed, args) is sentinel
 
 
-def test_immutable_directives_differ_by_series():
+def test_immutable_directives_differ_between_redis_versions():
     by_series = redis_schema.list_immutable_directives()
     assert "port" in by_series["6.0"] and "port" not in by_series["6.2"]
     assert "dir" in by_series["7.0"] and "dir" not in by_series["6.2"]
@@ -74,7 +74,7 @@ def test_immutable_directives_differ_by_series():
 
 
 @pytest.mark.parametrize("version, series", [("7.0.15", "7.0"), ("7.3.0", "7.2"), ("9.1.0", "8.0"), ("", None)])
-def test_unlisted_version_uses_the_next_older_series(version, series):
+def test_unknown_redis_version_uses_the_directives_of_the_next_older_release(version, series):
     assert get_immutable_directives({"7.0": ["7.0"], "7.2": ["7.2"], "8.0": ["8.0"]}, version) == (
         [series] if series else []
     )

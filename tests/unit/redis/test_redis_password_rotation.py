@@ -99,7 +99,7 @@ class ModuleExit(Exception):
         ([{"age": 500}], False, 61, 1),
     ],
 )
-def test_grace_period_ends_early_only_if_all_applications_were_restarted(
+def test_rotation_grace_period_ends_early_only_if_all_applications_were_restarted(
     monkeypatch, clients, restarted, seconds, left
 ):
     lines = [CLIENT.format(**{"id": 7 + n, "name": "", "user": "chat", **each}) for n, each in enumerate(clients)]

@@ -86,7 +86,7 @@ def assert_lists_every_detail(values, step, want):
 
 
 @CASES.each
-def test_instance_plan_matches_case_file(path):
+def test_redis_instance_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = add_deployment(case, *make_converged_instance())
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))

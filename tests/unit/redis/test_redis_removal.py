@@ -111,10 +111,10 @@ def test_removal_renames_nodes_conf_and_data_of_a_cluster_node():
         ("", False, []),
     ],
 )
-def test_data_to_delete_includes_the_snapshot_written_at_shutdown(tmp_path, conf, runs, found):
+def test_deleting_instance_data_includes_the_snapshot_written_at_shutdown(tmp_path, conf, runs, found):
     assert observe.list_data_files(str(tmp_path), conf, runs) == [str(tmp_path / name) for name in found]
 
 
-def test_data_to_delete_includes_nodes_conf(tmp_path):
+def test_deleting_instance_data_includes_nodes_conf(tmp_path):
     (tmp_path / "nodes.conf").touch()
     assert observe.list_data_files(str(tmp_path), "", runs=False) == [str(tmp_path / "nodes.conf")]

@@ -103,7 +103,7 @@ def test_restore_case_files_exist():
 
 
 @CASES.each
-def test_restore_plan_matches_case_file(path):
+def test_redis_restore_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = build_state(case)
     untouched = copy.deepcopy((want, have))
@@ -150,7 +150,7 @@ def test_restore_resets_each_sentinel_to_its_own_down_after_time():
         (R1, {"primary": None, "journal": {}}, True),
     ],
 )
-def test_restore_runs_on_the_primary_or_on_the_host_with_a_journal(me, change, is_responsible):
+def test_restore_runs_on_the_primary_or_on_the_host_of_an_interrupted_restore(me, change, is_responsible):
     assert is_restore_target(me, {**usual()[1], **change}) is is_responsible
 
 
@@ -414,7 +414,7 @@ def test_restore_fetches_and_loads_the_backup_before_changing_the_deployment(run
     assert [text for text in world.steps if text != rollback_point] == describe_plan(world.want, world.have)
 
 
-def test_journal_exists_from_the_rollback_point_until_writes_resume(run_restore):
+def test_restore_journal_exists_from_the_rollback_point_until_writes_resume(run_restore):
     world, _error = run_restore()
     journaled = [(name, text) for name, text, journal in world.done if journal]
     assert journaled == [*LOADED, *WRITTEN]
@@ -640,7 +640,7 @@ def test_failure_after_loading_reports_an_incomplete_restore(run_restore, monkey
     [WRITE_GATE["take"], ("redis1", "CONFIG REWRITE"), (S1, f"{DOWN} 5000"), (S3, f"{DOWN} 5000")],
     ids=" ".join,
 )
-def test_cleanup_failure_keeps_the_restored_data(run_restore, where):
+def test_failed_cleanup_after_a_restore_keeps_the_restored_data(run_restore, where):
     world, found = run_restore({where: ConnectionError("gone")})
     assert found == Message("RESTORE_FAILED", "gone", "RESTORE_CLEANUP_INCOMPLETE", "playbooks/redis.yml")
     assert world.journal() is None and world.nodes[R1].keys == world.source.keys
@@ -688,7 +688,7 @@ def test_resumed_restore_that_fails_early_keeps_the_journal(run_restore, where):
     assert not [text for _name, text in world.commands() if text.startswith(("SET", "CONFIG", "REPLICAOF NO"))]
 
 
-def test_incomplete_restore_without_a_rollback_point_suggests_none(run_restore):
+def test_incomplete_restore_suggests_no_rollback_without_a_rollback_point(run_restore):
     interrupted = {**INTERRUPTED, "journal": {"snapshot": "3810fb4c", "way_back": ""}}
     _world, found = run_restore({("program", "fetch"): Refused("no")}, {"have": interrupted})
     assert codes_in(found)[-1] == "RESTORE_INCOMPLETE"
@@ -742,7 +742,7 @@ def make_keys(number):
     ],
 )
 @pytest.mark.parametrize("host", ["redis1", "redis3"])
-def test_verifies_the_key_count_of_every_instance(compare_with_backup, host, keys, outcome):
+def test_restore_verifies_the_key_count_of_every_instance(compare_with_backup, host, keys, outcome):
     found = compare_with_backup(**{host: keys})
     assert found == (Message("RESTORE_KEY_COUNT_MISMATCH", host, outcome) if outcome else "")
 
@@ -763,7 +763,7 @@ def test_database_with_only_expiring_keys_may_be_empty_after_restore(compare_wit
         ({"a": "2" * (1 << 20)}, Message("RESTORE_VALUE_MISMATCH", "a", 0)),
     ],
 )
-def test_verifies_sampled_values_against_the_backup(compare_with_backup, source, outcome):
+def test_restore_verifies_sampled_values_against_the_backup(compare_with_backup, source, outcome):
     found = compare_with_backup(source=source)
     assert found == outcome
 
@@ -774,7 +774,7 @@ def test_value_that_expires_during_verification_is_not_a_mismatch(compare_with_b
     assert compare_with_backup(source={"a": "1"}) == ""
 
 
-def test_verifies_values_in_every_database(run_restore):
+def test_restore_verifies_values_in_every_database(run_restore):
     def other(world):
         world.loading = lambda: LOADED_ALL
         for node in world.nodes.values():
@@ -784,6 +784,6 @@ def test_verifies_values_in_every_database(run_restore):
     assert found == Message("RESTORE_VALUE_MISMATCH", "c", 3) and assert_not_rolled_back(world)
 
 
-def test_verification_reselects_database_zero(run_restore):
+def test_restore_verification_leaves_connections_on_database_zero(run_restore):
     world, error = run_restore()
     assert error is None and (world.nodes[R1].number, world.source.number) == (0, 0)

@@ -25,7 +25,7 @@ JOURNAL = {"snapshot": "3810fb4c", "way_back": "4e00c3e7"}
 # -- Journal
 
 
-def test_journal_is_written_read_and_deleted(tmp_path):
+def test_restore_journal_is_written_read_and_deleted(tmp_path):
     assert restore_observe.read_journal(tmp_path) is None
     restore_observe.write_journal(tmp_path, {"snapshot": "0", "way_back": ""})
     restore_observe.write_journal(tmp_path, JOURNAL)
@@ -68,7 +68,7 @@ class Servers:
         return answer
 
 
-def test_observes_primary_settings_sentinels_and_journal(tmp_path, monkeypatch):
+def test_restore_reads_primary_settings_sentinel_timeouts_and_its_journal(tmp_path, monkeypatch):
     monkeypatch.setattr(redis_server, "read_running_settings", lambda client: client.running)
     restore_observe.write_journal(tmp_path, JOURNAL)
     errors = (redis_server.RedisError("No such master"), ConnectionError("gone"), redis_server.WrongPassword("no"))
@@ -180,7 +180,7 @@ def test_systemctl_timeout_fails_the_job_despite_a_successful_result(unit):
     ],
 )
 @pytest.mark.parametrize("seconds", [3600, 1.5, 0.5, 0])
-def test_ignores_the_job_result_of_an_earlier_run(unit, failure, outcome, seconds):
+def test_result_file_of_an_earlier_backup_job_is_ignored(unit, failure, outcome, seconds):
     earlier = unit.state / "list.json"
     earlier.write_text(json.dumps({"ok": True, "text": "9 backups", "snapshots": []}), "utf-8")
     os.utime(earlier, (time.time() - seconds,) * 2)
@@ -191,7 +191,7 @@ def test_ignores_the_job_result_of_an_earlier_run(unit, failure, outcome, second
 
 
 @pytest.mark.parametrize("failure", [RuntimeError("Unit x not found."), KeyboardInterrupt(), None])
-def test_unread_job_request_is_deleted(unit, failure):
+def test_unread_backup_job_request_file_is_deleted(unit, failure):
     """The request can contain repository secrets, and the next job would execute it."""
     unit.found, unit.failure = None, failure
     with pytest.raises((Refused, KeyboardInterrupt)):
@@ -213,7 +213,7 @@ def test_unread_job_request_is_deleted(unit, failure):
         ({"ok": True}, False),
     ],
 )
-def test_job_is_started_again_if_it_answered_another_request(unit, monkeypatch, first, is_retried):
+def test_backup_job_is_rerun_if_its_result_belongs_to_another_request(unit, monkeypatch, first, is_retried):
     answers = [{"text": "first", **first}, {"ok": True, "text": "second"}]
 
     def start(*words, seconds):
@@ -284,7 +284,7 @@ def test_any_bytes_survive_quoting_for_the_temporary_server():
         ("a:ü".encode(), ["a:ü"], [], False),
     ],
 )
-def test_filters_keys_by_include_and_exclude_patterns(key, include, exclude, is_removed):
+def test_restore_filters_keys_by_include_and_exclude_patterns(key, include, exclude, is_removed):
     source = server.TemporaryServer.__new__(server.TemporaryServer)
     source.client = Client({0: [key.decode("utf-8", "surrogateescape")]})
     source.filter_keys(include, exclude)
@@ -319,7 +319,7 @@ class Client:
         return self.__dict__.setdefault(f"pages{self.number}", list(self.keys[self.number]))
 
 
-def test_filters_keys_in_every_database():
+def test_restore_filters_keys_in_every_database():
     source = server.TemporaryServer.__new__(server.TemporaryServer)
     source.client = Client({0: ["a:1", "a:2", "b:1", "c:1", "a:3"], 12: ["b:2"], 3: ["a:4", "b:\udcff"]})
     source.filter_keys([], ["a:[^:]+"])
@@ -328,7 +328,7 @@ def test_filters_keys_in_every_database():
     assert source.client.number == 0
 
 
-def test_does_not_scan_keys_without_filters():
+def test_restore_does_not_scan_keys_without_key_filters():
     source = server.TemporaryServer.__new__(server.TemporaryServer)
     source.client = Client({0: ["a"]})
     source.filter_keys([], [])

@@ -124,7 +124,7 @@ def make_exit(failed):
     return end
 
 
-def test_lists_backups_if_none_is_specified(module):
+def test_restore_lists_backups_if_none_is_specified(module):
     source = {"repository": "/srv/other", "repository.password": "geheim"}
     for check in (False, True):
         # Listing works even if no server responds.
@@ -261,13 +261,13 @@ def test_converts_family_names_to_include_and_exclude_patterns(names, only, with
         ("-", []),
     ],
 )
-def test_rejects_unknown_key_family(names, error):
+def test_restore_rejects_unknown_key_family(names, error):
     found = select_families(f"unread_count,{names}", DECLARED)
     assert found["errors"] == [Message("RESTORE_UNKNOWN_FAMILY", ["redis_restore_families", *error])]
     assert (found["include_patterns"], found["exclude_patterns"]) == (["unread_count:[^:]+"], [])
 
 
-def test_reports_every_unknown_key_family():
+def test_restore_reports_every_unknown_key_family():
     assert len(select_families("a1b2,-c3d4", None)["errors"]) == 2
 
 
@@ -277,7 +277,7 @@ def test_family_pattern_matches_only_keys_of_the_family():
     assert [key for key in keys if re.fullmatch(only, key)] == ["pictures:7.png"]
 
 
-def test_source_repository_includes_its_secrets():
+def test_restore_source_repository_settings_include_password_and_ssh_key():
     declared = {
         "repository": "sftp:backup@vault.example.net:/srv/cache",
         "password": "open-sesame-open",
@@ -295,7 +295,7 @@ def test_source_repository_includes_its_secrets():
     }
 
 
-def test_source_repository_needs_no_ssh_key():
+def test_restore_source_repository_needs_no_ssh_key():
     found = describe_source({"repository": "/srv/backup", "password": "x", "environment": None})
     assert (found["environment"], found["known_hosts"], found["ssh.key"]) == ({}, "", "")
     assert found["repository.password"] == "x\n"
@@ -356,20 +356,20 @@ def digest(kind, reply):
         ("string", "\udcff", "\udcfe", False),
     ],
 )
-def test_digest_ignores_order_only_for_unordered_types(kind, one, other, same):
+def test_value_digest_ignores_order_only_for_unordered_types(kind, one, other, same):
     assert digest(kind, one) and digest(kind, other)
     assert (digest(kind, one) == digest(kind, other)) is same
     # A client may return the type as bytes.
     assert digest(kind.encode(), one) == digest(kind, one)
 
 
-def test_digest_differs_between_types():
+def test_value_digest_differs_between_redis_data_types():
     found = {digest(kind, [b"a", b"1"]) for kind in ("list", "set", "hash", "zset")}
     assert len(found) == 4 and all(re.fullmatch("[0-9a-f]{32}", each) for each in found)
 
 
 @pytest.mark.parametrize("empty", [b"", ""])
-def test_empty_string_has_a_digest(empty):
+def test_empty_string_has_a_distinct_value_digest(empty):
     assert digest("string", empty) and digest("string", empty) != digest("string", b" ")
 
 
@@ -394,13 +394,13 @@ def test_missing_or_unsupported_value_has_no_digest(kind, found):
 
 
 @pytest.mark.parametrize("error", [RedisError("NOPERM"), ConnectionError("gone"), redis.TimeoutError("timed out")])
-def test_digest_propagates_server_errors(error):
+def test_value_digest_propagates_server_errors(error):
     with pytest.raises(type(error)):
         digest("string", error)
 
 
 @pytest.mark.parametrize("key", ["ü\udcff", b"\xff\x00"])
-def test_digest_accepts_binary_keys(key):
+def test_value_digest_accepts_binary_keys(key):
     names_read = []
 
     def call(command, name, *_more):

@@ -81,7 +81,7 @@ def merged(base, change):
 
 
 @CASES.each
-def test_cluster_restore_plan_matches_case_file(path):
+def test_cluster_restore_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = (merged(base, case.get(name, {})) for base, name in zip(usual(), ("want", "have")))
     untouched = copy.deepcopy((want, have))
@@ -98,7 +98,7 @@ def test_cluster_restore_plan_matches_case_file(path):
     assert (want, have) == untouched
 
 
-def test_send_step_mentions_key_filters():
+def test_cluster_restore_step_description_mentions_key_filters():
     want, _have = usual()
     step = {"do": "send", "part": 0}
     assert describe(step, {**want, "exclude_patterns": ["session:.*"]}) != describe(step, want)
@@ -201,7 +201,7 @@ def sender(monkeypatch):
     return restore_send.Sender(nodes, "x")
 
 
-def test_sends_each_key_to_the_owner_of_its_slot(sender):
+def test_cluster_restore_sends_each_key_to_the_owner_of_its_slot(sender):
     keys = [f"key:{number}" for number in range(50)] + ["a{tag}", "b{tag}", "\udcff\udcfe"]
     source = Source(keys)
     assert sender.send(source, ["0-16383"]) == len(keys)
@@ -212,14 +212,14 @@ def test_sends_each_key_to_the_owner_of_its_slot(sender):
         assert all((slot < 8192) == first for slot in slots)
 
 
-def test_skips_keys_outside_the_slots_of_the_shard_backup(sender):
+def test_cluster_restore_skips_keys_outside_the_slots_of_the_shard_backup(sender):
     """A shard's backup can contain keys of a slot that had already migrated to another shard."""
     source = Source(["key:1", "key:2", "key:3"])
     slot = redis_slots.compute_key_slot(b"key:2")
     assert sender.send(source, [str(slot)]) == 1 and [keys for _endpoint, keys in source.sent] == [["key:2"]]
 
 
-def test_refreshes_slot_ownership_after_moved(sender):
+def test_cluster_restore_refreshes_slot_ownership_after_a_moved_reply(sender):
     source = Source(["key:1"], refuse=["Target instance replied with error: MOVED 5 192.0.2.12:6379"])
     assert sender.send(source, ["0-16383"]) == 1 and len(source.sent) == 1 and sender.nodes.observations == 2
 

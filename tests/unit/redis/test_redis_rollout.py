@@ -69,7 +69,7 @@ def test_impossible_switchover_blocks_only_restarts(instance, sentinel, codes):
 
 
 @pytest.mark.parametrize("run", [{"limit": "a"}, {"restarted": "cache"}])
-def test_uses_current_state_of_replicas_that_the_run_does_not_change(run):
+def test_restart_check_uses_the_current_state_of_replicas_outside_the_run(run):
     assert find_codes(RESTART, **run) == []
     assert find_codes(RESTART | {"priorities": dict.fromkeys(REPLICAS, 0)}, **run) == ["SWITCHOVER_NO_CANDIDATE"]
     assert find_codes(RESTART | {"priorities": {}, "replicas": REPLICAS[:1]}, **run) == ["REDIS_REPLICA_UNREACHABLE"]
@@ -81,7 +81,7 @@ def test_address_change_requires_all_affected_hosts():
     assert find_codes(MOVED, limit="a", redis_mode="replication") == ["REDIS_ADDRESS_CHANGE_PARTIAL"]
 
 
-def test_refuses_to_move_primary_by_restart():
+def test_refuses_primary_address_change_that_needs_a_restart():
     moved = MOVED | {"listens_after_restart": True}
     assert find_codes(moved, redis_mode="replication") == ["REDIS_ADDRESS_CHANGE_NEEDS_RESTART"]
 

@@ -116,7 +116,7 @@ def test_enforces_length_of_string_directives(name):
     )
 
 
-def test_schema_has_no_untested_bounds():
+def test_every_bound_in_the_directive_schema_has_a_test():
     others = {"bind", "oom-score-adj-values", "requirepass"}
     named = {name for name, line in SCHEMA.items() if {"min", "max"} & set(line)}
     assert named == {*BOUNDS, *LENGTHS, *others}

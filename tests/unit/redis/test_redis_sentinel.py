@@ -103,7 +103,7 @@ def test_sentinel_case_files_exist():
 
 
 @CASES.each
-def test_sentinel_plan_matches_case_file(path):
+def test_sentinel_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
@@ -319,7 +319,7 @@ def test_initial_sentinel_conf_diff_includes_monitors():
     assert "sesame" not in found["after"] and "sentinel auth-pass cache (hidden)\n" in found["after"]
 
 
-def test_diff_shows_other_written_and_removed_files():
+def test_sentinel_diff_includes_written_and_removed_support_files():
     want, have = usual()
     path = "/etc/x.d/cistern.conf"
     want["files"][0]["content"] = "new"
@@ -406,7 +406,7 @@ def test_editing_sentinel_conf_keeps_scripts_of_unmanaged_monitors():
     )
 
 
-def test_monitor_lines_omit_empty_scripts():
+def test_sentinel_conf_omits_empty_hook_script_settings():
     monitor = {"name": "cache", "address": "10.0.0.2", "port": "6379", "quorum": 2, "set": {"auth-pass": "p"}}
     assert conf.format_monitor(monitor, {"notification-script": "", "client-reconfig-script": "/c"}) == [
         "sentinel monitor cache 10.0.0.2 6379 2",
@@ -426,7 +426,7 @@ def test_monitor_lines_omit_empty_scripts():
         ("port", ["26379"], ["26379"], "7.0.15", True),
     ],
 )
-def test_only_bind_order_is_ignored_and_only_from_redis_7(name, wanted, found, version, same):
+def test_order_of_bind_addresses_is_ignored_only_from_redis_7(name, wanted, found, version, same):
     assert conf.is_same_setting(name, wanted, found, version) is same
 
 

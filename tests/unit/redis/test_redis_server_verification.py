@@ -87,7 +87,7 @@ def receives_job_password(server):
     ],
 )
 @pytest.mark.parametrize("hours", [1, -1])
-def test_modules_verify_ca_and_name_but_accept_expired_certificates(server, authority, host, reached, hours):
+def test_modules_verify_ca_and_hostname_but_accept_expired_certificates(server, authority, host, reached, hours):
     """A run must be able to connect in order to renew the certificate."""
     server.shows(authority, hours=hours)
     outcome = contextlib.nullcontext() if reached else pytest.raises(ssl.SSLCertVerificationError)
@@ -96,7 +96,7 @@ def test_modules_verify_ca_and_name_but_accept_expired_certificates(server, auth
 
 
 @pytest.mark.parametrize("authority, hours, gets", [(OURS, 1, True), (OURS, -1, False), (PUBLIC, 1, False)])
-def test_jobs_send_the_password_only_to_a_valid_certificate_of_their_ca(server, authority, hours, gets):
+def test_jobs_send_the_password_only_to_a_server_with_a_trusted_certificate(server, authority, hours, gets):
     """While the server is down, any local user could listen on its port with a certificate from a public CA."""
     server.shows(authority, hours=hours)
     assert receives_job_password(server) == gets
@@ -113,7 +113,7 @@ def test_running_job_presents_a_renewed_client_certificate(server, tmp_path):
 
 
 @pytest.mark.parametrize("authority, found", [(OURS, "verified"), (PUBLIC, "refused")])
-def test_the_doctor_trusts_whom_a_client_of_postgresql_trusts(server, authority, found):
+def test_doctor_verifies_postgresql_certificates_like_a_verify_full_client(server, authority, found):
     server.shows(authority, "127.0.0.1")
     url = f"postgresql://chat:{PASSWORD}@127.0.0.1:{server.port}/chat?sslmode=verify-full&sslrootcert={server.ca}"
     assert postgres.observe(url)["tls"] == found

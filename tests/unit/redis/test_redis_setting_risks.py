@@ -73,7 +73,7 @@ def describe_refusals(old, change, running=True, keys=5, confirm=(), **observed)
     ],
     ids=str,
 )
-def test_only_unconfirmed_risks_to_existing_keys_are_refused(old, change, codes, running):
+def test_setting_change_that_endangers_keys_is_refused_unless_confirmed(old, change, codes, running):
     assert find_refusals(old, change, running) == find_refusals(old, change, running, confirm=["other"]) == codes
     assert find_refusals(old, change, running, confirm=["cache"]) == find_refusals(old, change, running, keys=0) == []
 
@@ -95,7 +95,7 @@ def test_only_unconfirmed_risks_to_existing_keys_are_refused(old, change, codes,
     ],
     ids=str,
 )
-def test_setting_change_risk_depends_on_the_observed_state(old, change, observed, codes):
+def test_refusal_of_a_setting_change_depends_on_the_server_state(old, change, observed, codes):
     assert find_refusals(old, change, **observed) == codes
 
 

@@ -61,7 +61,7 @@ CASES = {
 
 
 @pytest.mark.parametrize(("situation", "expected"), CASES.values(), ids=CASES)
-def test_start_guard_decides_from_local_data_and_peers(situation, expected):
+def test_start_guard_allows_delays_or_blocks_a_start_based_on_data_and_peers(situation, expected):
     decision = decide(situation)
     assert f"{decision.action.name} {decision.peer or ''}".strip() == expected
 

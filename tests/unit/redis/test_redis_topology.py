@@ -56,7 +56,7 @@ def test_unreachable_sentinel_reports_the_connection_error(monkeypatch):
     assert not state["answers"] and state["why"] == "No route to host" and state["primary"] is None
 
 
-def test_queries_peers_but_not_the_local_instance(monkeypatch):
+def test_topology_discovery_queries_peers_but_not_the_local_instance(monkeypatch):
     addresses = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
     nodes = [{"host": address, "address": address, "port": 6379} for address in addresses]
     deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
@@ -91,7 +91,7 @@ def test_topology_uses_the_given_state_of_the_local_instance(monkeypatch):
     assert topology.observe_deployment(deployment, [], "", own)["nodes"] == {"10.0.0.1 6379": own}
 
 
-def test_non_member_queries_all_nodes_and_tries_server_passwords_on_sentinels(monkeypatch):
+def test_host_outside_the_deployment_queries_all_nodes_and_sentinels(monkeypatch):
     node = {"host": "a", "address": "10.0.0.1", "port": 6379}
     deployment = {"name": "cache", "me": None, "nodes": [node], "sentinels": [{**node, "port": 26379}]}
     monkeypatch.setattr(topology, "observe_node", lambda _node, passwords: {"asked with": passwords})

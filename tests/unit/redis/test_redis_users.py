@@ -13,7 +13,7 @@ def test_users_with_the_cistern_prefix_are_managed():
     assert redis_users.list_managed(["default", "app", "cistern-b"], USERS) == ["cistern-a", "cistern-b"]
 
 
-def test_user_line_contains_the_password_digest(tmp_path):
+def test_acl_user_line_contains_the_password_hash(tmp_path):
     path = tmp_path / "password"
     path.write_text("sesame\n")
     digest = "d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272"

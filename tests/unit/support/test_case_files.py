@@ -22,7 +22,7 @@ def read(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("text", ["{want: 1, hosts: {x: {says: {hav: 1}}, y: }}", "{}", "", "hosts: "])
-def test_loads_valid_case_file(read, text):
+def test_case_file_loader_returns_the_content_of_a_valid_file(read, text):
     assert read(text) == (case_files.yaml.safe_load(text) or {})
 
 

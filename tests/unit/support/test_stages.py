@@ -7,18 +7,18 @@ from stages import Stage, run_stages, summarize
 @pytest.mark.parametrize(
     ("command", "exit_code"), [(["true"], 0), (["false"], 1), (["/nonexistent"], 1), (["sh", "-c", "kill -9 $$"], 1)]
 )
-def test_exit_code_reflects_every_stage(command, exit_code):
+def test_stage_runner_exit_code_reflects_every_stage(command, exit_code):
     stages = [Stage("first", command), Stage("second", ["true"])]
     run_stages(stages, jobs=1)
     assert summarize(stages) == exit_code
     assert stages[1].exit_code == 0
 
 
-def test_stage_that_never_started_is_a_failure():
+def test_stage_runner_fails_if_a_stage_never_started():
     stages = [Stage("first", ["true"]), Stage("second", ["true"])]
     run_stages(stages[:1], jobs=1)
     assert summarize(stages) == 1
 
 
-def test_running_no_stages_is_a_failure():
+def test_stage_runner_fails_if_it_ran_no_stages():
     assert summarize([]) == 1

@@ -34,7 +34,7 @@ def gathered(writes, errors=None, ended=101.5, lost=None, reads=()):
     )
 
 
-def test_ledger_verifies_writes_in_batches():
+def test_acknowledged_writes_are_verified_in_batches():
     writes = written(1201)
     server = Server(writes)
     assert write_ledger.find_missing(server, RUN, writes) == []
@@ -49,7 +49,7 @@ def test_deleted_or_altered_write_counts_as_missing():
     assert write_ledger.find_missing(server, RUN, writes) == [writes[3], writes[7]]
 
 
-def test_writers_and_runs_do_not_share_keys():
+def test_load_test_writers_and_runs_do_not_share_keys():
     writes = written(1000)
     assert len({write.key(run) for write in writes for run in ("one", "two")}) == 2000
 
@@ -67,11 +67,11 @@ def test_writers_and_runs_do_not_share_keys():
     ],
     ids=["inside", "unordered", "at the beginning", "at the end", "nothing at all", "after the end"],
 )
-def test_longest_gap_includes_the_start_and_end_of_the_run(times, gap):
+def test_longest_write_gap_includes_the_start_and_end_of_the_load_test(times, gap):
     assert write_ledger.longest_gap(times, 100.0, 105.0) == gap
 
 
-def test_write_gap_requires_all_writers_to_pause():
+def test_write_gap_counts_only_time_when_all_writers_are_paused():
     both = [write for write in written(50) if not 101.0 < write.at < 103.0]
     one = [write for write in written(50) if write.writer or not 101.0 < write.at < 103.0]
     paused, waited = gathered(both, ended=105.0), gathered(one, ended=105.0)

@@ -50,7 +50,7 @@ def usual():
 
 
 @CASES.each
-def test_unit_plan_matches_case_file(path):
+def test_systemd_unit_plan_has_the_expected_steps(path):
     case = CASES.read(path)
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
@@ -74,7 +74,7 @@ def written(names):
     return summarize_steps(plan(want, have))
 
 
-def test_five_or_more_writes_in_a_directory_are_reported_as_one_line():
+def test_five_or_more_file_writes_in_a_directory_are_reported_as_one_line():
     assert written("abcdef") == [Message("FILE_WRITE", 6, "/usr/local/lib/x")]
     assert written("abcde") == [Message("FILE_WRITE", 5, "/usr/local/lib/x")]
     assert written("abcd") == [Message("FILE_WRITE", f"/usr/local/lib/x/{name}.py") for name in "abcd"]
@@ -122,7 +122,7 @@ def test_unmodified_package_conffile_is_overwritten_without_a_copy():
     assert summarize_steps(plan(want, observe(want))) == [Message("FILE_WRITE", path)]
 
 
-def test_grouped_writes_are_reported_at_the_position_of_the_first():
+def test_grouped_file_writes_are_reported_at_the_position_of_the_first_write():
     steps = [{"do": "write", "path": f"/usr/local/lib/x/{name}.py", "file": {}} for name in "abcdef"]
     steps.insert(1, {"do": "remove", "path": "/etc/old"})
     assert summarize_steps(steps) == [Message("FILE_WRITE", 6, "/usr/local/lib/x"), Message("FILE_REMOVE", "/etc/old")]

@@ -64,7 +64,7 @@ def check(script):
     return [{"command": ["sh", "-c", script, "{root}/etc/p/p.yml"], "files": ["/etc/p/"]}]
 
 
-def test_validator_runs_when_its_files_change_or_its_unit_starts():
+def test_config_validator_runs_when_its_files_change_or_its_unit_starts():
     want = {"checks": check(""), "units": [{**UNIT, "reloads": ["/etc/p/p.yml"]}]}
     assert units_checks.select_checks(want, [{"do": "write", "path": "/etc/p/p.yml"}])
     assert not units_checks.select_checks(want, [{"do": "write", "path": "/etc/q"}])
@@ -72,16 +72,16 @@ def test_validator_runs_when_its_files_change_or_its_unit_starts():
     assert units_checks.select_checks(want, [{"do": "start", "unit": "p.service"}])
 
 
-def test_validator_sees_only_its_files_in_their_final_layout():
+def test_config_validator_sees_only_its_files_in_their_final_layout():
     units_checks.validate(check('test "$(cat $0)" = good && test ! -e $(dirname $0)/../q'), WANTED, False)
 
 
-def test_validator_error_masks_quoted_values():
+def test_config_validator_error_masks_quoted_values():
     with raises(Refused, "FILE_VALIDATION_FAILED", "field 'x' in (hidden) of /etc/p/p.yml"):
         units_checks.validate(check("echo \"field 'x' in \\`a secret\\` of $0\" >&2; exit 1"), WANTED, False)
 
 
-def test_missing_validator_is_tolerated_only_in_check_mode():
+def test_config_missing_validator_is_tolerated_only_in_check_mode():
     missing = [{"command": ["no-such-program"], "files": ["/etc/p/"]}]
     units_checks.validate(missing, WANTED, True)
     with raises(Refused, "FILE_VALIDATOR_MISSING", "no-such-program"):
