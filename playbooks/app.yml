@@ -11,12 +11,12 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
-- name: Check the application hosts
+- name: Check that the inventory has application hosts
   hosts: all
   gather_facts: false
   tags: [app]
   tasks:
-    - name: Require hosts that run the example
+    - name: Fail if no host is set to run the example application
       ansible.builtin.assert:
         that: groups.app | default([]) | intersect(lookup('cistern.core.spec', 'app_example.hosts')) != []
         fail_msg: >-

@@ -11,12 +11,12 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
-- name: Check the application hosts
+- name: Check that the inventory has application hosts
   hosts: all
   gather_facts: false
   tags: [app_env]
   tasks:
-    - name: Require application hosts
+    - name: Fail if the inventory has no application hosts
       ansible.builtin.assert:
         that: groups.app | default([]) != []
         fail_msg: >-

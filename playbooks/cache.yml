@@ -10,7 +10,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Provision the cache jobs
+- name: Provision the cache warming and metrics services
   hosts: redis
   become: true
   gather_facts: false
@@ -18,6 +18,6 @@
     - name: Apply the cache role
       ansible.builtin.import_role: {name: cistern.core.cache, rolespec_validate: false}
 
-    - name: Report the result
+    - name: Report health problems and the run summary
       ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}
       tags: [always, health]

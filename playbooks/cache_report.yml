@@ -14,7 +14,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Report on the cache
+- name: Report cache usage and policy violations
   hosts: redis
   # Only root can read the client certificate's key.
   become: true

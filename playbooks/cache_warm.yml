@@ -19,7 +19,7 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Warm the key families
+    - name: Load keys into Redis from their warming sources
       ansible.builtin.import_role:
         name: cistern.core.cache
         tasks_from: warm

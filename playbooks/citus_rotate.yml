@@ -11,7 +11,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [citus]}
 
-- name: Check the scope of the rotation
+- name: Check that the run includes all hosts affected by the password rotation
   hosts: all
   gather_facts: false
   tasks:
@@ -35,13 +35,13 @@
   # Otherwise an unreachable node ends only this play, and the applications still get the new password.
   max_fail_percentage: 0
   tasks:
-    - name: Accept both passwords
+    - name: Accept both the old and the new database password
       ansible.builtin.import_role:
         name: cistern.core.citus
         tasks_from: rotate
         rolespec_validate: false
 
-- name: Update the applications
+- name: Write the new credentials to the applications' .env files
   ansible.builtin.import_playbook: app_env.yml
   vars: {__cistern_operation: citus_rotate}
   when: groups.app | default([]) != []
@@ -61,7 +61,7 @@
         rolespec_validate: false
 
 # In check mode the new password was not set, so this would report changes to the old role.
-- name: Converge Citus with the new password
+- name: Revoke the old Citus password
   ansible.builtin.import_playbook: citus.yml
   vars: {__cistern_operation: citus_rotate}
   when: not ansible_check_mode

@@ -18,6 +18,6 @@
     - name: Apply the monitoring role
       ansible.builtin.import_role: {name: cistern.core.monitoring, rolespec_validate: false}
 
-    - name: Report the result
+    - name: Report health problems and the run summary
       ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}
       tags: [always, health]

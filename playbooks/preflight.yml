@@ -2,7 +2,7 @@
 # The first play of the other playbooks. It fails if the inventory has none of the groups in __cistern_groups, because Ansible
 # would skip their plays and exit with 0. It gathers facts only from hosts whose variables use them.
 
-- name: Prepare the run
+- name: Run the preflight checks
   hosts: all,localhost
   gather_facts: false
   tasks:

@@ -18,9 +18,9 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Apply the backup tasks
+    - name: Configure the backup jobs and take a backup if requested
       ansible.builtin.import_role: {name: cistern.core.redis, tasks_from: backup, rolespec_validate: false}
 
-    - name: Report the result
+    - name: Report health problems and the run summary
       ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}
       tags: [always, health]

@@ -13,7 +13,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Switch over Redis
+- name: Perform a planned Redis switchover
   hosts: redis
   # Only root can read the client certificate's key.
   become: true

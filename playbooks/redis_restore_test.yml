@@ -17,7 +17,7 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Restore the newest backup into the scratch deployment
+    - name: Restore the newest backup into the test deployment
       ansible.builtin.import_role:
         name: cistern.core.redis
         tasks_from: drill

@@ -12,7 +12,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Check the scope of the rotation
+- name: Check that the run includes all hosts affected by the password rotation
   hosts: all
   gather_facts: false
   tasks:
@@ -36,7 +36,7 @@
         tasks_from: rotate
         rolespec_validate: false
 
-- name: Update the applications
+- name: Write the new credentials to the applications' .env files
   ansible.builtin.import_playbook: app_env.yml
   vars: {__cistern_operation: redis_rotate}
   when: groups.app | default([]) != []
@@ -55,6 +55,6 @@
         tasks_from: rotated
         rolespec_validate: false
 
-- name: Converge Redis with the new passwords
+- name: Revoke the old Redis passwords
   ansible.builtin.import_playbook: redis.yml
   vars: {__cistern_operation: redis_rotate}

@@ -13,7 +13,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
-- name: Provision the data tier
+- name: Provision Redis, Citus, the firewall and monitoring
   # A regular expression, because an inventory may lack some of these groups.
   hosts: ~^(redis|redis_sentinel|citus|monitoring)$
   become: true
@@ -60,12 +60,12 @@
             requests: "{{ lookup('cistern.core.spec', 'site.observations') }}"
           register: __observed
 
-        - name: Check the desired state of Redis against the hosts
+        - name: Compare the Redis variables with the current state of the hosts
           cistern.core.redis_check: {machines: true, observed: __observed}
           run_once: true
           when: __site_has.redis
 
-        - name: Check the desired state of Citus against the hosts
+        - name: Compare the Citus variables with the current state of the hosts
           cistern.core.citus_check: {machines: true, observed: __observed, confirm: "{{ cistern_confirm | default([]) }}"}
           run_once: true
           when: __site_has.citus
@@ -76,16 +76,16 @@
           run_once: true
 
     # --list-tags does not read included files. On the include itself, --skip-tags with one of these would skip everything.
-    - name: Declare the tags of the roles
+    - name: Expose the tags of dynamically included roles to --list-tags
       ansible.builtin.meta: noop
       tags: [firewall, redis, redis_install, redis_configure, redis_sentinel, redis_backup, citus, citus_install,
              citus_configure, citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring]
 
-    - name: Apply the roles
+    - name: Apply the roles to the hosts that need changes
       ansible.builtin.include_tasks: tasks/apply_roles.yml
       when: __site_hosts != {}
       tags: [always]
 
-    - name: Report the result
+    - name: Report health problems and the run summary
       ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}
       tags: [always, health]

@@ -2,7 +2,7 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Publish the packages on the archive host
+    - name: Publish the Citus packages on the APT repository host
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"
@@ -13,6 +13,6 @@
       register: __published
       changed_when: true
 
-    - name: Report which Citus is in use
+    - name: Report whether real Citus or the test stand-in is in use
       ansible.builtin.debug:
         msg: "{{ __published.stdout }}"

@@ -24,7 +24,7 @@
   ignore_errors: true
   when: __app_env_services.citus
 
-- name: Read the database role from the current file if the server did not respond
+- name: Read the database role from the existing .env file if PostgreSQL did not respond
   ansible.builtin.command:
     argv: [grep, --quiet, "^DATABASE_URL=.*//{{ __citus_check.roles[1] }}:", "{{ __app_env_files[0].path }}"]
   register: __app_env_present
@@ -34,7 +34,7 @@
   check_mode: false
   when: __app_env_services.citus and __app_env_login.role | default('') == ''
 
-- name: Provide a client certificate
+- name: Install the application's TLS client certificate
   ansible.builtin.include_tasks:
     file: certificate.yml
     apply:
@@ -59,7 +59,7 @@
     app_env_restart != '' and (__app_env_written is changed or __app_env_certificate.renewal_reason | default('') != ''
                                or __cistern_operation | default('') in ['redis_rotate', 'citus_rotate'])
 
-- name: Install the Python libraries for the doctor
+- name: Install the Python libraries that doctor.yml needs
   ansible.builtin.apt:
     name: "{{ __app_env_written.missing_packages }}"
     install_recommends: false

@@ -1,5 +1,5 @@
 ---
-- name: Validate the example's variables
+- name: Validate the example application's variables
   ansible.builtin.assert:
     that: __app_example_errors == []
     fail_msg: "[APP_EXAMPLE_INVALID] The example application's variables have errors. No host was changed.\n- {{ __app_example_errors | join('\n- ') }}"
@@ -12,12 +12,12 @@
     tasks_from: validate
     rolespec_validate: false
 
-- name: Install the release
+- name: Install the example application's files
   cistern.core.systemd_units:
     service: "{{ lookup('cistern.core.spec', 'app_example.installation') }}"
   register: __app_example_written
 
-- name: Fail if the host cannot run the example
+- name: Fail if the host cannot run the example application
   ansible.builtin.assert:
     that: __app_example_written.refused == []
     fail_msg: "[APP_EXAMPLE_PREFLIGHT_FAILED] The example cannot run on {{ inventory_hostname }}.
@@ -62,7 +62,7 @@
     tables: "{{ lookup('cistern.core.spec', 'app_example.tables') }}"
   delegate_to: "{{ __citus_check.coordinator.host }}"
 
-- name: Install and start the units
+- name: Install and start the application's systemd units
   cistern.core.systemd_units:
     service: "{{ lookup('cistern.core.spec', 'app_example.units') }}"
   register: __app_example_run

@@ -6,7 +6,7 @@
   vars: {__cistern_operation: cache_invalidate}
   tags: [always]
 
-- name: Lock the deployment for a flush
+- name: Lock the deployment before flushing the cache
   ansible.builtin.import_tasks: lock.yml
   vars:
     __cache_locks: "{{ lookup('cistern.core.spec', 'cache.flush_locks') }}"

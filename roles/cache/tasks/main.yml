@@ -7,11 +7,11 @@
   tags: [cache, cache_install]
   block:
     # Unlike a skipped task, a meta task starts no worker process.
-    - name: Skip hosts without key families
+    - name: Skip hosts without a cache policy
       ansible.builtin.meta: end_role
       when: not lookup('cistern.core.spec', 'cache.is_needed')
 
-    - name: Install the cache programs and units
+    - name: Install the cache warming and metrics jobs
       cistern.core.systemd_units:
         service: "{{ lookup('cistern.core.spec', 'cache.units') }}"
         requires_packages: true
@@ -38,7 +38,7 @@
           the versions of {{ __cache_installed.missing | join(', ') }} are not known yet: {{ __cache_installed.versions_unknown_reason }}"
       when: ansible_check_mode and __cache_installed.versions_unknown_reason != ''
 
-    - name: Install the cache programs and units after their libraries
+    - name: Install the cache warming and metrics jobs after their Python libraries
       cistern.core.systemd_units:
         service: "{{ lookup('cistern.core.spec', 'cache.units') }}"
       when: __cache_installed.missing != []

@@ -19,7 +19,7 @@
   ignore_unreachable: true
   tags: [cache, cache_report]
 
-- name: Write the report
+- name: Write the cache report
   cistern.core.cache_pages:
     policies: "{{ __cache_check.policies }}"
     deployment: "{{ cistern_target | default('') }}"

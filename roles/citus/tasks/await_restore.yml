@@ -9,7 +9,7 @@
   failed_when: __citus_restore_prepared is failed and '[BACKUP_STANZA_MISMATCH]' not in __citus_restore_prepared.msg
   when: __citus_node.is_backed_up
 
-- name: Stop until the cluster is restored
+- name: Fail because the cluster must be restored from a backup
   ansible.builtin.fail:
     msg: >-
       [CITUS_RESTORE_REQUIRED] The data of {{ __citus_validated.lost | join(', ') }} must now be restored. Without a backup, see

@@ -16,7 +16,7 @@
     certificates_authority: "{{ __citus_certificates.authority }}"
   when: __citus_certificates.needs_authority
 
-- name: Trust the CA and the nodes' common names
+- name: Install the trusted CA certificates and the allowed node certificate names
   cistern.core.citus_server:
     phase: trust
     node: "{{ __citus_server }}"

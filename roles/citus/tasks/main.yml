@@ -42,7 +42,7 @@
       ansible.builtin.import_tasks: certificates.yml
       tags: [citus, citus_configure]
 
-    - name: Configure the server
+    - name: Configure the PostgreSQL server
       ansible.builtin.import_tasks: configure.yml
       tags: [citus, citus_configure]
 
@@ -50,7 +50,7 @@
       ansible.builtin.import_tasks: database.yml
       tags: [citus, citus_configure]
 
-    - name: Prepare lost nodes for a restore
+    - name: Prepare nodes that lost their data for a restore
       ansible.builtin.include_tasks:
         file: await_restore.yml
         apply:

@@ -23,10 +23,10 @@
   # In check mode, APT does not have the repositories yet, and apt_candidates has already reported the change.
   when: __citus_packages.missing != [] and not ansible_check_mode
 
-- name: Inspect the node again
+- name: Inspect the node after installing the packages
   ansible.builtin.import_tasks: machine.yml
 
-- name: Hold or release the packages
+- name: Set or remove the apt hold on the packages
   ansible.builtin.dpkg_selections:
     name: "{{ __citus_held }}"
     selection: "{{ __citus_packages.selection }}"

@@ -23,7 +23,7 @@
       when: __citus_changes.needs_backup_units
       tags: [citus, citus_remove]
 
-    - name: Delete the data
+    - name: Delete the data of the removed nodes
       ansible.builtin.command:
         argv: [pg_dropcluster, "{{ postgresql_version }}", "{{ citus_cluster }}"]
         removes: "{{ citus_data_dir }}"

@@ -54,7 +54,7 @@
       run_once: true
       tags: [citus, citus_restore]
 
-    - name: Query the application's current role, unless the server is down
+    - name: Query the application's current database role, unless PostgreSQL is down
       cistern.core.citus_password:
         phase: observe
         database: postgres
@@ -67,7 +67,7 @@
       failed_when: false
       tags: [citus, citus_restore]
 
-    - name: Fetch and verify the backup next to the current data
+    - name: Restore the backup into a staging directory and verify it
       cistern.core.citus_restore: {phase: fetch, restore: "{{ __citus_restore }}"}
       register: __citus_restore_fetched
       tags: [citus, citus_restore]
@@ -90,12 +90,12 @@
       when: __citus_node.is_coordinator and __citus_restore_status.problems == []
       tags: [citus, citus_restore]
 
-    - name: Admit clients, or roll back
+    - name: Allow client connections again, or roll back a failed restore
       cistern.core.citus_restore: {phase: finish, restore: "{{ __citus_restore }}", problems: "{{ __citus_restore_status.problems }}"}
       environment: "{{ __citus_local_session }}"
       tags: [citus, citus_restore]
 
-    - name: Fail after a rollback
+    - name: Fail if the restore was rolled back
       ansible.builtin.assert:
         that: __citus_restore_status.problems == []
         fail_msg: "[RESTORE_ROLLED_BACK] The restore failed and was rolled back: {{ __citus_restore_status.problems | join('; ') }}."

@@ -27,11 +27,11 @@
       ansible.builtin.import_tasks: certificates.yml
       tags: [citus, citus_rotate]
 
-    - name: Configure the server
+    - name: Configure the PostgreSQL server
       ansible.builtin.import_tasks: configure.yml
       tags: [citus, citus_rotate]
 
-    - name: Set the new password on the unused role
+    - name: Set the new password on the application's inactive database role
       cistern.core.citus_password:
         phase: add
         database: postgres

@@ -16,7 +16,7 @@
       run_once: true
       tags: [always]
 
-    - name: Report the grace period
+    - name: Report how long the old password remains valid
       ansible.builtin.debug:
         msg: >-
           [CITUS_ROTATION_GRACE_PERIOD] The old password is accepted for {{ __citus_rotation_plan.seconds }} s more,
@@ -40,7 +40,7 @@
       when: __citus_node.is_present
       tags: [citus, citus_rotate]
 
-    - name: Report the remaining connections
+    - name: Report connections that still use the old password
       ansible.builtin.debug:
         msg: >-
           [CITUS_ROTATION_OLD_CONNECTIONS]

@@ -20,20 +20,20 @@
         policy_rc_d: 101
       when: __citus_packages.upgrades != {} and not ansible_check_mode
 
-    - name: Test the new libraries, then restart
+    - name: Check that the upgraded libraries load, then restart PostgreSQL
       cistern.core.citus_server:
         phase: restart
         node: "{{ __citus_server }}"
         upgrades: "{{ __citus_packages.upgrades }}"
 
     # A skipped import would overwrite the other nodes' observations.
-    - name: Inspect the node again
+    - name: Inspect the node after the upgrade
       ansible.builtin.include_tasks:
         file: machine.yml
         apply:
           tags: [citus, citus_upgrade]
 
-    - name: Hold or release the packages
+    - name: Set or remove the apt hold on the packages
       ansible.builtin.dpkg_selections:
         name: "{{ __citus_held }}"
         selection: "{{ __citus_packages.selection }}"

@@ -1,7 +1,7 @@
 ---
 # No task changes a host.
 
-- name: Validate the doctor's variables
+- name: Validate the doctor role's variables
   cistern.core.doctor_check:
     thresholds: "{{ __doctor_thresholds }}"
   run_once: true

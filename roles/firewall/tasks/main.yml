@@ -10,7 +10,7 @@
   any_errors_fatal: true
   tags: [firewall]
   block:
-    - name: Skip hosts that neither need nor have rules
+    - name: Skip hosts that neither need nor have firewall rules
       ansible.builtin.meta: end_role
       when: not __firewall_state.is_needed
 
@@ -20,26 +20,26 @@
       check_mode: false
       when: __firewall_state.needs_inspection
 
-    - name: Require an opt-in variable for each installed feature
+    - name: Fail if the firewall or monitoring is installed but its variable is not set
       ansible.builtin.fail:
         msg: "{{ __firewall_refusal }}"
       when: __firewall_refusal != ''
 
-    - name: Record the hosts that run the role
+    - name: Mark this host as a candidate to configure its machine's firewall
       ansible.builtin.set_fact:
         __firewall_ticket: "{{ __firewall_election.ticket }}"
 
-    - name: Continue with one host per machine
+    - name: Skip all but one inventory host per machine
       ansible.builtin.meta: end_role
       when: not __firewall_state.is_needed or not __firewall_election.is_winner
 
     # The machine reverts new rules after a minute unless they are confirmed over a new connection.
-    - name: Load the rules
+    - name: Load the nftables rules
       cistern.core.systemd_units:
         service: "{{ __firewall_units }}"
       register: __firewall_applied
 
-    - name: Skip machines that have no rules to confirm
+    - name: Skip machines that have no new firewall rules to confirm
       ansible.builtin.meta: end_role
       when: __firewall_applied.missing == [] and (__firewall_applied.steps == [] or not __firewall_state.has_rules)
 

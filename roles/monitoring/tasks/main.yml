@@ -24,16 +24,16 @@
 - name: Install and configure monitoring
   tags: [monitoring]
   block:
-    - name: Continue with one host per machine
+    - name: Skip all but one inventory host per machine
       ansible.builtin.meta: end_role
       when: not __monitoring_state.is_owner
 
-    - name: Configure the services
+    - name: Configure the monitoring services
       cistern.core.systemd_units:
         service: "{{ __monitoring_units | combine(__monitoring_prerequisites) }}"
       register: __monitoring_configured
 
-    - name: Report conflicts with other programs
+    - name: Report conflicts with services that Cistern does not manage
       ansible.builtin.fail:
         msg: "{{ __monitoring_conflicts }}"
       when: __monitoring_conflicts != ''

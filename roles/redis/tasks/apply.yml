@@ -8,20 +8,20 @@
   when: __redis_observed.needs_changes.firewall | default(false) or __redis_observed.needs_changes.firewall_left | default(false)
   tags: [redis, firewall]
 
-- name: Converge the instance
+- name: Install and configure the Redis instance
   ansible.builtin.include_tasks: converge.yml
   when: inventory_hostname in __redis_plan.selected.instances
   tags: [always]
 
-- name: Converge the Sentinel
+- name: Install and configure Sentinel
   ansible.builtin.include_tasks: sentinel.yml
   when: inventory_hostname in __redis_plan.selected.sentinels and not __redis_sentinel_rollout.is_halted
   tags: [always]
 
-- name: Converge the backup jobs
+- name: Install and configure the backup jobs
   ansible.builtin.include_tasks: {file: backup_jobs.yml, apply: {tags: [redis, redis_backup]}}
   when: inventory_hostname in __redis_check.instances and __redis_backup.is_needed
   tags: [redis, redis_backup]
 
-- name: Check the deployment
+- name: Check the health of the deployment
   ansible.builtin.import_tasks: verify.yml

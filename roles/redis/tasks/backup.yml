@@ -16,7 +16,7 @@
   when: cistern_target is defined
   tags: [always]
 
-- name: Converge the backup jobs
+- name: Install and configure the backup jobs
   ansible.builtin.import_tasks: backup_jobs.yml
   tags: [redis, redis_backup]
 

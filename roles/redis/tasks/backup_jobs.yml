@@ -7,7 +7,7 @@
     requires_packages: true
   register: __redis_backup_installed
 
-- name: Install missing packages first
+- name: Install missing backup packages, then configure the jobs
   when: __redis_backup_installed.missing != []
   block:
     - name: Install the backup packages

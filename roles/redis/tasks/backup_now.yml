@@ -6,7 +6,7 @@
   vars:
     __redis_lock_targets: ["{{ cistern_target }}"]
 
-- name: Record one timestamp for all shards
+- name: Record one backup timestamp for all shards
   ansible.builtin.set_fact:
     __redis_backup_timestamp: "{{ now().timestamp() | int }}"
   run_once: true
@@ -31,7 +31,7 @@
     quiet: true
   run_once: true
 
-- name: Fail if a shard was not copied
+- name: Fail if a shard was not backed up
   ansible.builtin.assert:
     that: >-
       ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.snapshot.id', 'defined')

@@ -1,10 +1,10 @@
 ---
 # The last tasks of the role and of each operation.
 
-- name: Check the deployment
+- name: Check the health of the deployment
   ansible.builtin.import_tasks: verify.yml
 
-- name: Report the result
+- name: Report health problems and the run summary
   cistern.core.health:
     strict: "{{ health_strict | default(false) }}"
   run_once: true

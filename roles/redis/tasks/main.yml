@@ -12,22 +12,22 @@
   tags: [always]
 
 # A skipped task costs a process per host, and a meta task costs none. One host stays to report the result.
-- name: Skip hosts without changes
+- name: Skip hosts that need no changes
   ansible.builtin.meta: end_role
   when: inventory_hostname not in __redis_plan.selected.active + __redis_plan.selected.reached[-1:]
   tags: [always]
 
 # --list-tags does not read included files. On the include itself, --skip-tags with one of these would skip everything.
-- name: Declare the tags of the included tasks
+- name: Expose the tags of dynamically included tasks to --list-tags
   ansible.builtin.meta: noop
   tags: [redis, redis_install, redis_configure, redis_sentinel, redis_backup]
 
-- name: Apply the changes
+- name: Install and configure Redis on hosts that need changes
   ansible.builtin.include_tasks: apply.yml
   when: inventory_hostname in __redis_plan.selected.active
   tags: [always]
 
-- name: Report the result
+- name: Report health problems and the run summary
   cistern.core.health:
     strict: "{{ health_strict | default(false) }}"
   when: not __cistern_in_site | default(false)

@@ -5,7 +5,7 @@
 - name: Inspect the host
   ansible.builtin.import_tasks: machine.yml
 
-- name: Check the desired state against the hosts
+- name: Compare the Redis variables with the current state of the hosts
   cistern.core.redis_check:
     machines: true
   register: __redis_plan

@@ -25,7 +25,7 @@
     quiet: true
   when: __redis_apt.is_pinned and not ansible_check_mode
 
-- name: Hold or release the packages
+- name: Set or remove the apt hold on the packages
   ansible.builtin.dpkg_selections:
     name: "{{ __redis_package }}"
     selection: "{{ 'hold' if redis_package_hold | bool else 'install' }}"

@@ -11,7 +11,7 @@
   vars:
     __redis_lock_targets: "{{ __redis_check.leaving.instances | list + __redis_check.sentinels | intersect(ansible_play_hosts_all) }}"
 
-- name: Check that the Sentinels to be stopped have no other monitors
+- name: Check that the Sentinels to be stopped monitor no other primaries
   cistern.core.redis_remove:
     unit: "{{ __redis_removal.sentinel.unit }}"
     conf: "{{ __redis_removal.sentinel.conf }}"
@@ -66,7 +66,7 @@
         password: "{{ redis_password }}"
       when: __redis_removal.changes_cluster and not ansible_check_mode
 
-    - name: Update the start guard's member list
+    - name: Update the member list that the pre-start data loss check uses
       cistern.core.managed_files:
         files: "{{ __redis_removal.start_guard_files }}"
       when: __redis_removal.start_guard_files != []

@@ -8,7 +8,7 @@
   tags: [always]
 
 # playbooks/redis.yml would issue the certificate, but would also remove the old passwords.
-- name: Refuse if a Sentinel needs a certificate
+- name: Fail if a Sentinel needs a new TLS certificate first
   ansible.builtin.assert:
     that: __redis_sentinel_certificates.reason ~ __redis_sentinel_certificates.client_reason == ''
     fail_msg: >-
@@ -90,7 +90,7 @@
     and __redis_sentinel_rollout.is_first
   tags: [redis, redis_rotate]
 
-- name: Record the start of the grace period
+- name: Record the start of the grace period for the old passwords
   ansible.builtin.set_fact:
     __redis_rotation_began: "{{ now().timestamp() }}"
     __redis_rotation_has_clients: "{{ __redis_rotation.affects_clients }}"

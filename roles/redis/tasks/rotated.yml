@@ -40,7 +40,7 @@
   when: __redis_rotation_has_clients
   tags: [redis, redis_rotate]
 
-- name: Report the remaining old connections
+- name: Report connections that still use an old password
   ansible.builtin.debug:
     msg: >-
       [REDIS_ROTATION_OLD_CONNECTIONS]

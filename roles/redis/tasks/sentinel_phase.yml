@@ -1,7 +1,7 @@
 ---
 # Included once per Sentinel. With `throttle`, the remaining Sentinels would continue after one has failed.
 
-- name: Run a phase on one Sentinel ({{ __redis_phase_and_host | join(' on ') }})
+- name: Update one Sentinel at a time ({{ __redis_phase_and_host | join(' on ') }})
   cistern.core.redis_sentinel:
     phase: "{{ __redis_phase_and_host[0] }}"
     sentinel: "{{ __redis_sentinel }}"

@@ -1,7 +1,7 @@
 ---
 # Runs if a deployment with several members has changed, or if an instance needs a restart.
 
-- name: Form or update the cluster
+- name: Create or update the Redis Cluster topology
   cistern.core.redis_cluster:
     cluster: "{{ __redis_server.deployment }}"
     confirm: "{{ cistern_confirm | default([]) }}"
@@ -14,7 +14,7 @@
     instance: "{{ __redis_instance }}"
   when: __redis_rollout.waits_for_sync
 
-- name: Restart the instances that need it
+- name: Restart the instances that have a pending restart
   ansible.builtin.import_tasks: restart.yml
 
 # Open connections would hide a wrong password or address.
