@@ -620,7 +620,7 @@ class RedisInstance(RedisHost):
         )
         differs = self.observed["instance"]["differs"] or missing or self.deployment_name in moved
         configured, pending = self.get_result("__redis_configured"), self.list_pending("__redis_configured")
-        has_changes = self.deployment_name in self.changed_deployments or self.deployment_name in self.selected["clusters"]
+        has_changes = self.deployment_name in {*self.changed_deployments, *self.selected["clusters"]}
         has_restarts = (self.is_rolling or self.has_failed_start) and bool(pending)
         return {
             "configures": is_active and bool(differs),

@@ -277,7 +277,7 @@ def test_cache_metrics_have_a_shard_label():
 
 @pytest.mark.parametrize("shard", ["", "feed1"])
 def test_cache_metrics_follow_prometheus_conventions(shard):
-    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["found"]
+    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["keyspace"]
     check_metrics(metrics.text(found, {**POLICY, "deployment": "feed"}, 1, shard))
 
 

@@ -92,7 +92,8 @@ def run_module(monkeypatch, databases, check, **run_variables):
     result = {}
     monkeypatch.setattr(cache_invalidate.connection, "connect", lambda *_words, db=0, **_options: Server(databases, db))
     params = {"targets": request["targets"], "flush": False, "addresses": ["a"], "port": 1, "password": "secret"}
-    cache_invalidate.run(types.SimpleNamespace(params=params, check_mode=check, exit_json=result.update))
+    module = types.SimpleNamespace(params=params, check_mode=check, exit_json=result.update, fail_json=pytest.fail)
+    cache_invalidate.run(module)
     assert result["changed"] == bool(result["dropped"])
     return result["steps"], result["dropped"]
 
@@ -146,7 +147,7 @@ def test_key_count_deduplicates_only_a_bounded_number_of_keys(monkeypatch):
         ),
         (
             "cache_report",
-            {"deployment": "cash", "rate": 1000, "seconds": 1},
+            {"deployment": "cash", "rate": 1000, "sample_seconds": 1},
             {},
             Message("CACHE_DEPLOYMENT_UNKNOWN", "cash", "cache, media"),
         ),

@@ -126,7 +126,7 @@ def test_restarts_one_instance_per_deployment_at_a_time_and_primaries_last():
     [
         (True, {}, "b"),
         (True, {"redis_restart_policy": "report"}, "b"),
-        (True, {"__redis_forces_restart": True, "redis_restart": "cache"}, "bc"),
+        (True, {"__redis_forces_restart": True, "cistern_target": "cache"}, "bc"),
         (False, {}, ""),
     ],
 )
