@@ -23,7 +23,7 @@ import httpx
 ROOT = Path(__file__).resolve().parents[1]
 sys.path += [str(ROOT / "examples/chat/tests"), str(ROOT / "tests/support")]
 
-from inventory import host_vars_of  # noqa: E402 - needs sys.path
+from inventory import read_host_vars  # noqa: E402 - needs sys.path
 from simulated_users import User, create_client, wait_until  # noqa: E402
 
 PORT, UNCACHED_PORT = 8000, 8001
@@ -62,7 +62,7 @@ class Host:
     """The first host of an inventory group."""
 
     def __init__(self, inventory, group):
-        variables = next(iter(host_vars_of(inventory, group, "app_example", ["app_"]).values()))
+        variables = next(iter(read_host_vars(inventory, group, "app_example", ["app_"]).values()))
         self.address, self.container = variables["ansible_host"], variables["lab_container"]
 
     def run(self, *command, **options):
@@ -117,7 +117,7 @@ async def is_ready(url):
         return False
 
 
-async def measure(host, database, user_count, rounds, seconds, pauses):
+async def measure_latency(host, database, user_count, rounds, seconds, pauses):
     """Return ({(pause, port, path): [latency in ms]}, cache hit ratio)."""
     latencies = {key: [] for key in itertools.product(pauses, (PORT, UNCACHED_PORT), PATHS)}
     await wait_until(lambda: is_ready(f"http://{host.address}:{UNCACHED_PORT}"))
@@ -175,7 +175,7 @@ def main():
     host, database = Host(args.inventory, "app"), Host(args.inventory, "citus_coordinator")
     try:
         host.run("sh", "-c", START_UNCACHED)
-        latencies = asyncio.run(measure(host, database, args.users, args.rounds, args.seconds, args.pauses))
+        latencies = asyncio.run(measure_latency(host, database, args.users, args.rounds, args.seconds, args.pauses))
     finally:
         host.run("sh", "-c", "systemctl stop without; rm -r /srv/without")
     text = format_table(*latencies, args.users, args.pauses)

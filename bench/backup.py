@@ -89,7 +89,7 @@ def manage_hosts(operation):
     subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
 
 
-def provision():
+def provision_hosts():
     """Create and provision the hosts, and return {name: Redis instance}."""
     provisioners.write_json(INVENTORY, build_inventory())
     manage_hosts("up")
@@ -103,7 +103,7 @@ def provision():
     provisioners.STATE.mkdir(exist_ok=True)
     with (provisioners.STATE / "backup.log").open("wb") as log:
         subprocess.run(playbook, check=True, stdout=log, stderr=subprocess.STDOUT)
-    return instances.read(INVENTORY)
+    return instances.read_instances(INVENTORY)
 
 
 class Deployment:
@@ -175,7 +175,7 @@ def make_timer(seconds):
 
 
 @contextlib.contextmanager
-def cpu_layout(deployment, cores):
+def apply_cpu_layout(deployment, cores):
     """Apply a CPU layout, and give real-time priority to the client and to a primary with a dedicated core.
 
     CPU sleep states are disabled, because waking an idle core adds more latency than a backup does.
@@ -193,10 +193,10 @@ def cpu_layout(deployment, cores):
             cache_report.set_priority(deployment.primary, "redis-server", 0)
 
 
-def measure(deployment, keys, args, cores):
+def measure_backup_latency(deployment, keys, args, cores):
     """Return (latencies per round with a backup, latencies per round without, backup durations), in seconds."""
     latencies, durations, last_duration = {True: [], False: []}, [], 0
-    with cpu_layout(deployment, cores) as other_cores:
+    with apply_cpu_layout(deployment, cores) as other_cores:
         for number in range(args.rounds):
             deployment.fill(keys)
             for backed_up in (False, True) if number % 2 else (True, False):
@@ -216,7 +216,7 @@ def measure_all(deployment, args):
     for keys in args.keys:
         deployment.primary.redis().flushall()
         for cores in CORES:
-            with_backup, without, durations = measure(deployment, keys, args, cores)
+            with_backup, without, durations = measure_backup_latency(deployment, keys, args, cores)
             increase, line = cache_report.compare_latency(f"{keys:,}, {cores}", with_backup, without)
             print(line, flush=True)
             latency_rows.append(line)
@@ -255,9 +255,9 @@ def main():
     parser.add_argument("--keep", action="store_true", help="keep the hosts after the run")
     args, load = parser.parse_args(), os.getloadavg()[0]
     try:
-        deployment = Deployment(provision())
+        deployment = Deployment(provision_hosts())
         added, latency_rows, backup_rows = measure_all(deployment, args)
-        instances.close(deployment.cache)
+        instances.close_tunnels(deployment.cache)
     finally:
         if not args.keep:
             manage_hosts("down")

@@ -61,7 +61,7 @@ class Client:
             answers = answers[-40:] + self.socket.recv(1 << 20)
 
 
-def fill(client, count):
+def write_test_keys(client, count):
     kinds = list(KEY_TTLS.items())
     for first in range(0, count, 20_000):
         commands = []
@@ -118,7 +118,7 @@ class Scanner:
         return json.loads(self.process.communicate(timeout=600)[0])
 
 
-def measure(clients, count, seconds):
+def measure_get_latency(clients, count, seconds):
     """Send GET to each server in turn for `seconds`, and return {name: [latency in seconds]}."""
     kinds, latencies = list(KEY_TTLS), {name: [] for name in clients}
     deadline = time.perf_counter() + seconds
@@ -141,7 +141,7 @@ def measure_rounds(scanner, clients, args):
             if is_scanning:
                 scanner.start()
                 time.sleep(1)
-            for name, samples in measure(clients, args.keys, args.seconds).items():
+            for name, samples in measure_get_latency(clients, args.keys, args.seconds).items():
                 latencies[name, is_scanning].append(samples)
             if is_scanning:
                 scan = scanner.end(stop=True)
@@ -150,7 +150,7 @@ def measure_rounds(scanner, clients, args):
     return latencies, statistics.median(scan_rates)
 
 
-def default_policy():
+def build_default_policy():
     return cache_policy.resolve_policy("cache", {}, cache_policy.BASELINE)
 
 
@@ -171,7 +171,7 @@ def compare_latency(name, with_job, without):
 
 
 @contextlib.contextmanager
-def prepared_servers(servers):
+def prepare_servers(servers):
     """Raise maxmemory and pin each server to a core. On exit, undo both and flush all keys."""
     before = [each.redis().config_get("maxmemory")["maxmemory"] for each in servers.values()]
     last = os.cpu_count() - 1
@@ -196,22 +196,24 @@ def main():
     parser.add_argument("--rounds", type=int, default=10)
     parser.add_argument("--seconds", type=float, default=4)
     args = parser.parse_args()
-    cache_instances = {name: each for name, each in instances.read(INVENTORY).items() if name.startswith("cache")}
+    cache_instances = {
+        name: each for name, each in instances.read_instances(INVENTORY).items() if name.startswith("cache")
+    }
     roles = {"primary" if each.role() == "master" else "replica": each for each in cache_instances.values()}
     servers = {name: roles[name] for name in ("primary", "replica")}
     os.sched_setaffinity(0, {os.cpu_count() - 1})
     clients = {name: Client(each) for name, each in servers.items()}
-    with prepared_servers(servers):
+    with prepare_servers(servers):
         servers["primary"].redis().flushall(asynchronous=True)
-        fill(clients["primary"], args.keys)
+        write_test_keys(clients["primary"], args.keys)
         servers["primary"].redis(socket_timeout=90).execute_command("WAIT", 1, 60000)
-        scanner = Scanner(servers["replica"], default_policy(), args.rate)
+        scanner = Scanner(servers["replica"], build_default_policy(), args.rate)
         scanner.start()
         scan = scanner.end()
         os.sched_setscheduler(0, os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_param(2))
         latencies, rate = measure_rounds(scanner, clients, args)
         os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
-    instances.close(cache_instances)
+    instances.close_tunnels(cache_instances)
     print(f"{datetime.date.today()}, {os.cpu_count()} cores, load average {os.getloadavg()[1]:.1f}, Redis 7.0")
     print(f"{args.rounds} rounds of {args.seconds:.0f} s; scan rate during the rounds: {rate:,.0f} keys/s")
     print(f"Full scan: {scan['keys']:,} keys in {scan['seconds']:.1f} s ({scan['keys'] / scan['seconds']:,.0f} keys/s)")

@@ -132,7 +132,7 @@ def format_ratio_table(data):
     return ["| Comparison | Time ratio | Limit |", "|---|---:|---:|", *rows, ""] if rows else []
 
 
-def write(data, path, is_complete):
+def save_and_print_results(data, path, is_complete):
     """Save the results to `path` and print the table.
 
     A complete run updates docs/performance.md. Any run that measured TLS updates docs/redis-tls.md.
@@ -155,7 +155,7 @@ def write(data, path, is_complete):
         PAGE.write_text(before + BEGIN + format_markdown(data) + END + rest.partition(END)[2])
     if data["answers"]:
         [ratio] = [other / baseline for kind, baseline, other in compare_three_host_setups(data) if kind == "TLS"]
-        tls.write(
+        tls.update_docs_table(
             data["answers"],
             f"An unchanged run on 3 hosts takes {ratio:.2f} times as long with TLS. Medians of {data['repeat']} "
             f"rounds, measured on {data['date']} with {data['machine']['cores']} cores shared by clients and servers.",

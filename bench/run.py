@@ -146,7 +146,7 @@ class Bench:
         sentinel_setups = [each for each in self.participants if isinstance(each, provisioners.CisternSentinel)]
         if len(sentinel_setups) == 2 and not self.failed:
             try:
-                self.answers = tls.measure(sentinel_setups, repeat)
+                self.answers = tls.measure_tls_overhead(sentinel_setups, repeat)
             except (AssertionError, ValueError, KeyError) as error:
                 self.failed["answers"] = f"redis-benchmark could not be run: {error}"
 
@@ -224,7 +224,7 @@ def main():
         {"runs": bench, "three": three, "many": many, "site": site}, sizes, repeat, time.monotonic() - start
     )
     is_complete = selection == [*map(str, DEFAULT_HOST_COUNTS), *KINDS, *LARGE_SETUPS] and not bench.failed
-    report.write(
+    report.save_and_print_results(
         results,
         provisioners.BENCH / "results.json" if is_complete else provisioners.STATE / "results.json",
         is_complete,

@@ -59,7 +59,7 @@ def write_inventory(directory, size):
         (directory / path).write_text(yaml.safe_dump(content, sort_keys=False))
 
 
-def measure(size):
+def measure_validation(size):
     """Print the cost of validating `size` hosts. Return (CPU seconds, peak memory in MB)."""
     with tempfile.TemporaryDirectory(prefix="cistern-scale-") as directory, tempfile.TemporaryFile("w+") as log:
         write_inventory(Path(directory), size)
@@ -86,7 +86,7 @@ def measure(size):
 
 
 def main():
-    (small_seconds, _), (large_seconds, memory_mb) = measure(SMALL), measure(LARGE)
+    (small_seconds, _), (large_seconds, memory_mb) = measure_validation(SMALL), measure_validation(LARGE)
     ratio = large_seconds / small_seconds
     print(f"CPU time ratio: {ratio:.1f} (limit {MAX_TIME_RATIO}); memory: {memory_mb:.0f} MB (limit {MAX_MEMORY_MB})")
     return int(ratio > MAX_TIME_RATIO or memory_mb > MAX_MEMORY_MB)

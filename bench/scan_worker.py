@@ -16,7 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import connecti
 
 job = json.loads(sys.stdin.readline())
 os.nice(10)
-client = connection.connect(job["addresses"], job["port"], job["password"])
+client = connection.connect_to_first_address(job["addresses"], job["port"], job["password"])
 scan = Scan(client, job["rate"])
 started = time.perf_counter()
 statistics = Tally(job["policy"], Families(job["policy"]))

@@ -48,7 +48,7 @@ class Cluster:
     """The scenario's cluster and a client for it."""
 
     def __init__(self):
-        self.nodes = {name: each for name, each in instances.read(INVENTORY).items() if each.role()}
+        self.nodes = {name: each for name, each in instances.read_instances(INVENTORY).items() if each.role()}
         self.first_node = next(iter(self.nodes.values()))
         self.client = self.new_client()
         self.keys = 0
@@ -97,7 +97,7 @@ class Cluster:
         return time.perf_counter() - started, latencies
 
 
-def measure(cluster, rounds):
+def measure_slot_migration(cluster, rounds):
     """Return {method: ([duration], [GET latency])}, in seconds."""
     results = {method: ([], []) for method in (IDLE, RESHARD, REBALANCE)}
     moves = {
@@ -142,8 +142,8 @@ def main():
         run_playbook("redis")
         cluster = Cluster()
         cluster.fill(args.keys)
-        text = format_markdown(measure(cluster, args.rounds), args.keys, args.rounds)
-        instances.close(cluster.nodes)
+        text = format_markdown(measure_slot_migration(cluster, args.rounds), args.keys, args.rounds)
+        instances.close_tunnels(cluster.nodes)
     finally:
         if not args.keep:
             manage_hosts("down")

@@ -15,12 +15,12 @@ PAGE = provisioners.ROOT / "docs/redis-tls.md"
 BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench` writes -->"
 
 
-def measure(deployments, repeat):
+def measure_tls_overhead(deployments, repeat):
     """Benchmark the deployments alternately, and return the medians as [{contender, command, per_second, p99_ms}]."""
     results, primaries = {}, {}
     for each in deployments:
-        members = instances.read(provisioners.INVENTORY / f"{each.slug}.yml")
-        [primaries[each.name]] = instances.primaries(members)
+        members = instances.read_instances(provisioners.INVENTORY / f"{each.slug}.yml")
+        [primaries[each.name]] = instances.list_primaries(members)
     for turn in range(repeat):
         print(f"{f'{REQUESTS} requests, {turn + 1} of {repeat}':<44}", end="", flush=True)
         for name, primary in primaries.items():
@@ -54,7 +54,7 @@ def _run_benchmark(primary):
     return {row["test"]: (float(row["rps"]), float(row["p99_latency_ms"])) for row in rows}
 
 
-def write(results, caption):
+def update_docs_table(results, caption):
     """Update the table in docs/redis-tls.md. `caption` is the line below it."""
     names = list(dict.fromkeys(each["contender"] for each in results))
     lines = [f"| 50 clients | {' | '.join(names)} |", "|---|" + "---:|" * len(names)]

@@ -45,7 +45,7 @@ def measure_warming(job, directory, label):
 
 
 def delete_keys(job, count):
-    with warm_job.connect(job) as connection:
+    with warm_job.connect_to_instance(job) as connection:
         for first in range(0, count, 1000):
             connection.call("UNLINK", *[f"bench_warm:{number}" for number in range(first, min(first + 1000, count))])
 

@@ -11,7 +11,7 @@ from generator.app_env import render_default_keys
 from generator.cache import render_default_policy
 from generator.changelog import render_changelog
 from generator.codes import render_codes
-from generator.dashboards import dashboards
+from generator.dashboards import render_dashboards
 from generator.directives import render_directives
 from generator.modules import render_filters, render_modules
 from generator.settings import render_settings
@@ -48,7 +48,10 @@ def find_outdated(directory, files):
 def main():
     if sys.argv[1:] not in ([], ["--check"]):
         sys.exit(__doc__.strip())
-    generated = {ROOT / "docs/reference": render_pages(), ROOT / "roles/monitoring/files/dashboards": dashboards()}
+    generated = {
+        ROOT / "docs/reference": render_pages(),
+        ROOT / "roles/monitoring/files/dashboards": render_dashboards(),
+    }
     changes, changelog_path = render_changelog(), ROOT / "CHANGELOG.md"
     if sys.argv[1:]:
         stale = [name for directory, files in generated.items() for name in find_outdated(directory, files)]

@@ -14,7 +14,7 @@ import zipimport
 CACHE_DIRECTORY = "/var/cache/lab-bytecode"
 
 
-def with_disk_cache(compile_source):
+def add_disk_cache(compile_source):
     """Wrap compile_source with an on-disk cache, which is updated only if the user can write to it."""
 
     # zipimport compiles each module twice: once to find its file name, and once to run it.
@@ -35,4 +35,4 @@ def with_disk_cache(compile_source):
     return load_or_compile
 
 
-zipimport._compile_source = with_disk_cache(zipimport._compile_source)
+zipimport._compile_source = add_disk_cache(zipimport._compile_source)

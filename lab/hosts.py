@@ -46,7 +46,7 @@ def run(*command, check=True):
     return done.stdout.strip() if done.returncode == 0 else ""
 
 
-def podman(*command, check=True):
+def run_podman(*command, check=True):
     return run(LAB / "podman", *command, check=check)
 
 
@@ -92,11 +92,11 @@ def read_inventory(path):
 def list_containers(network=None):
     """Return {name: {recipe, state}} for the lab containers of one network, or of all networks."""
     label = f"cistern.network={network}" if network else "cistern.network"
-    found = json.loads(podman("ps", "--all", "--filter", f"label={label}", "--format", "json") or "[]")
+    found = json.loads(run_podman("ps", "--all", "--filter", f"label={label}", "--format", "json") or "[]")
     return {each["Names"][0]: {"recipe": each["Labels"]["cistern.recipe"], "state": each["State"]} for each in found}
 
 
-def start(machine, network, existing):
+def start_container(machine, network, existing):
     """Start a machine's container, recreating it if its definition has changed. Return the action taken."""
     recipe = hashlib.sha256(json.dumps(machine, sort_keys=True).encode()).hexdigest()[:12]
     container = existing.get(machine["name"], {"recipe": None, "state": None})
@@ -106,10 +106,10 @@ def start(machine, network, existing):
         # A container in the `created` state was left incomplete by an interrupted run, and is recreated.
         command = {"exited": "start", "stopped": "start", "paused": "unpause"}.get(container["state"])
         if command:
-            podman(command, machine["name"])
+            run_podman(command, machine["name"])
             return "started"
     if container["state"]:
-        podman("rm", "--force", "--time", "0", machine["name"])
+        run_podman("rm", "--force", "--time", "0", machine["name"])
     options = ["--systemd=always", "--name", machine["name"], "--hostname", machine["names"][0]]
     # Use a fixed MAC address. With a new one, a rebooted host would be unreachable until ARP entries expire.
     mac_address = "02:00:" + ":".join(f"{int(part):02x}" for part in machine["address"].split("."))
@@ -120,12 +120,12 @@ def start(machine, network, existing):
     options += ["--label", f"cistern.network={network}", "--label", f"cistern.recipe={recipe}"]
     if machine["memory"]:
         options += ["--memory", machine["memory"]]
-    podman("create", *options, machine["image"], "/sbin/init")
+    run_podman("create", *options, machine["image"], "/sbin/init")
     if machine["os_release"]:
-        podman("cp", LAB / "os-release" / machine["os_release"], f"{machine['name']}:/usr/lib/os-release")
-    podman("start", machine["name"])
+        run_podman("cp", LAB / "os-release" / machine["os_release"], f"{machine['name']}:/usr/lib/os-release")
+    run_podman("start", machine["name"])
     if machine["keeps_bytecode"]:
-        podman("exec", machine["name"], "mkdir", BYTECODE)
+        run_podman("exec", machine["name"], "mkdir", BYTECODE)
     return "created"
 
 
@@ -171,7 +171,7 @@ def build_image(suite):
     return done.stdout.strip()
 
 
-def up(path):
+def start_hosts(path):
     network, subnet, machines = read_inventory(path)
     suites = {machine["suite"] for machine in machines}
     with ThreadPoolExecutor() as pool:
@@ -182,17 +182,17 @@ def up(path):
     existing = list_containers(network)
     obsolete = set(existing) - {machine["name"] for machine in machines}
     if obsolete:
-        podman("rm", "--force", "--time", "0", *obsolete)
+        run_podman("rm", "--force", "--time", "0", *obsolete)
     if subprocess.run([LAB / "podman", "network", "exists", f"cistern-{network}"]).returncode:
-        podman("network", "create", "--subnet", subnet, "--label", "cistern.lab=network", f"cistern-{network}")
+        run_podman("network", "create", "--subnet", subnet, "--label", "cistern.lab=network", f"cistern-{network}")
     with ThreadPoolExecutor() as pool:
-        actions = list(pool.map(lambda machine: start(machine, network, existing), machines))
+        actions = list(pool.map(lambda machine: start_container(machine, network, existing), machines))
         states = list(pool.map(wait_until_ready, machines))
     for machine, action, state in zip(machines, actions, states, strict=True):
         print(f"{machine['name']:<32} {machine['address']:<16} {action}, {state}")
 
 
-def show(path):
+def show_hosts(path):
     existing = list_containers()
     _, _, machines = read_inventory(path)
     for machine in machines:
@@ -210,19 +210,19 @@ def show(path):
   Clean up    make down""")
 
 
-def down(path, images):
+def remove_hosts(path, images):
     network = read_inventory(path)[0] if path else None
     names = list(list_containers(network))
     if names:
-        podman("rm", "--force", "--time", "0", *names)
-    networks = podman("network", "ls", "--quiet", "--filter", "label=cistern.lab=network").split()
+        run_podman("rm", "--force", "--time", "0", *names)
+    networks = run_podman("network", "ls", "--quiet", "--filter", "label=cistern.lab=network").split()
     for name in networks:
         if network in (None, name.removeprefix("cistern-")):
-            podman("network", "rm", name)
+            run_podman("network", "rm", name)
     if images:
-        listed = podman("images", "--quiet", "--filter", "reference=localhost/cistern-lab").split()
+        listed = run_podman("images", "--quiet", "--filter", "reference=localhost/cistern-lab").split()
         if listed:
-            podman("rmi", "--force", *sorted(set(listed)))
+            run_podman("rmi", "--force", *sorted(set(listed)))
     print(f"Removed {len(names)} hosts" + (" and the host images" if images else ""))
 
 
@@ -239,11 +239,11 @@ def main():
         parser.error("specify an inventory with -i PATH")
     os.chdir(LAB.parent)
     if args.command == "up":
-        up(args.inventory)
+        start_hosts(args.inventory)
     elif args.command == "show":
-        show(args.inventory)
+        show_hosts(args.inventory)
     else:
-        down(args.inventory, args.images)
+        remove_hosts(args.inventory, args.images)
 
 
 if __name__ == "__main__":

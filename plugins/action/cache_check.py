@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
@@ -31,7 +31,9 @@ class ActionModule(InventoryCheck):
         names = self.inventory.groups["redis"]
         hosts = [host for host in (self._read_host(name) for name in names) if host.deployment]
         cluster = self._describe_database()
-        policies, errors = cache_policy.check(hosts, role_files.load_options("cache"), cache_policy.BASELINE, cluster)
+        policies, errors = cache_policy.resolve_and_validate_policies(
+            hosts, role_files.load_options("cache"), cache_policy.BASELINE, cluster
+        )
         errors = errors or [text for policy in policies.values() for text in _find_missing_files(policy)]
         return (
             errors,
@@ -69,9 +71,12 @@ class ActionModule(InventoryCheck):
         """Return the Citus coordinator's connection options, {host, port, name, ca}, or {} without a coordinator."""
         names = self.inventory.groups["citus_coordinator"][:1]
         for name in names:
-            node = citus_node.read(self.inventory, name)
-            options = citus_schema.options()
-            database = {"host": str(node.address()), "port": to_integer(node.get("citus_port", options), 5432)}
+            node = citus_node.read_node(self.inventory, name)
+            options = citus_schema.load_options()
+            database = {
+                "host": str(node.address()),
+                "port": parse_integer_or_default(node.get("citus_port", options), 5432),
+            }
             return {**database, "name": node.get("citus_database", options), "ca": f"{node.authority}/ca.crt"}
         return {}
 
@@ -85,7 +90,10 @@ class ActionModule(InventoryCheck):
         machine = self.inventory.machine(host.name)
         instance = redis_instance.Instance(name=host.name, machine=machine, baseline={}, **read)
         options = redis_schema.load_options()
-        port, announced = instance.local_port(options), to_integer(instance.values.get("redis_announce_port"), 0)
+        port, announced = (
+            instance.local_port(options),
+            parse_integer_or_default(instance.values.get("redis_announce_port"), 0),
+        )
         return {
             "deployment": host.deployment,
             "name": instance.get("redis_instance", options),

@@ -4,7 +4,7 @@ import json
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
@@ -49,9 +49,9 @@ class ActionModule(ReportingAction):
         return {"changed": False, "report": lines}
 
     def _write_report(self, report, base, template):
-        _write(f"{base}.json", json.dumps(report, indent=2, ensure_ascii=False) + "\n")
+        _write_report_file(f"{base}.json", json.dumps(report, indent=2, ensure_ascii=False) + "\n")
         page = cache_html.render_page(report, self._loader.get_real_file(self._find_needle("templates", template)))
-        _write(f"{base}.html", page)
+        _write_report_file(f"{base}.html", page)
 
 
 def _get_scan_result(result):
@@ -61,10 +61,10 @@ def _get_scan_result(result):
     if result.get("unreachable"):
         return {"reason": "[HOST_UNREACHABLE] the host is unreachable over SSH"}
     if result.get("failed"):
-        return {"reason": with_default("[CACHE_SCAN_FAILED]", result.get("msg", "the module failed"))}
+        return {"reason": add_default_code("[CACHE_SCAN_FAILED]", result.get("msg", "the module failed"))}
     return result
 
 
-def _write(path, text):
+def _write_report_file(path, text):
     os.makedirs(os.path.dirname(path), exist_ok=True)
-    atomic.write(path, text, errors="backslashreplace")
+    atomic.write_atomically(path, text, errors="backslashreplace")

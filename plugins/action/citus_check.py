@@ -38,9 +38,9 @@ class ActionModule(InventoryCheck):
         groups = self.vars["groups"]
         coordinators = groups.get("citus_coordinator", [])
         names = [*coordinators, *[name for name in groups.get("citus", []) if name not in coordinators]]
-        nodes = [citus_node.read(self.inventory, name) for name in names]
-        options = citus_schema.options()
-        errors, warnings = citus_inventory.check(nodes, options, citus_schema.settings())
+        nodes = [citus_node.read_node(self.inventory, name) for name in names]
+        options = citus_schema.load_options()
+        errors, warnings = citus_inventory.validate_inventory(nodes, options, citus_schema.load_known_settings())
         if self.is_own_play:
             errors += citus_inventory.check_batch(names, self.vars)
         errors = [*errors, *self._validate_target(nodes, options)]
@@ -62,7 +62,7 @@ class ActionModule(InventoryCheck):
             )
             reasons = {name: self._get_renewal_reason(name) for name in claims}
             host_errors += certificates.check_partial_ca_change(
-                "citus_ca_dir", [*reasons.values()], sorted(self.left_out() & {*claims})
+                "citus_ca_dir", [*reasons.values()], sorted(self.list_excluded_hosts() & {*claims})
             )
             no_ca, new_ca = certificates.check_presence(
                 nodes[0].authority,
@@ -101,7 +101,9 @@ class ActionModule(InventoryCheck):
             map(boolean, (args.get("upgrading", False), args.get("rotating", False)))
         )
         confirm = [str(target) for target in check_type_list(args.get("confirm") or [])]
-        return data_safety.check(endpoints, observed, "maintenance" if is_maintenance else "converge", confirm)
+        return data_safety.check_for_lost_data(
+            endpoints, observed, "maintenance" if is_maintenance else "converge", confirm
+        )
 
     def _describe_cluster(self, nodes, options, removed, claims):
         leaving = citus_removal.select_hosts(nodes, options, removed)
@@ -133,7 +135,7 @@ class ActionModule(InventoryCheck):
         facts = self._get_facts(node)
         yield from (f"{text} [{node.name}]" for text in facts.get("wrong", []))
         if any(path.endswith(f"/{journal.CLOSED}") for path in facts.get("files", {})):
-            database = node.get("citus_database", citus_schema.options())
+            database = node.get("citus_database", citus_schema.load_options())
             yield (
                 f"[CITUS_RESTORE_IN_PROGRESS] {node.name} is being restored and rejects clients. Finish the restore: "
                 f"playbooks/citus_restore.yml -e cistern_target={database} -e citus_restore_to=latest"

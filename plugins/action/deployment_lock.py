@@ -31,7 +31,7 @@ class ActionModule(ActionBase):
         self._vars, self._name = task_vars, self._task.args["name"]
         self._holder = locking.identify_run(os.getppid(), " ".join(context.CLIARGS.get("args", ())))
         host = self._task.delegate_to or task_vars["inventory_hostname"]
-        machine = hostvars.resolve(self._templar, task_vars).inventory.machine(host)
+        machine = hostvars.resolve_host_variables(self._templar, task_vars).inventory.machine(host)
         # Workers share no memory, so files record this run's attempts.
         attempts = Path(constants.DEFAULT_LOCAL_TMP, f"cistern-locks-{self._holder['id']}")
         record = attempts / self._name / quote(str(machine), safe="")
@@ -40,7 +40,7 @@ class ActionModule(ActionBase):
         if record.exists() or outcomes.count("held") >= LEASES_PER_LOCK:
             return {**SKIPPED}
 
-        result = locking.contend(self._request, self._holder, self._report_wait)
+        result = locking.acquire_deployment_lock(self._request_lock, self._holder, self._report_wait)
         if "lease" not in result:
             if not result.get("unreachable") and host in task_vars["ansible_play_hosts"]:
                 return result
@@ -48,17 +48,18 @@ class ActionModule(ActionBase):
             return {**SKIPPED, "msg": result.get("msg", "")}
         if "overlapped" in result:
             if result["lease"]["holder"]["id"] == self._holder["id"]:
-                self._release(result["path"])
+                self._release_lock(result["path"])
             return {
                 "failed": True,
-                "msg": f"[LOCK_HELD] Another run has locked {self._name}: {locking.describe(result['overlapped'])}. "
-                "Rerun when it has finished, or stop that process.",
+                "msg": f"[LOCK_HELD] Another run has locked {self._name}: "
+                f"{locking.describe_lock_holder(result['overlapped'])}. Rerun when it has finished, "
+                "or stop that process.",
             }
         record.write_text("held", "ascii")
         self._renew_lease_in_background(result["path"], result["lease"]["duration"])
         return result
 
-    def _request(self, replace=""):
+    def _request_lock(self, replace=""):
         args = {**self._task.args, "holder": self._holder, "replace": replace}
         try:
             result = self._execute_module("cistern.core.deployment_lock", args, task_vars=self._vars)
@@ -67,13 +68,13 @@ class ActionModule(ActionBase):
             return {"unreachable" if isinstance(error, AnsibleConnectionFailure) else "failed": True, "msg": str(error)}
         return result
 
-    def _release(self, path):
+    def _release_lock(self, path):
         with contextlib.suppress(AnsibleError):  # the lease expires instead
             self._low_level_execute_command(shlex.join(["rm", "-f", path]))
 
     def _report_wait(self, lease):
         Display().display(
-            f"[LOCK_WAITING] {self._name} is locked by {locking.describe(lease['holder'])}. "
+            f"[LOCK_WAITING] {self._name} is locked by {locking.describe_lock_holder(lease['holder'])}. "
             f"Waiting up to {lease['duration']} s to find out whether that run is still active."
         )
 
@@ -89,8 +90,8 @@ class ActionModule(ActionBase):
                 if time.monotonic() - renewed >= duration / RENEWALS_PER_DURATION:
                     renewed = time.monotonic()
                     self._connection._shell.tmpdir = None  # a failed request may leave a stale path
-                    self._request()
+                    self._request_lock()
                 time.sleep(EXIT_POLL_SECONDS)
-            self._release(path)
+            self._release_lock(path)
         finally:
             os._exit(0)

@@ -25,7 +25,7 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         hosts = task_vars["ansible_play_hosts_all"]
-        doctor = Doctor(hostvars.resolve(self._templar, task_vars, "doctor"))
+        doctor = Doctor(hostvars.resolve_host_variables(self._templar, task_vars, "doctor"))
         want = {
             "inventory": _format_inventory_options(task_vars),
             **doctor.topology,
@@ -37,7 +37,7 @@ class ActionModule(ReportingAction):
         if args["json"]:
             when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
             document = doctor_report.build_document(findings, evidence, when)
-            atomic.write(os.path.expanduser(args["json"]), json.dumps(document, indent=2) + "\n")
+            atomic.write_atomically(os.path.expanduser(args["json"]), json.dumps(document, indent=2) + "\n")
         return {
             "changed": False,
             "counts": doctor_report.count_by_severity(findings),

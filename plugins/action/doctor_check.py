@@ -16,5 +16,7 @@ class ActionModule(InventoryCheck):
             doctor_variables.Host(name, **self.inventory.read(name, "doctor", ("doctor_",), ("doctor_thresholds",)))
             for name in self.vars["ansible_play_hosts_all"]
         ]
-        errors = doctor_variables.check(hosts, role_files.load_options("doctor"), self._task.args["thresholds"])
+        errors = doctor_variables.validate_doctor_variables(
+            hosts, role_files.load_options("doctor"), self._task.args["thresholds"]
+        )
         return errors, [], None

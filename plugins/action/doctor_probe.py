@@ -17,7 +17,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp=None, task_vars=None):
         super().run(tmp, task_vars)
-        doctor = Doctor(hostvars.resolve(self._templar, task_vars, "doctor"))
+        doctor = Doctor(hostvars.resolve_host_variables(self._templar, task_vars, "doctor"))
         host, topology = doctor.host, doctor.topology
         try:
             want = expected.build_probe_options(doctor.variables, topology)

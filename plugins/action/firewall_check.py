@@ -4,7 +4,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.firewall import port_rules as firewall_ports
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall  # noqa: F401 - compiled before forking
@@ -29,7 +29,7 @@ class ActionModule(InventoryCheck):
         self._groups = {name: self.vars["groups"].get(name, []) for name in ("redis", "citus", "app", "monitoring")}
         sentinel_hosts = self.vars["groups"].get("redis_sentinel", [])
         instances = {
-            name: redis_instance.read(self.inventory, name)
+            name: redis_instance.read_instance(self.inventory, name)
             for name in dict.fromkeys([*self._groups["redis"], *sentinel_hosts])
         }
         redis_hosts = (
@@ -50,7 +50,7 @@ class ActionModule(InventoryCheck):
             machines = firewall_ports.build_port_rules(hosts, options, play_hosts)
             return {"machines": {name: machine for name, machine in machines.items() if name in servers}}
 
-        return firewall_ports.check(hosts, options), [], build_result
+        return firewall_ports.validate_firewall_variables(hosts, options), [], build_result
 
     def _describe_monitoring_ports(self, names, claims):
         """Return {host: {address, ports}} of the monitoring services, or {} if monitoring is disabled."""
@@ -84,9 +84,11 @@ class ActionModule(InventoryCheck):
             ports += monitoring[name]["ports"]
         if name in self._groups["citus"]:
             # A node that is being removed keeps serving until it is drained.
-            node, options = citus_node.read(self.inventory, name), citus_schema.options()
+            node, options = citus_node.read_node(self.inventory, name), citus_schema.load_options()
             addresses.append(node.address())
-            ports.append({"variable": "citus_port", "port": to_integer(node.get("citus_port", options), 5432)})
+            ports.append(
+                {"variable": "citus_port", "port": parse_integer_or_default(node.get("citus_port", options), 5432)}
+            )
             networks = {"citus_port": _list_hba_networks(node)}
         return firewall_ports.Host(
             name=name,

@@ -12,10 +12,14 @@ class ActionModule(ReportingAction):
     _requires_connection = False
 
     def execute(self, args, task_vars):
-        inventory = hostvars.resolve(self._templar, task_vars).inventory
+        inventory = hostvars.resolve_host_variables(self._templar, task_vars).inventory
         hosts = {name: dict(inventory.source.get_registers(name)) for name in task_vars["ansible_play_hosts_all"]}
         for deployment, members in task_vars.get("__redis_check", {}).get("members", {}).items():
             for name in hosts.keys() & members["instances"]:
                 hosts[name]["redis_deployment"] = deployment
         result = {"changed": False, **health.compute_verdict(hosts, boolean(args.get("strict", False)))}
-        return result if result.get("failed") else {**result, "report": summary.describe(inventory, result["health"])}
+        return (
+            result
+            if result.get("failed")
+            else {**result, "report": summary.format_run_summary(inventory, result["health"])}
+        )

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import THRESHOLDS
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
@@ -56,7 +56,7 @@ class ActionModule(InventoryCheck):
             for name in names
         ]
         options = role_files.load_options("monitoring")
-        errors = monitoring_inventory.check(hosts, options, THRESHOLDS)
+        errors = monitoring_inventory.validate_monitoring_variables(hosts, options, THRESHOLDS)
         warnings = monitoring_inventory.list_warnings(hosts, self.vars["ansible_play_hosts_all"])
         return (
             errors,
@@ -69,7 +69,10 @@ class ActionModule(InventoryCheck):
                 "deployments": [self._describe_deployment(name, each, instances) for name, each in deployments.items()],
                 "instances": [{"host": host.name, **host.instance} for host in hosts if host.instance],
                 "families": self._list_families(groups.get("redis", [])),
-                "advisories": {**redis_advisories.load(), "date": str(redis_advisories.load()["date"])},
+                "advisories": {
+                    **redis_advisories.load_advisories(),
+                    "date": str(redis_advisories.load_advisories()["date"]),
+                },
                 "open_buses": self._list_exposed_bus_hosts(names, deployments),
                 "backs_up_citus": any(host.node and host.node["backup"] for host in hosts),
             },
@@ -97,7 +100,7 @@ class ActionModule(InventoryCheck):
     def _read_instance(self, name):
         """Return a Redis Instance, with its current TLS level if this run has observed the host."""
         reported = self.inventory.get_result(name, "__redis_observed") or self.inventory.get_result(name, "__observed")
-        return redis_instance.read(self.inventory, name, observed=reported)
+        return redis_instance.read_instance(self.inventory, name, observed=reported)
 
     def _format_sentinel_uri(self, instance, level):
         bind = instance.values.get("redis_sentinel_bind")
@@ -133,7 +136,7 @@ class ActionModule(InventoryCheck):
         return {
             "deployment": instance.values["redis_deployment"],
             "uri": uri,
-            "max_clients": to_integer(settings.get("maxclients"), 10000),
+            "max_clients": parse_integer_or_default(settings.get("maxclients"), 10000),
             "snapshots": int(settings.get("save") not in (None, "", [])),
         }
 
@@ -142,19 +145,19 @@ class ActionModule(InventoryCheck):
         return boolean(read["values"].get("monitoring_scrape_sentinels", True), strict=False)
 
     def _describe_citus_node(self, name):
-        node = citus_node.read(self.inventory, name)
-        if node.get("citus_node_state", citus_schema.options()) == "absent":
+        node = citus_node.read_node(self.inventory, name)
+        if node.get("citus_node_state", citus_schema.load_options()) == "absent":
             return None
-        database = node.get("citus_database", citus_schema.options())
+        database = node.get("citus_database", citus_schema.load_options())
         backup = bool(node.values.get("citus_backup"))
-        return {**node.endpoint(citus_schema.options()), "database": database, "backup": backup}
+        return {**node.endpoint(citus_schema.load_options()), "database": database, "backup": backup}
 
     def _describe_deployment(self, name, deployment, instances):
         members = [instances[node["host"]] for node in deployment["nodes"]]
         hosts = [each["host"] for each in deployment["sentinels"]]
         mode = modes.get_deployment_mode(deployment)
         scraped = mode.has_sentinels and all(map(self._is_sentinel_scraped, hosts))
-        schema = redis_schema.load()
+        schema = redis_schema.load_directives()
         settings = {
             redis_directives.get_canonical_name(key, schema): value for key, value in members[0].directives().items()
         }
@@ -167,8 +170,8 @@ class ActionModule(InventoryCheck):
             "replicas": len(members) - 1 if mode.replicated else 0,
             "nodes": len(members) if mode.has_slots else 0,
             "shard_replicas": deployment.get("replicas", 0),
-            "min_replicas": to_integer(settings.get("min-replicas-to-write"), 0),
-            "max_lag": to_integer(settings.get("min-replicas-max-lag"), 10),
+            "min_replicas": parse_integer_or_default(settings.get("min-replicas-to-write"), 0),
+            "max_lag": parse_integer_or_default(settings.get("min-replicas-max-lag"), 10),
             "sentinels": len(deployment["sentinels"]) if scraped else 0,
             "backup": bool(members[0].values.get("redis_backup")),
         }
@@ -184,7 +187,7 @@ class ActionModule(InventoryCheck):
             )
             for name in names
         ]
-        policies, _errors = cache_policy.check(
+        policies, _errors = cache_policy.resolve_and_validate_policies(
             [host for host in hosts if host.deployment], role_files.load_options("cache"), baseline
         )
         return [

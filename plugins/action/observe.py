@@ -15,7 +15,7 @@ def _make_unit_renderer(role):
     return lambda action, task_vars, args: {**args, "files": render_files(action, task_vars, args["files"], role)}
 
 
-def _pass_through(_action, _task_vars, args):
+def _return_args_unchanged(_action, _task_vars, args):
     return args
 
 
@@ -23,8 +23,8 @@ PARTS = {
     "instance": redis.build_instance_args,
     "sentinel": redis.build_sentinel_args,
     "node": citus.render_node_args,
-    "cluster": _pass_through,
-    "tables": _pass_through,
+    "cluster": _return_args_unchanged,
+    "tables": _return_args_unchanged,
     "cache": _make_unit_renderer("cache"),
     "backup": _make_unit_renderer("redis"),
     "node_backup": _make_unit_renderer("citus"),

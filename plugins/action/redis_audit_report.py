@@ -27,7 +27,7 @@ class ActionModule(ReportingAction):
     """
 
     def execute(self, args, task_vars):
-        inventory = hostvars.resolve(self._templar, task_vars).inventory
+        inventory = hostvars.resolve_host_variables(self._templar, task_vars).inventory
         audited = {host: inventory.get_result(host, args["audited"]) for host in task_vars["ansible_play_hosts_all"]}
         target = args.get("deployment")
         found = audit.combine_audits({target: args["deployments"][target]} if target else args["deployments"], audited)
@@ -35,5 +35,7 @@ class ActionModule(ReportingAction):
             path = os.path.expanduser(args["json"])
             previous = _read_previous_audit(path)
             audit.update_last_seen(found, previous, time.strftime("%Y-%m-%d"))
-            atomic.write(path, json.dumps({**previous, **found} if target else found, indent=2) + "\n", 0o600)
+            atomic.write_atomically(
+                path, json.dumps({**previous, **found} if target else found, indent=2) + "\n", 0o600
+            )
         return {"changed": False, "report": audit.format_report(found)}

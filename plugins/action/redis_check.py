@@ -51,7 +51,9 @@ class ActionModule(InventoryCheck):
         # Several cluster hosts can be removed in one run, so that slots move only once.
         targets = [each.strip() for each in str(target).split(",") if each.strip()] if is_removal else []
         staying, left = redis_deployments.split_removed(instances, sentinel_hosts, targets, options)
-        errors, warnings = redis_inventory.validate_inventory(schema=redis_schema.load(), options=options, **staying)
+        errors, warnings = redis_inventory.validate_inventory(
+            schema=redis_schema.load_directives(), options=options, **staying
+        )
         if is_targeted or (self.operation == "redis_audit" and target):
             all_deployments = redis_deployments.build_deployments(instances, sentinel_hosts, options)
             allowed_modes = modes.SHARDED if self.operation == "redis_rebalance" else None
@@ -74,7 +76,7 @@ class ActionModule(InventoryCheck):
                 errors += self.require_removal_confirmation(name)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
         servers = [*staying["instances"], *redis_inventory.list_sentinel_only_hosts(*remaining)]
-        reached = (*remaining[:2], redis_deployments.select_linked(staying["deployments"]))
+        reached = (*remaining[:2], redis_deployments.select_replicated_deployments(staying["deployments"]))
         claims = {} if is_targeted else host_claims.build_redis_claims(*reached, options)
         if self._task.args.get("machines"):
             observed = host_checks.collect_observations(claims, self.vars["hostvars"], self._get_register_name())
@@ -92,13 +94,17 @@ class ActionModule(InventoryCheck):
                 redis_deployments.group_by_deployment(staying["instances"]), staying["deployments"]
             )
             partial_ca_change = redis_certificates.check_partial_ca_change(
-                staying["deployments"], self._collect_observations(), self.left_out()
+                staying["deployments"], self._collect_observations(), self.list_excluded_hosts()
             )
             lost, new = self._check_authorities(servers, staying["deployments"])
             errors, warnings = [*errors, *cluster_errors, *partial_ca_change, *lost], [*warnings, *risks, *steps, *new]
             restarted = target if self.operation == "redis_restart" else ""
             errors += rollout.find_obstacles(
-                staying["instances"], staying["deployments"], self._collect_observations(), self.left_out(), restarted
+                staying["instances"],
+                staying["deployments"],
+                self._collect_observations(),
+                self.list_excluded_hosts(),
+                restarted,
             )
         return (
             errors,
@@ -162,4 +168,4 @@ class ActionModule(InventoryCheck):
     def _read_instance(self, name):
         reported = self.inventory.get_result(name, self._get_register_name())
         facts = reported.get("facts") if self._task.args.get("machines") else None
-        return redis_instance.read(self.inventory, name, facts, reported)
+        return redis_instance.read_instance(self.inventory, name, facts, reported)

@@ -24,12 +24,12 @@ class CallbackModule(Default):
 
     def v2_runner_on_ok(self, result):
         super().v2_runner_on_ok(result)
-        self._report(result)
+        self._display_steps(result)
 
     def v2_runner_item_on_ok(self, result):
         super().v2_runner_item_on_ok(result)
-        self._report(result)
+        self._display_steps(result)
 
-    def _report(self, result):
+    def _display_steps(self, result):
         for line in format_lines(result.host.get_name(), result.result):
             self._display.display(line)

@@ -5,4 +5,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import certifi
 
 class FilterModule:
     def filters(self):
-        return {"alternative_name": certificates.format_alternative_name, "default_ca_dir": certificates.default_ca_dir}
+        return {
+            "alternative_name": certificates.format_alternative_name,
+            "default_ca_dir": certificates.get_default_ca_dir,
+        }

@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import directiv
 
 def redis_lines(settings):
     """Return the lines of redis.conf for {directive: value}."""
-    return directives.to_lines(settings, schema.load())
+    return directives.format_config_lines(settings, schema.load_directives())
 
 
 class FilterModule:

@@ -41,9 +41,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvar
 
 class LookupModule(LookupBase):
     def run(self, terms, variables=None, **kwargs):
-        return [self._derive(term, variables) for term in terms]
+        return [self._derive_spec(term, variables) for term in terms]
 
-    def _derive(self, term, variables):
+    def _derive_spec(self, term, variables):
         role, part = term.split(".")
         model = importlib.import_module(f"ansible_collections.cistern.core.plugins.plugin_utils.model.{role}")
-        return model.SPECS[part](hostvars.resolve(self._templar, variables, role))
+        return model.SPECS[part](hostvars.resolve_host_variables(self._templar, variables, role))

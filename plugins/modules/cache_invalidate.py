@@ -86,7 +86,7 @@ def run(module):
     def connect(number):
         # Replies are not decoded, because keys are arbitrary bytes.
         connection_args = options["addresses"], options["port"], options["password"]
-        return connection.connect(*connection_args, db=number, seconds=TIMEOUT)
+        return connection.connect_to_first_address(*connection_args, db=number, seconds=TIMEOUT)
 
     client = connect(0)
     ownership = cache_node.query_slot_ownership(client)
@@ -121,7 +121,7 @@ def run(module):
         steps=steps,
         role="primary",
         dropped=dropped,
-        slots=redis_slots.to_ranges(ownership.own if ownership else range(redis_slots.COUNT)),
+        slots=redis_slots.convert_to_ranges(ownership.own if ownership else range(redis_slots.COUNT)),
         moved=not module.check_mode and ownership != cache_node.query_slot_ownership(connect(0)),
     )
 

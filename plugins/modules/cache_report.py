@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import 
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import scan_databases
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.election import (
-    elect,
+    elect_instance_to_scan,
     make_sync_probe,
     observe_shard,
     select_shard_nodes,
@@ -81,7 +81,9 @@ def run(module):
     options = module.params
 
     def connect(number):
-        return connection.connect(options["addresses"], options["port"], options["password"], db=number)
+        return connection.connect_to_first_address(
+            options["addresses"], options["port"], options["password"], db=number
+        )
 
     client = connect(0)
     started = time.monotonic()
@@ -90,7 +92,7 @@ def run(module):
     slow_log = facts.read_slow_log(client)
     shard = observe_shard(client)
     nodes = select_shard_nodes(options["nodes"], shard)
-    election = elect(before["info"], options["host"], nodes, make_sync_probe(options["password"]))
+    election = elect_instance_to_scan(before["info"], options["host"], nodes, make_sync_probe(options["password"]))
     found = {"shard": shard._asdict()} if shard else {}
     if election.mine:
         os.nice(10)

@@ -16,7 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe i
 )
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
 from ansible_collections.cistern.core.plugins.module_utils.host import directories
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
 
@@ -150,12 +150,12 @@ def write_ca_file(job, directory):
     return job
 
 
-def check(module, job):
+def exit_with_preview(module, job):
     """Report in check mode what would be warmed, and exit. Writes only to the module's temporary directory."""
     # Access tmpdir only if needed, because Ansible warns when it creates the directory.
     directory = module.tmpdir if job["database"].get("ca") else ""
-    found = warm_job.preview(write_ca_file(job, directory), module.params["samples"])
-    broken = [with_context(each["family"], each["why"]) for each in found or [] if each["why"]]
+    found = warm_job.preview_warming(write_ca_file(job, directory), module.params["samples"])
+    broken = [add_context(each["family"], each["why"]) for each in found or [] if each["why"]]
     steps = describe_plan(job, found or [], module.params["files"])
     result = {
         "steps": steps,
@@ -165,8 +165,8 @@ def check(module, job):
     if broken:
         module.fail_json(msg=f"[CACHE_WARM_SOURCE_FAILED] Nothing was warmed. {'; '.join(broken)}.", **result)
     changed = any(each["missing"] or would_replace_keys(job, each) for each in found or [])
-    with warm_job.connect(job) as connection:
-        slots = Slots(connection).texts() if found is not None else []
+    with warm_job.connect_to_instance(job) as connection:
+        slots = Slots(connection).format_ranges() if found is not None else []
     module.exit_json(changed=changed, primary=found is not None, slots=slots, **result)
 
 
@@ -180,13 +180,13 @@ def run(module, job, directory):
     name = module.params["follow"]
     has_timed_out = name and not module.params["timeout"]
     if not name:
-        with warm_job.connect(job) as connection:
-            if not connection.primary():
+        with warm_job.connect_to_instance(job) as connection:
+            if not connection.is_primary():
                 module.exit_json(
                     changed=False, steps=[], reports=[], notes=[describe_skipped_replica(job)], primary=False, slots=[]
                 )
         create_state_directory(directory)
-        name = _try_start(write_ca_file(job, directory), directory, until)
+        name = _try_start_job(write_ca_file(job, directory), directory, until)
         if not name and not module.params["timeout"]:
             reason = "cache_warm_timeout expired while another run was warming this cache"
             module.fail_json(msg=f"[CACHE_WARM_LOCK_TIMEOUT] Nothing was warmed: {reason}.", steps=[])
@@ -197,12 +197,14 @@ def run(module, job, directory):
             }
     mark_changed(module)
     found = (
-        _finish_timed_out_job(module, directory, name) if has_timed_out else warm_worker.poll(directory, name, until)
+        _finish_timed_out_job(module, directory, name)
+        if has_timed_out
+        else warm_worker.poll_job_state(directory, name, until)
     )
     if not found["ended"]:
         return {"steps": [], "progress": {"message": describe_progress(found["reports"]), "follow": {"follow": name}}}
     if found["why"]:
-        module.fail_json(msg=with_context("Warming stopped", f"{found['why']}."), steps=[])
+        module.fail_json(msg=add_context("Warming stopped", f"{found['why']}."), steps=[])
     reports = found["reports"]
     steps = [describe_result(report) for report in reports]
     notes = (
@@ -222,10 +224,10 @@ def run(module, job, directory):
 
 def _finish_timed_out_job(module, directory, name):
     """Return the final state of a job that has timed out, stopping it if needed. Fails if it does not stop."""
-    found = warm_worker.poll(directory, name, time.monotonic() + 2)
+    found = warm_worker.poll_job_state(directory, name, time.monotonic() + 2)
     if not found["ended"]:
-        warm_worker.stop(directory, name)
-        found = warm_worker.poll(directory, name, time.monotonic() + 10)
+        warm_worker.request_job_stop(directory, name)
+        found = warm_worker.poll_job_state(directory, name, time.monotonic() + 10)
     if not found["ended"]:
         reason = (
             "cache_warm_timeout expired; the job was signalled to stop but is still waiting for its source or for Redis"
@@ -240,17 +242,17 @@ def create_state_directory(directory):
     Both directories are private, because checkpoints contain key names.
     """
     if not os.path.isdir(directory):
-        directories.make(os.path.dirname(directory), 0o700)
-        directories.make(directory, 0o700)
+        directories.make_directory(os.path.dirname(directory), 0o700)
+        directories.make_directory(directory, 0o700)
         parent = os.stat(os.path.dirname(directory))
         os.chown(directory, parent.st_uid, parent.st_gid)
 
 
-def _try_start(job, directory, until):
+def _try_start_job(job, directory, until):
     """Start a warming job and return its ID, or None if another job still holds the lock at the deadline `until`."""
     while True:
         try:
-            return warm_worker.start(job, directory)
+            return warm_worker.start_background_job(job, directory)
         except warm_job.Busy:
             if time.monotonic() >= until:
                 return None
@@ -265,16 +267,16 @@ def main():
     try:
         # Stopping must work even if the server does not respond.
         if module.params["stop"] and not module.params["follow"]:
-            names = warm_worker.list_running(directory)
+            names = warm_worker.list_running_jobs(directory)
             if not module.check_mode:
                 warm_worker.stop_and_wait(directory, names)
             steps = ["[CACHE_WARM_STOP] stop the running cache warming job"] if names else []
             module.exit_json(primary=True, steps=steps, changed=bool(names), reports=[])
         if module.check_mode:
-            check(module, job)
+            exit_with_preview(module, job)
         module.exit_json(**{"changed": False, "primary": True, **run(module, job, directory)})
     except (redis_connection.ErrorReply, redis_connection.LibraryMissing, warm_worker.JobLost, OSError) as error:
-        module.fail_json(msg=with_default("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
+        module.fail_json(msg=add_default_code("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
 
 
 if __name__ == "__main__":

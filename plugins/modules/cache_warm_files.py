@@ -71,11 +71,11 @@ def observe(directory):
         path = os.path.join(directory, name)
         stat = os.stat(path)
         if name.endswith(ENDING):
-            found[name[: -len(ENDING)]] = {"sha256": _digest(path), "gid": stat.st_gid, "mode": stat.st_mode & 0o777}
+            found[name[: -len(ENDING)]] = {"sha256": _hash_file(path), "gid": stat.st_gid, "mode": stat.st_mode & 0o777}
     return found
 
 
-def _digest(path):
+def _hash_file(path):
     digest = hashlib.sha256()
     with open(path, "rb") as file:
         for piece in iter(lambda: file.read(1 << 20), b""):
@@ -106,8 +106,8 @@ def apply(step, directory, sent, gid):
         os.unlink(path)
         return
     if action == "write":
-        directories.make(directory)
-        with open(sent[family], "rb") as source, atomic.replacing(path, MODE, (0, gid)) as target:
+        directories.make_directory(directory)
+        with open(sent[family], "rb") as source, atomic.open_for_atomic_replace(path, MODE, (0, gid)) as target:
             shutil.copyfileobj(source, target)
         return
     os.chown(path, 0, gid)

@@ -4,7 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
@@ -61,7 +61,7 @@ def main():
     try:
         found = programs.run(params["operation"], {key: value for key, value in request.items() if value})
     except Refused as error:
-        problem = with_context("Backup failed", with_default("[BACKUP_FAILED]", error))
+        problem = add_context("Backup failed", add_default_code("[BACKUP_FAILED]", error))
         module.fail_json(msg=f"{problem}. See journalctl -u '{params['unit']}@*'", steps=[])
     if found.get("warning"):
         module.warn(found["warning"])

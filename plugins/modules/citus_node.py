@@ -17,14 +17,14 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards i
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
     collect_notes,
-    describe,
+    describe_step,
     format_nodes,
     make_empty_state,
     map_host_names,
     plan,
     predict_nodes,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
@@ -111,11 +111,13 @@ def apply(connection, step: Step, want: Want, until):
     elif do in ("take_shards", "drain"):
         citus_moves.set_should_have_shards(connection, step["endpoint"], do == "take_shards")
     elif do == "move":
-        citus_moves.start(connection, want["shard_transfer_mode"], drain_only=not step["rebalance"])
+        citus_moves.start_rebalance(connection, want["shard_transfer_mode"], drain_only=not step["rebalance"])
     elif do == "wait":
         job = citus_cluster.find_rebalance_job(connection)
         pause = time.monotonic() + want["poll"]
-        return citus_moves.wait(connection, job["id"], until, pause, map_host_names(want)) if job else None
+        return (
+            citus_moves.wait_for_rebalance(connection, job["id"], until, pause, map_host_names(want)) if job else None
+        )
     elif do == "forget":
         citus_sql.run(connection, "SELECT pg_catalog.citus_disable_node(%s, %s, synchronous := true)", address)
         citus_sql.run(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
@@ -141,7 +143,7 @@ def wait_for_sync(connection, seconds=60):
 
 def cancel_drain(connection, want: Want):
     """Cancel the shard moves and allow shards on the draining nodes again, so that new tables use those nodes."""
-    citus_moves.stop(connection)
+    citus_moves.cancel_rebalance(connection)
     found = citus_cluster.read_nodes(connection)
     for node in want["nodes"]:
         endpoint = format_endpoint(node)
@@ -162,12 +164,12 @@ def converge_nodes(module, connection, want: Want):
         result["diff"] = result.get("diff") or build_diff(want, have)
         result.update(notes=collect_notes(want, have), health=citus_health.evaluate_health(have, hosts))
         if module.check_mode:
-            return {**result, "steps": [describe(step, hosts) for step in steps]}
+            return {**result, "steps": [describe_step(step, hosts) for step in steps]}
         if not steps:
             return result
         mark_changed(module)
         for step in steps:
-            text = describe(step, hosts)
+            text = describe_step(step, hosts)
             result["steps"] += [] if text in result["steps"] else [text]
             try:
                 moving = apply(connection, step, want, until)
@@ -176,11 +178,13 @@ def converge_nodes(module, connection, want: Want):
                 if step["do"] in ("drain", "move", "wait"):
                     cancel_drain(connection, want)
                     undone = " The moves were cancelled. Completed moves remain; rerun to continue."
-                problem = with_context(f"Failed to {text_of(text)}", citus_sql.format_coded_error(error))
+                problem = add_context(f"Failed to {strip_code(text)}", citus_sql.format_coded_error(error))
                 module.fail_json(msg=f"{problem}.{undone}", **result)
             if moving:
                 return {**result, "progress": moving}
-    fail_unless_converged(module, plan(want, observe(connection, want)), lambda step: describe(step, hosts), result)
+    fail_unless_converged(
+        module, plan(want, observe(connection, want)), lambda step: describe_step(step, hosts), result
+    )
     return result
 
 
@@ -217,13 +221,13 @@ def main():
             verify_connections(module, connection, want, result)
     except citus_sql.Absent as error:
         if not module.check_mode:
-            module.fail_json(msg=with_context("The cluster is not available", f"{error}."), steps=[])
+            module.fail_json(msg=add_context("The cluster is not available", f"{error}."), steps=[])
         have = make_empty_state(want)
         result = {
-            "steps": [describe(step, map_host_names(want)) for step in plan(want, have)],
+            "steps": [describe_step(step, map_host_names(want)) for step in plan(want, have)],
             "diff": build_diff(want, have),
         }
-        result["notes"] = [f"[CITUS_NOT_PROVISIONED] the cluster does not exist yet: {text_of(error)}"]
+        result["notes"] = [f"[CITUS_NOT_PROVISIONED] the cluster does not exist yet: {strip_code(error)}"]
     except Refused as error:
         module.fail_json(msg=format_refusal(error), steps=[])
     except (citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:

@@ -8,8 +8,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_password
@@ -74,8 +74,8 @@ QUIET_SECONDS = 10
 def observe(module):
     """Exit the module, reporting which of the application's two login roles is active."""
     params = module.params
-    have = citus_roles.observe(citus_sql.connect(params), params["roles"], params["password"])
-    state = citus_roles.determine_state(params["roles"], have)
+    have = citus_roles.observe(citus_sql.connect_to_local_server(params), params["roles"], params["password"])
+    state = citus_roles.determine_rotation_state(params["roles"], have)
     module.exit_json(changed=False, steps=[], role=state["name"] if state else "")
 
 
@@ -86,7 +86,7 @@ def converge_roles(module):
 
     def plan(have):
         steps = citus_roles.plan(roles, have, params["role"], params["phase"] == "replace")
-        guard(steps, citus_roles.STEP_HAZARDS, params, have)
+        refuse_unconfirmed_risks(steps, citus_roles.STEP_HAZARDS, params, have)
         return steps
 
     try:
@@ -100,12 +100,12 @@ def converge_roles(module):
                     citus_roles.apply(connection, step, roles, password)
 
             steps = replan()
-            result = {"steps": [citus_roles.describe(step) for step in steps]}
-            converge(module, steps, apply_steps, replan, citus_roles.describe, result)
+            result = {"steps": [citus_roles.describe_step(step) for step in steps]}
+            apply_and_verify_steps(module, steps, apply_steps, replan, citus_roles.describe_step, result)
     except citus_sql.Absent:
         if not module.check_mode:
             raise
-        result = {"steps": [citus_roles.describe(step) for step in plan({})]}
+        result = {"steps": [citus_roles.describe_step(step) for step in plan({})]}
     module.exit_json(changed=bool(result["steps"]), **result)
 
 
@@ -117,7 +117,7 @@ def wait_for_clients(module):
     params, left = module.params, []
     others = [name for name in params["roles"] if name != params["role"]]
     began = seen = time.monotonic()
-    connection = None if module.check_mode else citus_sql.connect(params)
+    connection = None if module.check_mode else citus_sql.connect_to_local_server(params)
     while connection:
         left, now = citus_roles.list_client_sessions(connection, others, params["nodes"]), time.monotonic()
         seen = now if left else seen

@@ -13,15 +13,15 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.options import 
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import (
     STEP_HAZARDS,
-    describe,
     describe_distribution,
+    describe_step,
     map_host_names,
     plan,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_rebalance
@@ -94,13 +94,15 @@ def observe(connection, want: Want) -> Have:
 def apply(connection, step: Step, want: Want, until):
     """Apply one rebalance step. Return the progress if shard moves are still running, otherwise None."""
     if step["do"] == "start":
-        citus_moves.start(connection, want["shard_transfer_mode"], want["strategy"] or None)
+        citus_moves.start_rebalance(connection, want["shard_transfer_mode"], want["strategy"] or None)
     elif step["do"] == "stop":
-        citus_moves.stop(connection)
+        citus_moves.cancel_rebalance(connection)
     elif step["do"] == "wait":
         job = citus_cluster.find_rebalance_job(connection)
         pause = time.monotonic() + want["poll"]
-        return citus_moves.wait(connection, job["id"], until, pause, map_host_names(want)) if job else None
+        return (
+            citus_moves.wait_for_rebalance(connection, job["id"], until, pause, map_host_names(want)) if job else None
+        )
     return None
 
 
@@ -111,8 +113,8 @@ def run_rebalance(module, connection, want: Want):
     for _round in range(ROUNDS):
         have = observe(connection, want)
         steps = plan(want, have)
-        guard(steps, STEP_HAZARDS, want, have)
-        result["steps"] += [describe(step, hosts) for step in steps]
+        refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
+        result["steps"] += [describe_step(step, hosts) for step in steps]
         result["moves"] += have["moves"]
         result["notes"] = describe_distribution(have, hosts)
         if not steps or module.check_mode:
@@ -122,9 +124,9 @@ def run_rebalance(module, connection, want: Want):
             try:
                 moving = apply(connection, step, want, until)
             except (citus_sql.Error, Failed) as error:
-                citus_moves.stop(connection)
-                problem = with_context(
-                    f"Failed to {text_of(describe(step, hosts))}", citus_sql.format_coded_error(error)
+                citus_moves.cancel_rebalance(connection)
+                problem = add_context(
+                    f"Failed to {strip_code(describe_step(step, hosts))}", citus_sql.format_coded_error(error)
                 )
                 module.fail_json(msg=f"{problem}. The moves were cancelled.", **result)
             if moving:

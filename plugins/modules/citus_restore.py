@@ -7,9 +7,9 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.apply import Restore
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES, describe
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES, describe_phase
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.disk import observe_disk
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 
@@ -88,7 +88,7 @@ def observe(params, programs):
 
     A repository error is returned in `repository_error`.
     """
-    found = {"journal": journals.read(params["state"]), "points": [], "backups": {}, "repository_error": ""}
+    found = {"journal": journals.read_journal(params["state"]), "points": [], "backups": {}, "repository_error": ""}
     found["disk"] = observe_disk(params["node"]["data_dir"])
     try:
         listed = programs.run("list", {"source": params["source"]})
@@ -108,7 +108,7 @@ def run_phase(params, programs):
             )
         restore.roll_back()
         return ["[RESTORE_ROLL_BACK] roll back to the state before the restore"], [], ""
-    steps = [describe(phase, params["node"], params["plan"])]
+    steps = [describe_phase(phase, params["node"], params["plan"])]
     if phase == "verify":
         return steps, [], "; ".join(restore.prove())
     given = {"fetch": ["source"], "finish": ["password"]}.get(phase, [])
@@ -126,20 +126,20 @@ def main():
         if params["phase"] == "observe":
             module.exit_json(changed=False, **result, **observe(params, programs))
         if module.check_mode:
-            steps = [] if params["problems"] else [describe(params["phase"], params["node"], params["plan"])]
+            steps = [] if params["problems"] else [describe_phase(params["phase"], params["node"], params["plan"])]
             module.exit_json(changed=bool(steps), steps=steps, problem="", journal={})
         result["steps"], result["notes"], result["problem"] = run_phase(params, programs)
     except ERRORS as error:
         reason = citus_sql.format_error(error) if isinstance(error, citus_sql.Error) else error
-        result["problem"] = with_default("[RESTORE_FAILED]", reason)
+        result["problem"] = add_default_code("[RESTORE_FAILED]", reason)
         if params["phase"] == "observe":
-            module.fail_json(msg=with_context("Nothing was changed", result["problem"]), steps=[])
+            module.fail_json(msg=add_context("Nothing was changed", result["problem"]), steps=[])
         if params["phase"] == "finish":
             module.fail_json(
                 msg=f"{result['problem']}. [RESTORE_INCOMPLETE] Rerun the playbook to resume", changed=True, steps=[]
             )
     # A phase that failed may have stopped the server or moved its data.
-    module.exit_json(changed=True, journal=journals.read(params["state"]), **result)
+    module.exit_json(changed=True, journal=journals.read_journal(params["state"]), **result)
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import apply, kept_data_prefix
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import apply, get_replaced_data_prefix
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Step
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
     FAILURES,
@@ -13,16 +13,16 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift im
     inspect_node,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import config_dir
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import get_config_dir
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, describe, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, describe_step, plan
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
     fail_unless_converged,
     make_step_runner,
     mark_changed,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_server
@@ -118,7 +118,7 @@ def list_trust_files(want, have):
 
     pg_ident.conf is omitted until the database cluster exists.
     """
-    return [want["tls"]["ca"], *([f"{config_dir(want)}/pg_ident.conf"] if have["exists"] else [])]
+    return [want["tls"]["ca"], *([f"{get_config_dir(want)}/pg_ident.conf"] if have["exists"] else [])]
 
 
 def update_trust(module):
@@ -133,13 +133,17 @@ def update_trust(module):
         for step in steps:
             mark_changed(module)
             apply(step, want, have)
-    module.exit_json(changed=bool(outdated), steps=[describe(step, want) for step in steps])
+    module.exit_json(changed=bool(outdated), steps=[describe_step(step, want) for step in steps])
 
 
-def revert(module):
+def revert_settings(module):
     """Roll back this node's PostgreSQL settings after another node failed to start with the new ones."""
     want, have = inspect_node(module.params)
-    changed = bool(have["running"]) and not module.check_mode and rollback.restore({**want, "files": []}, have)
+    changed = (
+        bool(have["running"])
+        and not module.check_mode
+        and rollback.restore_previous_settings({**want, "files": []}, have)
+    )
     if changed:
         mark_changed(module)
         apply({"do": "reload"}, want, have)
@@ -154,18 +158,18 @@ def converge_server(module):
     steps = plan(want, have)
     if want["restart"]:
         steps = select_restart_steps(steps, module.check_mode)
-    confirmed = [risk.loss for risk in guard(steps, STEP_HAZARDS, want, have)]
+    confirmed = [risk.loss for risk in refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)]
     if not have["exists"] and have["data"]["has_files"]:
         confirmed.append(
-            f"[CITUS_DATA_DIR_KEPT] The previous files are kept in {kept_data_prefix(have)}<time>. "
+            f"[CITUS_DATA_DIR_KEPT] The previous files are kept in {get_replaced_data_prefix(have)}<time>. "
             f"To use them again, stop the server and move that directory back to {want['data_dir']}."
         )
     actions = [step for step in steps if step["do"] != "report"]
     _files, secret = files.merge_secret_content(module.params["files"])
     result = {
-        "steps": [describe(step, want) for step in actions],
+        "steps": [describe_step(step, want) for step in actions],
         "diff": [
-            files.diff(file, have["files"].get(file["path"]))
+            files.build_file_diff(file, have["files"].get(file["path"]))
             for file in [want["conf"], *want["files"]]
             if file["path"] not in secret and any(step.get("path") == file["path"] for step in actions)
         ],
@@ -173,15 +177,17 @@ def converge_server(module):
     }
     if actions and not module.check_mode:
         mark_changed(module)
-        make_step_runner(lambda step: apply(step, want, have), lambda step: describe(step, want), FAILURES)(actions)
+        make_step_runner(lambda step: apply(step, want, have), lambda step: describe_step(step, want), FAILURES)(
+            actions
+        )
         module.params["tls"]["rotate"] = False
         want, have = inspect_node(module.params)
         steps = plan(want, have)
         remaining = [step for step in steps if step["do"] != "report"]
-        fail_unless_converged(module, remaining, lambda step: describe(step, want), result)
+        fail_unless_converged(module, remaining, lambda step: describe_step(step, want), result)
         if not steps:
-            rollback.discard(want)
-    result["pending"] = [describe(step, want) for step in steps if step["do"] == "report"]
+            rollback.discard_settings_backup(want)
+    result["pending"] = [describe_step(step, want) for step in steps if step["do"] == "report"]
     module.exit_json(changed=bool(actions), **result)
 
 
@@ -189,7 +195,7 @@ def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        {"trust": update_trust, "revert": revert}.get(module.params["phase"], converge_server)(module)
+        {"trust": update_trust, "revert": revert_settings}.get(module.params["phase"], converge_server)(module)
     except FAILURES as error:
         module.fail_json(msg=format_node_error(error, module.params))
 

@@ -12,13 +12,13 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options 
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import (
     STEP_HAZARDS,
     collect_notes,
-    describe,
+    describe_step,
     plan,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_table
@@ -87,28 +87,30 @@ def main():
         with citus_sql.connect_with_lock(module) as connection:
             have = observe(connection)
             steps = plan(want, have)
-            guard(steps, STEP_HAZARDS, module.params, have)
+            refuse_unconfirmed_risks(steps, STEP_HAZARDS, module.params, have)
             for step in steps if not module.check_mode else []:
                 mark_changed(module)
-                done.append(describe(step))
+                done.append(describe_step(step))
                 apply(connection, step)
             if steps and not module.check_mode:
                 have = observe(connection)
-                fail_unless_converged(module, plan(want, have), describe, {"steps": done})
+                fail_unless_converged(module, plan(want, have), describe_step, {"steps": done})
     except citus_sql.Absent as error:
         if not module.check_mode:
-            module.fail_json(msg=with_context("The cluster is not available", f"{error}."), steps=[])
+            module.fail_json(msg=add_context("The cluster is not available", f"{error}."), steps=[])
         module.exit_json(
-            changed=False, steps=[], notes=[f"[CITUS_NOT_PROVISIONED] no tables exist yet: {text_of(error)}"]
+            changed=False, steps=[], notes=[f"[CITUS_NOT_PROVISIONED] no tables exist yet: {strip_code(error)}"]
         )
     except Refused as error:
         module.fail_json(msg=format_refusal(error), steps=done)
     except (citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
         problem = f"{citus_sql.format_coded_error(error)}."
         if done:
-            problem = with_context(f"Failed to {text_of(done[-1])}", problem)
+            problem = add_context(f"Failed to {strip_code(done[-1])}", problem)
         module.fail_json(msg=problem, steps=done)
-    module.exit_json(changed=bool(steps), steps=[describe(step) for step in steps], notes=collect_notes(want, have))
+    module.exit_json(
+        changed=bool(steps), steps=[describe_step(step) for step in steps], notes=collect_notes(want, have)
+    )
 
 
 if __name__ == "__main__":

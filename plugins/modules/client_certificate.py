@@ -59,7 +59,9 @@ def main():
         why = certificate.find_client_renewal_reason({**params, "client": params}, module.params["common_name"])
         module.exit_json(changed=False, renewal_reason=why)
     if not module.check_mode:
-        certificate.install({**params, "certificate_content": module.params["content"]}, module.params["owner"])
+        certificate.install_certificate_and_key(
+            {**params, "certificate_content": module.params["content"]}, module.params["owner"]
+        )
     module.exit_json(changed=True, renewal_reason="")
 
 

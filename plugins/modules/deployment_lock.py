@@ -52,10 +52,10 @@ def main():
     params = module.params
     directory = Path(params["directory"], params["name"])
     try:
-        current = lease.acquire(directory, params["holder"], params["duration"], params["replace"])
+        current = lease.acquire_lease(directory, params["holder"], params["duration"], params["replace"])
     except OSError as error:
         module.fail_json(msg=f"[LOCK_NOT_WRITABLE] Cannot write the deployment lock in {directory}: {error.strerror}.")
-    module.exit_json(changed=False, lease=current, path=str(lease.lease_path(directory, current["holder"])))
+    module.exit_json(changed=False, lease=current, path=str(lease.get_lease_path(directory, current["holder"])))
 
 
 if __name__ == "__main__":

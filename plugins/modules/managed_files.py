@@ -72,14 +72,14 @@ def main():
     try:
         for file in changed if not module.check_mode else []:
             mark_changed(module)
-            files.write(file)
+            files.write_managed_file(file)
     except (OSError, KeyError) as error:
         module.fail_json(msg=f"[FILE_WRITE_FAILED] {file['path']} cannot be written: {error}")
     module.exit_json(
         changed=bool(changed),
-        missing_packages=libraries.find_installable(module.params["libraries"]),
+        missing_packages=libraries.find_missing_library_packages(module.params["libraries"]),
         written=[file["path"] for file in changed],
-        diff=[files.diff(file, have[file["path"]]) for file in changed if file["path"] not in secret],
+        diff=[files.build_file_diff(file, have[file["path"]]) for file in changed if file["path"] not in secret],
     )
 
 

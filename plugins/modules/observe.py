@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.options import 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
 from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import build_want as wanted_instance
@@ -142,9 +142,9 @@ def probe_deployment(params):
 
 
 def observe_units(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.units.drift import drift
+    from ansible_collections.cistern.core.plugins.module_utils.units.drift import detect_unit_drift
 
-    return drift(params)
+    return detect_unit_drift(params)
 
 
 # Each function imports its own domain, so that a host loads only the code that it needs.
@@ -174,7 +174,7 @@ def main():
     except LibraryMissing as error:
         module.fail_json(msg=str(error), needs_redis_py=True)
     except RuntimeError as error:
-        module.fail_json(msg=with_default("[HOST_OBSERVATION_FAILED]", error), needs_redis_py=False)
+        module.fail_json(msg=add_default_code("[HOST_OBSERVATION_FAILED]", error), needs_redis_py=False)
     host_facts = facts.observe(params["packages"], params["files"], params["claims"])
     server = "redis-server" if params["instance"] else "redis-sentinel"
     if server not in host_facts["packages"] and (params["instance"] or params["sentinel"] or {}).get("certificate"):

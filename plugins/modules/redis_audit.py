@@ -4,7 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import client_list
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
@@ -124,7 +124,7 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     try:
-        client = redis_server.connect(params["addresses"][:1], [params["port"]], [params["password"]])
+        client = redis_server.connect_to_server(params["addresses"][:1], [params["port"]], [params["password"]])
         counts, allowed_commands = count_calls(client), list_allowed_commands(client, params["rules"])
         latency = {event[0]: event[3] for event in client.execute_command("LATENCY", "LATEST")}
         module.exit_json(
@@ -138,7 +138,7 @@ def main():
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:
-        module.fail_json(msg=with_default("[REDIS_AUDIT_FAILED]", error))
+        module.fail_json(msg=add_default_code("[REDIS_AUDIT_FAILED]", error))
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
 
@@ -67,7 +67,7 @@ def main():
     except RuntimeError as error:
         found = _read_result(path)
         text = found["text"] if found != before and "text" in found else str(error)
-        problem = with_context("Backup failed", with_default("[BACKUP_FAILED]", text))
+        problem = add_context("Backup failed", add_default_code("[BACKUP_FAILED]", text))
         module.fail_json(msg=f"{problem}. See journalctl -u {unit}", steps=[])
     found = _read_result(path)
     if found == before:

@@ -5,7 +5,7 @@ import os
 import shutil
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import MIN_FREE_BYTES, BackupJobRunner
 
@@ -45,7 +45,7 @@ SPEC = {
 }
 
 
-def export(params):
+def export_backup(params):
     request, dest = {"from": params["backup"], "moment": params["recovery_time"]}, params["dest"]
     found = BackupJobRunner(params["unit"], params["state"]).run("fetch", request)
     try:
@@ -68,9 +68,9 @@ def main():
     os.umask(0o022)
     module = AnsibleModule(argument_spec=SPEC)
     try:
-        module.exit_json(changed=True, steps=[export(module.params)])
+        module.exit_json(changed=True, steps=[export_backup(module.params)])
     except (Refused, OSError) as error:
-        module.fail_json(msg=with_context("Nothing was restored", with_default("[RESTORE_FAILED]", error)), steps=[])
+        module.fail_json(msg=add_context("Nothing was restored", add_default_code("[RESTORE_FAILED]", error)), steps=[])
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import lock, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import is_installed
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, functions, gate, hazards
@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.apply import Run
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import (
     ERRORS,
     Nodes,
@@ -133,7 +133,7 @@ class Convergence:
         self.nodes = Nodes(self.members, [module.params["password"]])
         self.running = MARKER_DIRECTORY / f"redis-cluster-{self.want['name']}"
 
-    def steps(self, have: Have) -> list[Step]:
+    def plan_steps(self, have: Have) -> list[Step]:
         """Plan the next changes to the cluster. Raises Refused if they are impossible or risk data unconfirmed."""
         expected = have
         if self.check_mode and not self.options["balance"]:
@@ -149,12 +149,12 @@ class Convergence:
             )
         if count_moved_slots(steps):
             self.nodes.add_migration_details(have)
-        confirmed = hazards.guard(steps, self.want, expected, self.options["confirm"])
+        confirmed = hazards.refuse_unconfirmed_risks(steps, self.want, expected, self.options["confirm"])
         if not self.options["total"] and not self.result["steps"]:
             self.result["notes"] += [f"{risk.loss} Confirmed. {risk.alternative}" for risk in confirmed]
         return steps
 
-    def take(self) -> None:
+    def apply_steps(self) -> None:
         """Apply the planned cluster changes until none is left or it is time to report slot migration progress."""
         total = self.options["total"]
         deadline = time.monotonic() + min(self.options["poll"], self.options["timeout"])
@@ -168,9 +168,11 @@ class Convergence:
         has_reported_moves = bool(total)
         for attempt in range(MAX_ATTEMPTS):
             have = self.nodes.observe()
-            steps = self.steps(have)
+            steps = self.plan_steps(have)
             descriptions = [
-                describe(step, self.nodes.hosts) for step in steps if step["do"] != "move" or not has_reported_moves
+                describe_step(step, self.nodes.hosts)
+                for step in steps
+                if step["do"] != "move" or not has_reported_moves
             ]
             # Do not report a step twice when it is planned again after an error.
             self.result["steps"] += [text for text in descriptions if text not in self.result["steps"]]
@@ -180,7 +182,7 @@ class Convergence:
             if not steps or self.check_mode:
                 break
             try:
-                is_complete = self.run(have, deadline).take(steps)
+                is_complete = self.run(have, deadline).apply_steps(steps)
             except (Failed, TimeoutError, *ERRORS) as error:
                 if attempt == MAX_ATTEMPTS - 1 or isinstance(error, (Failed, TimeoutError)):
                     raise
@@ -209,7 +211,7 @@ class Convergence:
 
     def report_progress(self, total):
         """Add the slot migration progress to the result, which makes the action plugin call the module again."""
-        left = count_moved_slots(self.steps(self.nodes.observe()))
+        left = count_moved_slots(self.plan_steps(self.nodes.observe()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
         self.result["progress"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
@@ -227,7 +229,7 @@ class Convergence:
             if mark["state"] == "importing" and view["held"].get(mark["slot"])
         }
         for endpoint, view in views.items():
-            slots = redis_slots.to_ranges({mark["slot"] for mark in view["open"]} - partial)
+            slots = redis_slots.convert_to_ranges({mark["slot"] for mark in view["open"]} - partial)
             self.run(have, 0).close({"do": "close", "at": endpoint, "slots": slots})
         self.result["notes"].append(
             "[CLUSTER_MIGRATION_STOPPED] stopped by redis_rebalance_stop; slots that were already migrated stay on "
@@ -258,7 +260,7 @@ def main():
         else:
             # The module of a killed run may still be moving slots.
             with contextlib.nullcontext() if module.check_mode else lock.hold_machine_lock(convergence.running.name):
-                convergence.take()
+                convergence.apply_steps()
     except LibraryMissing as error:
         # In check mode, a new host does not have its packages yet.
         if module.check_mode and not is_installed():
@@ -268,7 +270,7 @@ def main():
         suffix = "" if result["steps"] else "\nThe cluster topology was not changed."
         module.fail_json(msg=f"{error}{suffix}", changed=bool(result["steps"]), **result)
     except (Failed, TimeoutError, *ERRORS) as error:
-        message = with_context(module.params["cluster"]["name"], with_default("[CLUSTER_COMMAND_FAILED]", error))
+        message = add_context(module.params["cluster"]["name"], add_default_code("[CLUSTER_COMMAND_FAILED]", error))
         module.fail_json(msg=f"{message}. Rerun to resume.", changed=True, **result)
     module.exit_json(changed=bool(result["steps"]), **result)
 

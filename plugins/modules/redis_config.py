@@ -6,7 +6,7 @@ import typing
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -22,7 +22,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.apply 
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import (
     build_diffs,
-    describe,
+    describe_step,
     list_notices,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import (
@@ -147,11 +147,11 @@ SPEC = {
 FAILURES = (*UNUSABLE, Refused, ConfigRejected, redis_server.WrongPassword, *STEP_FAILURES)
 
 
-def keep_data(module, have, link):
+def make_safety_copy_and_warn(module, have, link):
     """Keep a safety copy of the instance's data before a change, and return the messages to report."""
     if module.check_mode:
         return [f"[REDIS_DATA_KEPT] A copy of the data would be kept below {have['current']['dir']}."]
-    if message := persistence.keep_copy(have, link.client):
+    if message := persistence.make_safety_copy(have, link.client):
         # Unlike the steps, a warning is also shown if the module fails later.
         module.warn(message)
     return [message] if message else []
@@ -168,26 +168,32 @@ def run_phase(module, want: Want):
     result: dict = {
         "diff": build_diffs(actions, want, have),
         "notes": list_notices(want, have),
-        "steps": [describe(step) for step in actions],
+        "steps": [describe_step(step) for step in actions],
     }
-    if actions and persistence.needs_copy(have):
-        result["steps"] = [*keep_data(module, have, link), *result["steps"]]
+    if actions and persistence.needs_safety_copy(have):
+        result["steps"] = [*make_safety_copy_and_warn(module, have, link), *result["steps"]]
     if actions and not module.check_mode:
         mark_changed(module)
         apply_steps(actions, want, have, observe_and_plan, link)
         if any(step["do"] == "start" for step in actions):
-            result["notes"] = [*result["notes"], *(start_guard.read(want["unit"], "report") or "").splitlines()]
+            result["notes"] = [
+                *result["notes"],
+                *(start_guard.read_state_file(want["unit"], "report") or "").splitlines(),
+            ]
         done = {
             "force_restart": False,
-            "certificate": certificate.restrict_to_phase(want["certificate"], False),
+            "certificate": certificate.restrict_rotation_to_phase(want["certificate"], False),
             "default_returns": want["default_user"] and not have["default_on"],
         }
         have, steps = observe_and_plan(typing.cast("Want", {**want, **done}), link)
         # A forced restart uses redis.conf as it is, so differences may remain.
         fail_unless_converged(
-            module, [step for step in steps if step["do"] != "report" and not want["force_restart"]], describe, result
+            module,
+            [step for step in steps if step["do"] != "report" and not want["force_restart"]],
+            describe_step,
+            result,
         )
-    result["pending"] = [describe(step) for step in steps if step["do"] == "report"]
+    result["pending"] = [describe_step(step) for step in steps if step["do"] == "report"]
     if link.client and not want["deployment"] and not module.check_mode:
         # A standalone instance has no peers to wait for. Verify it now to save a module call.
         try:
@@ -257,7 +263,7 @@ def main():
         )
     except FAILURES as error:
         module.fail_json(
-            msg=with_default("[REDIS_CONFIGURATION_FAILED]", error),
+            msg=add_default_code("[REDIS_CONFIGURATION_FAILED]", error),
             start_failed=isinstance(error, rollback.StartFailed),
         )
 

@@ -7,10 +7,10 @@ import signal
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    code_of,
-    text_of,
-    with_context,
-    with_default,
+    add_context,
+    add_default_code,
+    extract_code,
+    strip_code,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
@@ -18,13 +18,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import failover as redis_shard
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe as describe_shard
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe_step as describe_shard
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import Failed, apply_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import ERRORS, Servers
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe_step, plan
 
 DOCUMENTATION = r"""
 module: redis_failover
@@ -121,7 +121,7 @@ def run(module):
         )
     servers = Servers(deployment, [module.params["password"]], module.params["sentinel_password"])
     have, steps = servers.wait_for_plan(endpoints.get(to))
-    messages = [describe(step, hosts) for step in steps]
+    messages = [describe_step(step, hosts) for step in steps]
     primary = have["primary"] or ""
     if steps and not module.check_mode:
         mark_changed(module)
@@ -131,7 +131,7 @@ def run(module):
             remaining = plan({"deployment": deployment, "target": endpoints.get(to, primary)}, servers.observe())
         except (Failed, Refused) as error:
             module.fail_json(msg=format_error(error), steps=messages)
-        fail_unless_converged(module, remaining, lambda step: describe(step, hosts), {"steps": messages})
+        fail_unless_converged(module, remaining, lambda step: describe_step(step, hosts), {"steps": messages})
     module.exit_json(changed=bool(steps), steps=messages, primary=hosts[primary])
 
 
@@ -144,7 +144,7 @@ def run_shard(module):
     primary = redis_shard.find_primary(have, endpoint, nodes.hosts)
     takeover = redis_shard.plan_takeover(have, endpoint, primary)
     want = {"name": module.params["deployment"]["name"], "hosts": nodes.hosts, "confirm": module.params["confirm"]}
-    is_forced = bool(safety.guard(takeover, redis_shard.STEP_HAZARDS, want, have))
+    is_forced = bool(safety.refuse_unconfirmed_risks(takeover, redis_shard.STEP_HAZARDS, want, have))
     steps = [describe_shard({"do": "fail over", "at": endpoint, "of": primary}, nodes.hosts)] if primary else []
     if steps and not module.check_mode:
         mark_changed(module)
@@ -166,9 +166,9 @@ def run_shard(module):
 
 
 def format_error(error):
-    message = with_default("[SWITCHOVER_FAILED]", error)
-    text = text_of(message)
-    return f"[{code_of(message)}] {text[:1].upper()}{text[1:]}."
+    message = add_default_code("[SWITCHOVER_FAILED]", error)
+    text = strip_code(message)
+    return f"[{extract_code(message)}] {text[:1].upper()}{text[1:]}."
 
 
 def main():
@@ -183,7 +183,7 @@ def main():
     except LosesData as error:
         module.fail_json(msg=str(error), steps=[])
     except (Refused, Failed) as error:
-        module.fail_json(msg=format_error(with_context("Cannot switch over (nothing was changed)", error)), steps=[])
+        module.fail_json(msg=format_error(add_context("Cannot switch over (nothing was changed)", error)), steps=[])
     except (TimeoutError, *ERRORS) as error:
         module.fail_json(msg=format_error(error), steps=[])
 

@@ -6,8 +6,8 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import files, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import client_list
@@ -93,11 +93,11 @@ MONITOR = "O"
 FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, RuntimeError)
 
 
-def connect(params, text):
+def connect_with_either_password(params, text):
     """Connect with the old or the new password. `text` is the content of redis.conf."""
     ports = [int(redis_conf.get_value(text, name, 0)) for name in ("port", "tls-port")]
     passwords = [redis_conf.get_value(text, "requirepass", ""), redis_conf.get_value(text, "masterauth", "")]
-    return redis_server.connect(
+    return redis_server.connect_to_server(
         params["addresses"][:1], [port for port in [*ports, params["port"]] if port], [params["password"], *passwords]
     )
 
@@ -105,7 +105,7 @@ def connect(params, text):
 def list_inventory_users(params):
     """Return the ACL users whose passwords come from the inventory, not the generated users of local services."""
     default = {"name": redis_users.DEFAULT, "rules": "", "digests": [redis_acl_file.hash_password(params["password"])]}
-    users = redis_users.adapt_to_version(params["users"], redis_server.installed_version())
+    users = redis_users.adapt_to_version(params["users"], redis_server.read_installed_version())
     return [*([default] if params["default_user"] else []), *(user for user in users if not user["path"])]
 
 
@@ -141,7 +141,7 @@ def plan(client, params):
     return steps
 
 
-def describe(step):
+def describe_step(step):
     return MESSAGES[step["do"]].format(**step)
 
 
@@ -171,10 +171,15 @@ def run_phase(module, client):
             "playbooks/redis.yml, then rotate the passwords"
         )
     steps = plan(client, module.params)
-    safety.guard(steps, STEP_HAZARDS, module.params, None)
-    result = {"steps": [describe(step) for step in steps]}
-    converge(
-        module, steps, lambda each: apply_steps(client, each), lambda: plan(client, module.params), describe, result
+    safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, module.params, None)
+    result = {"steps": [describe_step(step) for step in steps]}
+    apply_and_verify_steps(
+        module,
+        steps,
+        lambda each: apply_steps(client, each),
+        lambda: plan(client, module.params),
+        describe_step,
+        result,
     )
     later = ["use"] if module.params["phase"] == "accept" and plan(client, {**module.params, "phase": "use"}) else []
     module.exit_json(
@@ -207,12 +212,12 @@ def main():
         # An instance that is not configured yet will only get the new passwords.
         module.exit_json(changed=False, steps=[], users_with_old_password=[], phases=[], old_connections=[])
     try:
-        client = connect(module.params, found["text"])
+        client = connect_with_either_password(module.params, found["text"])
         (wait_for_clients if module.params["phase"] == "wait" else run_phase)(module, client)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except FAILURES as error:
-        module.fail_json(msg=with_default("[REDIS_ROTATION_FAILED]", error))
+        module.fail_json(msg=add_default_code("[REDIS_ROTATION_FAILED]", error))
 
 
 if __name__ == "__main__":

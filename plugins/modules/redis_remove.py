@@ -6,8 +6,8 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, make_step_runner
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.removal.apply i
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import observe, wait_until_stoppable
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe_step, plan
 
 DOCUMENTATION = r"""
 module: redis_remove
@@ -88,30 +88,30 @@ def main():
             # A real run would have migrated the slots by now.
             have["serves"] = []
         steps = plan(want, have)
-        safety.guard(steps, STEP_HAZARDS, want, have)
+        safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
         if module.params["validate_only"]:
             module.exit_json(changed=False, steps=[], notes=[])
         if steps and not module.check_mode:
             wait_until_stoppable(want)
         local_only: Want = {**want, "deployment": {}}
-        converge(
+        apply_and_verify_steps(
             module,
             steps,
-            make_step_runner(functools.partial(apply, want), describe),
+            make_step_runner(functools.partial(apply, want), describe_step),
             lambda: plan(local_only, observe(local_only)),
-            describe,
+            describe_step,
             {"steps": []},
         )
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except (Refused, redis_server.RedisError, OSError, RuntimeError) as error:
-        module.fail_json(msg=with_default("[REDIS_REMOVAL_FAILED]", error))
+        module.fail_json(msg=add_default_code("[REDIS_REMOVAL_FAILED]", error))
     actions = {step["what"]: step["do"] for step in steps}
     kept = [path + ".removed" if path in actions else path for path in have["data"] if actions.get(path) != "delete"]
     kept = [path for path in kept if module.check_mode or os.path.exists(path)]
     recovery = "To recover the keys, start redis-server on a copy of these files with their original names."
     notes = [f"[REDIS_DATA_KEPT] The data remains in {', '.join(kept)}. {recovery}"] if kept else []
-    module.exit_json(changed=bool(steps), steps=[describe(step) for step in steps], notes=notes)
+    module.exit_json(changed=bool(steps), steps=[describe_step(step) for step in steps], notes=notes)
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
 from ansible_collections.cistern.core.plugins.module_utils.backup.timestamps import parse_timestamp
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
@@ -21,7 +21,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.apply import ERRORS, Restore
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import describe, is_restore_target, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
+    describe_step,
+    is_restore_target,
+    plan,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import apply as shards_apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import observe as shards_observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import plan as shards_plan
@@ -158,7 +162,7 @@ def run(module):
         "confirm": params["confirm"],
     }
     steps = plan(want, have)
-    messages = [describe(step, want, servers.hosts, servers.sentinels) for step in steps]
+    messages = [describe_step(step, want, servers.hosts, servers.sentinels) for step in steps]
 
     def make_restore(report):
         return Restore(servers, programs, want, have, report)
@@ -183,7 +187,7 @@ def select_across_members(params, selector, hosts):
             f"[RESTORE_MEMBER_NOT_LISTED] the repository on {', '.join(missing)} was not listed and may contain a "
             "newer backup; include all members in the run, or select a backup by its ID"
         )
-    snapshot = listing.select_backup(listing.merge(params["listings"], me), selector)
+    snapshot = listing.select_backup(listing.merge_backup_listings(params["listings"], me), selector)
     if snapshot["stored_on"] == me:
         return snapshot
     return {**snapshot, "path": f"{params['state']}.{snapshot['id']}-{snapshot.get('moment', 0)}.rdb"}
@@ -197,7 +201,7 @@ def make_key_check(planner, want, have):
     baseline = want["snapshot"].get("baseline")
 
     def check(keys):
-        if drop := shrink.find_drop({"keys": baseline["keys"]}, {"keys": keys}):
+        if drop := shrink.find_size_drop({"keys": baseline["keys"]}, {"keys": keys}):
             planner({**want, "snapshot": {**want["snapshot"], "shrunk": {**drop, "from": baseline["id"]}}}, have)
 
     return check if baseline else None
@@ -223,7 +227,7 @@ def restore_cluster(module, programs, source, started):
         "confirm": params["confirm"],
     }
     steps = shards_plan.plan(want, have)
-    messages = [shards_plan.describe(step, want) for step in steps]
+    messages = [shards_plan.describe_step(step, want) for step in steps]
 
     def make_restore(report):
         return shards_apply.Restore(nodes, programs, want, have, report)
@@ -272,11 +276,11 @@ def main():
     except LosesData as error:
         module.fail_json(msg=str(error), steps=[])
     except (Refused, Failed, BackupFailed) as error:
-        problem = with_default("[RESTORE_FAILED]", error)
-        module.fail_json(msg=with_context("Nothing was restored, and nothing was changed", f"{problem}."), steps=[])
+        problem = add_default_code("[RESTORE_FAILED]", error)
+        module.fail_json(msg=add_context("Nothing was restored, and nothing was changed", f"{problem}."), steps=[])
     except ERRORS as error:
-        problem = with_default("[RESTORE_FAILED]", error)
-        module.fail_json(msg=with_context("Nothing was restored", f"{problem}."), steps=[])
+        problem = add_default_code("[RESTORE_FAILED]", error)
+        module.fail_json(msg=add_context("Nothing was restored", f"{problem}."), steps=[])
 
 
 if __name__ == "__main__":

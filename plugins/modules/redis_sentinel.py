@@ -6,7 +6,7 @@ import typing
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
     fail_unless_converged,
     make_step_runner,
@@ -20,8 +20,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.apply 
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
     build_diffs,
-    describe,
     describe_pending_restart,
+    describe_step,
     list_notices,
     revokes_password,
 )
@@ -158,14 +158,14 @@ def run_phase(module, want: Want):
     result = {
         "diff": build_diffs(actions, want, have),
         "notes": list_notices(want, have) + have["uninspected"],
-        "steps": [describe(step) for step in actions],
+        "steps": [describe_step(step) for step in actions],
     }
     if actions and not module.check_mode:
         mark_changed(module)
-        make_step_runner(lambda step: apply(step, want, have, link), describe, STEP_FAILURES)(actions)
-        done = {"certificate": certificate.restrict_to_phase(want["certificate"], False)}
+        make_step_runner(lambda step: apply(step, want, have, link), describe_step, STEP_FAILURES)(actions)
+        done = {"certificate": certificate.restrict_rotation_to_phase(want["certificate"], False)}
         have, steps = observe_and_plan(typing.cast("Want", {**want, **done}), link)
-        fail_unless_converged(module, select_phase_steps(steps, phase), describe, result)
+        fail_unless_converged(module, select_phase_steps(steps, phase), describe_step, result)
     later = [step for step in steps if PHASES.index(step["phase"]) > PHASES.index(phase)]
     result["phases"] = [each for each in PHASES if any(step["phase"] == each for step in later)]
     result["has_old_password"] = revokes_password(later)
@@ -212,7 +212,7 @@ def main():
             )
         )
     except FAILURES as error:
-        module.fail_json(msg=with_default("[SENTINEL_CONFIGURATION_FAILED]", error))
+        module.fail_json(msg=add_default_code("[SENTINEL_CONFIGURATION_FAILED]", error))
 
 
 if __name__ == "__main__":

@@ -8,8 +8,8 @@ from ansible_collections.cistern.core.plugins.module_utils.host import facts as 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, lock, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_prefix
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, make_step_runner
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, insert_after_code
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.units import health as units_health
 from ansible_collections.cistern.core.plugins.module_utils.units import validate as units_checks
@@ -19,7 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.observe import 
 from ansible_collections.cistern.core.plugins.module_utils.units.options import UNITS, parse_desired_state
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import (
     STEP_HAZARDS,
-    describe,
+    describe_step,
     plan,
     summarize_steps,
 )
@@ -130,29 +130,36 @@ def main():
 def apply_and_exit(module, want: Want, have, secret, apt):
     """Plan and apply the changes, then exit the module."""
     steps = plan(want, have)
-    safety.guard(steps, STEP_HAZARDS, want, have)
+    safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     result = {
         "health": units_health.describe_failed_units(want),
         "steps": summarize_steps(steps),
         "diff": [
-            files.diff(step["file"], have["files"][step["path"]]) for step in steps if has_visible_diff(step, secret)
+            files.build_file_diff(step["file"], have["files"][step["path"]])
+            for step in steps
+            if has_visible_diff(step, secret)
         ],
         **apt,
         "refused": [],
     }
     try:
-        units_checks.validate(units_checks.select_checks(want, steps), want["files"], module.check_mode)
+        units_checks.validate_candidate_files(units_checks.select_checks(want, steps), want["files"], module.check_mode)
     except Refused as error:
-        module.fail_json(msg=with_context("Nothing was replaced", error), **{**result, "steps": [], "diff": []})
+        module.fail_json(msg=add_context("Nothing was replaced", error), **{**result, "steps": [], "diff": []})
     # Skip each `check_command` during verification: newly loaded state may still await confirmation.
     loaded = want.copy()
     loaded["units"] = [{**unit, "check_command": []} for unit in want["units"]]
     try:
-        converge(
-            module, steps, make_step_runner(apply, describe), lambda: plan(loaded, observe(loaded)), describe, result
+        apply_and_verify_steps(
+            module,
+            steps,
+            make_step_runner(apply, describe_step),
+            lambda: plan(loaded, observe(loaded)),
+            describe_step,
+            result,
         )
     except RuntimeError as error:
-        module.fail_json(msg=with_prefix("Failed to", error), steps=result["steps"], **apt)
+        module.fail_json(msg=insert_after_code("Failed to", error), steps=result["steps"], **apt)
     module.exit_json(changed=bool(steps), **result)
 
 

@@ -20,7 +20,13 @@ from ansible._internal._templating._engine import TemplateMode  # noqa: E402 - s
 from ansible.plugins.loader import filter_loader, test_loader  # noqa: E402 - see above
 from ansible.template import trust_as_template  # noqa: E402 - see above
 
-__all__ = ["TaskVariableSource", "origin", "position", "preload_jinja_plugins", "trust_as_template"]
+__all__ = [
+    "TaskVariableSource",
+    "format_source_location",
+    "get_source_position",
+    "preload_jinja_plugins",
+    "trust_as_template",
+]
 
 
 def preload_jinja_plugins():
@@ -29,13 +35,13 @@ def preload_jinja_plugins():
     test_loader.get("match")
 
 
-def position(value):
+def get_source_position(value):
     """Return (path, line, column) of a value's definition. Each is None if it is unknown."""
     tag = Origin.get_tag(value)
     return (tag.path, tag.line_num, tag.col_num) if tag else (None, None, None)
 
 
-def origin(*values):
+def format_source_location(*values):
     """Return "path:line" for the first value whose definition is known, or ""."""
     for tag in map(Origin.get_tag, values):
         if tag and tag.path:

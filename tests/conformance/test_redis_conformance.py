@@ -16,13 +16,13 @@ import subprocess
 
 import pytest
 import server_probe
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from config_generator import SPECIAL_STRINGS, Generator
 
 HERE = pathlib.Path(__file__).parent
-SCHEMA = redis_schema.load()
+SCHEMA = redis_schema.load_directives()
 COUNT = int(os.environ.get("CISTERN_CONFORMANCE_COUNT", "2400"))
 SEED = int(os.environ.get("CISTERN_CONFORMANCE_SEED", "1"))
 HOSTS = (os.environ.get("CISTERN_CONFORMANCE_HOSTS") or "cistern-conformance-redis7,cistern-conformance-redis8").split(
@@ -64,7 +64,7 @@ FOR_TESTS = {"key-load-delay", "rdb-key-save-delay", "use-exit-on-panic", "watch
 def format_signature(problem, version):
     """Return "CODE type min=N": the code of a problem, and the type and lower bound of its directive."""
     spec = redis.get_entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else {}
-    return f"{code_of(problem.message)} {spec.get('type')} min={spec.get('min')}"
+    return f"{extract_code(problem.message)} {spec.get('type')} min={spec.get('min')}"
 
 
 def run_probe(host: str, request: dict) -> object:
@@ -133,7 +133,7 @@ def create_certificate(directory: pathlib.Path) -> dict:
 def render_config(config: dict) -> str:
     """Render a configuration as redis.conf. Values that cannot be quoted are written as a naive template would."""
     try:
-        return "\n".join(redis.to_lines(config, SCHEMA)) + "\n"
+        return "\n".join(redis.format_config_lines(config, SCHEMA)) + "\n"
     except ValueError:
         return "".join(f"{name} {value}\n" for name, value in config.items() if value is not None)
 

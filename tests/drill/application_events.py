@@ -9,8 +9,8 @@ import nodes
 from chat_load import Chatting
 from deployment import SentinelDeployment
 from event import NO_GAP, SWITCHOVER, Events
-from inventory import host_vars_of
-from write_ledger import Errors, Write, build_result, gaps
+from inventory import read_host_vars
+from write_ledger import Errors, Write, build_result, compute_gaps
 
 EVENTS = Events()
 event = EVENTS.event
@@ -45,7 +45,7 @@ class ChatLoad(Chatting):
         """Do nothing: the conversations are removed with the hosts."""
 
     def gaps(self):
-        return gaps([at for pair in self.pairs for at in pair.writes], self.began, self.ended)
+        return compute_gaps([at for pair in self.pairs for at in pair.writes], self.began, self.ended)
 
     def result(self):
         writes = [
@@ -61,9 +61,9 @@ class Platform(SentinelDeployment):
 
     def __init__(self, inventory, playbook):
         super().__init__(inventory, playbook)
-        found = host_vars_of(inventory, "app", "app_example", ["app_"])
+        found = read_host_vars(inventory, "app", "app_example", ["app_"])
         self.urls = [f"http://{each['ansible_host']}:{each['app_example_port']}" for each in found.values()]
-        self.database = nodes.coordinator_of(nodes.read(inventory))
+        self.database = nodes.get_coordinator(nodes.read_nodes(inventory))
 
     def provision(self):
         publish = instances.ROOT / "tests/support/citus_archive.py"

@@ -33,13 +33,13 @@ def molecule(command):
 
 def measure():
     """Run the events on converged hosts and return the names of those that missed a limit."""
-    playbook, coordinator = Playbook(INVENTORY), nodes.coordinator_of(nodes.read(INVENTORY))
-    chat_tables.migrate(coordinator)
+    playbook, coordinator = Playbook(INVENTORY), nodes.get_coordinator(nodes.read_nodes(INVENTORY))
+    chat_tables.create_tables(coordinator)
     playbook.run()
     with coordinator.connect() as connection:
-        citus_load.prepare(connection)
+        citus_load.create_conversations(connection)
     [archive] = apt_archive.read_hosts(INVENTORY, "archive")
-    citus_archive.offer(archive, list(citus_archive.packages(archive))[-1])
+    citus_archive.publish_release(archive, list(citus_archive.fetch_packages(archive))[-1])
     missed = []
     for event, (name, variables) in EVENTS.items():
         with citus_load.Load(coordinator.place()) as load:

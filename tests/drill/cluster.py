@@ -20,7 +20,7 @@ class Cluster(Deployment):
         joined = str(inventory.resolve().parent / "joined.yml")
         self._joining = ["--inventory", joined]
         self._base_nodes = self.nodes
-        self._all_nodes = {**instances.read([str(inventory), joined]), **self.nodes}
+        self._all_nodes = {**instances.read_instances([str(inventory), joined]), **self.nodes}
         self.new = [node for name, node in self._all_nodes.items() if name not in self._base_nodes]
         self.creating = None
 

@@ -126,7 +126,7 @@ def fail_over(cluster):
 @event("cluster-primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover_limit)
 def primary_killed(cluster):
     old = next(iter(cluster.primaries()))
-    faults.kill(old)
+    faults.kill_service(old)
     cluster.wait_until_healthy()
     return "no failover" if old.role() == "master" else "failover occurred"
 
@@ -149,11 +149,11 @@ def machine_killed(cluster):
 @event("cluster-pause", "primary's host frozen for 30 s", lost=None, gap=failover_limit)
 def pause(cluster):
     old = next(iter(cluster.primaries()))
-    faults.freeze(old)
+    faults.freeze_host(old)
     until = time.monotonic() + 30
     wait_taken_over(cluster, old)
     time.sleep(max(0.0, until - time.monotonic()))
-    faults.thaw(old)
+    faults.unfreeze_host(old)
 
 
 @event("cluster-partition", "primary's host isolated by a network partition for 40 s", lost=None, gap=failover_limit)
@@ -163,10 +163,10 @@ def partition(cluster):
     with IsolatedClient(old) as isolated:
         time.sleep(3)
         onset = time.monotonic()
-        faults.partition(old)
+        faults.partition_host(old)
         wait_taken_over(cluster, old)
         time.sleep(max(0.0, onset + 40 - time.monotonic()))
-        faults.heal(old)
+        faults.heal_partition(old)
         cluster.wait_until_healthy()
         time.sleep(1)
     writes = isolated.writes()

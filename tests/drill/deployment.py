@@ -20,7 +20,9 @@ class Deployment:
     def __init__(self, inventory, playbook):
         self.playbook = playbook
         self.nodes = {
-            node.name: node for node in instances.read(inventory).values() if node.vars["redis_deployment"] == self.name
+            node.name: node
+            for node in instances.read_instances(inventory).values()
+            if node.vars["redis_deployment"] == self.name
         }
         self.options = []
         self.load = None
@@ -83,7 +85,7 @@ class Deployment:
 
     def end_faults(self):
         for node in self.nodes.values():
-            faults.clear_all(node)
+            faults.clear_all_faults(node)
 
     def versions(self):
         return ", ".join(sorted({each.direct().info("server")["redis_version"] for each in self.nodes.values()}))
@@ -103,7 +105,7 @@ class SentinelDeployment(Deployment):
         return self.load
 
     def primaries(self):
-        return instances.primaries(self.nodes)
+        return instances.list_primaries(self.nodes)
 
     def primary(self):
         found = self.primaries()

@@ -34,7 +34,7 @@ class Secured(Deployment):
         super().__init__(inventory, playbook)
         self.options = [*self.options, *self.app_options]
         self.directory = tempfile.TemporaryDirectory(prefix="cistern-security-")
-        self.host = next(iter(instances.read([str(inventory), *self.app_options[1:]], "app").values())).host
+        self.host = next(iter(instances.read_instances([str(inventory), *self.app_options[1:]], "app").values())).host
         # The clients run on this machine, which is not in the inventory.
         allowed = f"{next(iter(self.nodes.values())).address.rpartition('.')[0]}.1"
         self.overrides, self.runs = {"firewall_allow": [allowed], "app_env_redis_user": ""}, 0

@@ -58,7 +58,7 @@ def add_and_remove_replica(cache):
 @event("primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover_limit)
 def primary_killed(cache):
     old = cache.primary()
-    faults.kill(old)
+    faults.kill_service(old)
     cache.wait_until_healthy()
     return "no failover" if cache.primary() is old else "failover occurred"
 
@@ -66,16 +66,16 @@ def primary_killed(cache):
 @event("primary-gone", "primary killed (SIGKILL), kept down until failover", lost=None, gap=failover_limit)
 def primary_gone(cache):
     old = cache.primary()
-    faults.kill(old, stays_down=True)
+    faults.kill_service(old, stays_down=True)
     cache.wait_for_new_primary(old)
     cache.load.wait_steady()
-    faults.revive(old)
+    faults.restart_killed_service(old)
 
 
 @event("reboot", "primary's host rebooted", lost=None, gap=failover_limit)
 def reboot(cache):
     old = cache.primary()
-    faults.reboot(old)
+    faults.reboot_host(old)
     cache.wait_until_healthy()
     return "no failover" if cache.primary() is old else "failover occurred"
 
@@ -83,11 +83,11 @@ def reboot(cache):
 @event("pause", "primary's host frozen for 30 s", lost=None, gap=failover_limit)
 def pause(cache):
     old = cache.primary()
-    faults.freeze(old)
+    faults.freeze_host(old)
     until = time.monotonic() + 30
     cache.wait_for_new_primary(old)
     time.sleep(max(0.0, until - time.monotonic()))
-    faults.thaw(old)
+    faults.unfreeze_host(old)
 
 
 @event("partition", "primary's host isolated by a network partition for 40 s", lost=None, gap=failover_limit)
@@ -97,10 +97,10 @@ def partition(cache):
     with IsolatedClient(old) as isolated:
         time.sleep(3)
         onset = time.monotonic()
-        faults.partition(old)
+        faults.partition_host(old)
         cache.wait_for_new_primary(old)
         time.sleep(max(0.0, onset + 40 - time.monotonic()))
-        faults.heal(old)
+        faults.heal_partition(old)
         cache.wait_until_healthy()
         time.sleep(1)
     writes = isolated.writes()
@@ -126,17 +126,17 @@ def partition(cache):
 @event("sentinel-killed", "Sentinel on the primary's host down for 10 s", lost=0, gap=NO_GAP)
 def sentinel_killed(cache):
     node = cache.primary()
-    faults.kill(node, faults.SENTINEL, stays_down=True)
+    faults.kill_service(node, faults.SENTINEL, stays_down=True)
     time.sleep(10)
-    faults.revive(node, faults.SENTINEL)
+    faults.restart_killed_service(node, faults.SENTINEL)
 
 
 @event("replica-killed", "one replica down for 10 s", lost=0, gap=NO_GAP)
 def replica_killed(cache):
     node = cache.replicas()[0]
-    faults.kill(node, stays_down=True)
+    faults.kill_service(node, stays_down=True)
     time.sleep(10)
-    faults.revive(node)
+    faults.restart_killed_service(node)
 
 
 @event("replica-host-killed", "one replica's host powered off for 10 s", lost=0, gap=NO_GAP)

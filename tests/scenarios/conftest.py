@@ -15,7 +15,7 @@ import faults
 import instances
 import plays
 import pytest
-from messages import messages_in
+from messages import extract_messages
 
 # The default playbook of each scenario, `redis` if not listed. site.yml takes twice the controller time, and Molecule
 # already runs it to converge and for the final check.
@@ -40,7 +40,7 @@ class Run:
     def __init__(self, code, output):
         self.code = code
         self.output = output
-        self.messages = messages_in(output)
+        self.messages = extract_messages(output)
         self.changed = sum(map(int, re.findall(r"changed=(\d+)", output)))
 
     def steps(self, name):
@@ -116,12 +116,12 @@ def inventory(pytestconfig):
 @pytest.fixture(scope="session", autouse=True)
 def all_instances(inventory):
     """All instances, by name."""
-    found = instances.read(inventory)
+    found = instances.read_instances(inventory)
     assert all("lab_network" in instance.vars for instance in found.values()), (
         "these tests are destructive: use lab hosts"
     )
     yield found
-    instances.close(found)
+    instances.close_tunnels(found)
 
 
 @pytest.fixture(scope="session")

@@ -18,7 +18,7 @@ import nodes
 import pytest
 import sentinels
 from firewall_peers import get_announced_address
-from inventory import host_vars_of, ssh
+from inventory import connect_over_ssh, read_host_vars
 
 PROBE = Path(__file__).with_name("access_probe.py")
 APP_DEFAULTS = {"app_env_path": "/srv/app/.env", "app_env_owner": "root"}
@@ -82,7 +82,7 @@ DANGEROUS = [
 ]
 
 
-def read(inventory):
+def read_machines(inventory):
     """Return the machines that run a managed service, by the name of their first inventory host."""
     by_address = {}
 
@@ -90,19 +90,19 @@ def read(inventory):
         address = host_vars.get("ansible_host", name)
         return by_address.setdefault(address, Machine(name, host_vars, address))
 
-    for name, instance in instances.read(inventory).items():
+    for name, instance in instances.read_instances(inventory).items():
         machine(name, instance.vars).instances.append(instance)
-    for name, sentinel in sentinels.read(inventory).items():
+    for name, sentinel in sentinels.read_sentinels(inventory).items():
         machine(name, sentinel.vars).sentinels.append(sentinel)
-    for name, node in nodes.read(inventory).items():
+    for name, node in nodes.read_nodes(inventory).items():
         machine(name, node.vars).nodes.append(node)
-    for each in monitoring.read(inventory).values():
+    for each in monitoring.read_machines(inventory).values():
         machine(each.name, each.vars).monitored = each
-    for name, host_vars in host_vars_of(inventory, "app", "monitoring", ("app_env",)).items():
+    for name, host_vars in read_host_vars(inventory, "app", "monitoring", ("app_env",)).items():
         machine(name, host_vars).apps.append({**APP_DEFAULTS, **host_vars})
     servers = list(by_address.values())
     # Machines without managed services can act as untrusted clients.
-    for name, host_vars in host_vars_of(inventory, "all", "firewall", ("firewall_",)).items():
+    for name, host_vars in read_host_vars(inventory, "all", "firewall", ("firewall_",)).items():
         machine(name, host_vars)
     for each in by_address.values():
         each.all_machines = list(by_address.values())
@@ -122,7 +122,7 @@ class Machine:
 
     @functools.cached_property
     def host(self):
-        return ssh(self.vars, self.address)
+        return connect_over_ssh(self.vars, self.address)
 
     @functools.cached_property
     def is_container(self):

@@ -17,43 +17,43 @@ SYSTEM_DIRECTORIES = ("/", "/etc", "/usr", "/boot", "/root", "/home")
 UNIT_PROPERTIES = ("ProtectSystem", "ProtectHome", "Restart", "TimeoutStartUSec", "User")
 
 
-def probe(request):
+def run_access_checks(request):
     """Run the checks in `request` and return their results. Users that do not exist are skipped."""
-    users = [name for name in request["users"] if _user_exists(name)]
+    users = [name for name in request["users"] if _has_os_user(name)]
     paths = {}
     for number, pattern in enumerate(request["files"]):
         for path in glob.glob(pattern, recursive=True):
             paths.setdefault(path, number)
     return {
         "paths": paths,
-        "files": {user: as_user(user, lambda: check_file_access(paths)) for user in users},
-        "listening": sorted(line for user in ["root", *users] for line in as_user(user, list_listeners)),
+        "files": {user: call_as_user(user, lambda: check_file_access(paths)) for user in users},
+        "listening": sorted(line for user in ["root", *users] for line in call_as_user(user, list_listeners)),
         "units": {unit: inspect_unit(unit) for unit in [*request["units"], *list_job_units("service")]},
         "timers": {
-            unit: _run(["systemctl", "show", "--property", "ActiveState", "--value", unit]).strip()
+            unit: _run_command(["systemctl", "show", "--property", "ActiveState", "--value", unit]).strip()
             for unit in list_job_units("timer")
         },
         "psql": {
             name: run_psql(**arguments)
             for name, arguments in request["psql"].items()
-            if _user_exists(arguments["user"])
+            if _has_os_user(arguments["user"])
         },
         "asked": {name: send_commands(*arguments) for name, arguments in request["asked"].items()},
         "local": {
             name: send_commands_as(*arguments)
             for name, arguments in request["local"].items()
-            if os.path.exists(_password_file(arguments[0]))
+            if os.path.exists(_get_password_path(arguments[0]))
         },
         "pages": {url: fetch_page(url) for url in request["pages"]},
         "comes_from": {address: find_source_address(address) for address in request["comes_from"]},
     }
 
 
-def _user_exists(user):
+def _has_os_user(user):
     return user in {entry.pw_name for entry in pwd.getpwall()}
 
 
-def as_user(user, function):
+def call_as_user(user, function):
     """Call `function` in a child process that runs as `user` with only that user's groups. Return its result."""
     read, write = os.pipe()
     child = os.fork()
@@ -96,7 +96,7 @@ def _can_open(path, mode):
 def list_listeners():
     """Return [[program, address:port]] for the listening sockets whose process is visible to the current user."""
     command = ["ss", "--listening", "--tcp", "--udp", "--numeric", "--processes", "--no-header"]
-    rows = [line.split() for line in _run(command).splitlines()]
+    rows = [line.split() for line in _run_command(command).splitlines()]
     return [[row[-1].split('"')[1], row[4]] for row in rows if '"' in row[-1]]
 
 
@@ -111,15 +111,17 @@ def list_job_units(kind):
 def inspect_unit(unit):
     """Return a unit's systemd properties and sandbox options and, if it is running, its process's privileges."""
     words = ["systemctl", "show", "--property", ",".join(UNIT_PROPERTIES), unit]
-    properties = dict(line.split("=", 1) for line in _run(words).splitlines())
-    analysis = [line.split() for line in _run(["systemd-analyze", "security", "--no-pager", unit], False).splitlines()]
+    properties = dict(line.split("=", 1) for line in _run_command(words).splitlines())
+    analysis = [
+        line.split() for line in _run_command(["systemd-analyze", "security", "--no-pager", unit], False).splitlines()
+    ]
     result = {
         "properties": {name: properties[name] for name in UNIT_PROPERTIES},
         # The restrictions that are in effect. Before systemd 250, the user namespace was listed as CLONE_NEWUSER.
         "closed": [words[1].replace("CLONE_NEWUSER", "user") for words in analysis if words[:1] == ["✓"]],
     }
     for _try in range(100):
-        pid = _run(["systemctl", "show", "--property", "MainPID", "--value", unit]).strip()
+        pid = _run_command(["systemctl", "show", "--property", "MainPID", "--value", unit]).strip()
         if pid == "0":
             break
         try:
@@ -150,7 +152,7 @@ def _inspect_process(pid):
     }
 
 
-def _run(command, check=True):
+def _run_command(command, check=True):
     # systemd-analyze prints its check marks only in a UTF-8 locale.
     environment = {**os.environ, "LC_ALL": "C.UTF-8"}
     return subprocess.run(command, env=environment, stdout=subprocess.PIPE, encoding="utf-8", check=check).stdout
@@ -195,7 +197,7 @@ def run_psql(user, program, port, role, database, password):
         done = subprocess.run(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         return done.stdout.strip()
 
-    return as_user(user, run)
+    return call_as_user(user, run)
 
 
 def send_commands(host, port, commands, certificate=None):
@@ -204,13 +206,13 @@ def send_commands(host, port, commands, certificate=None):
     A host of the form tls://HOST uses TLS without certificate verification.
     """
     try:
-        with connect(host, port, certificate) as connection, connection.makefile("rwb") as stream:
-            return [_execute(stream, command) for command in commands] or ["open"]
+        with open_connection(host, port, certificate) as connection, connection.makefile("rwb") as stream:
+            return [_execute_command(stream, command) for command in commands] or ["open"]
     except OSError as error:
         return [f"closed: {error}"]
 
 
-def connect(host, port, certificate=None):
+def open_connection(host, port, certificate=None):
     connection = socket.create_connection((host.split("//")[-1], port), timeout=3)
     if not host.startswith("tls://"):
         return connection
@@ -223,7 +225,7 @@ def connect(host, port, certificate=None):
 
 def send_commands_as(user, host, port, commands):
     """Log in as one of the collection's ACL users, whose password is in /etc/cistern, and return the replies."""
-    with open(_password_file(user), "rb") as file:
+    with open(_get_password_path(user), "rb") as file:
         password = file.read().strip()
     # With mTLS, the host has one client certificate per deployment.
     for certificate in glob.glob("/etc/ssl/cistern-redis/*/client.crt") or [None]:
@@ -233,11 +235,11 @@ def send_commands_as(user, host, port, commands):
     return replies
 
 
-def _password_file(user):
+def _get_password_path(user):
     return f"/etc/cistern/{user}.password"
 
 
-def _execute(stream, words):
+def _execute_command(stream, words):
     """Send a command, read the whole reply and return its first line."""
     words = [each if isinstance(each, bytes) else each.encode() for each in words]
     stream.write(b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(each), each) for each in words))
@@ -269,5 +271,5 @@ def find_source_address(address):
         address = socket.getaddrinfo(address, None)[0][4][0]
     except OSError:
         return None
-    words = _run(["ip", "-o", "route", "get", address], False).split()
+    words = _run_command(["ip", "-o", "route", "get", address], False).split()
     return words[words.index("src") + 1] if "src" in words else None

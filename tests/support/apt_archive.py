@@ -63,17 +63,17 @@ def read_hosts(inventory, group):
     return result
 
 
-def prepare(instance):
+def prepare_repository(instance):
     """Install the tools and create the pool directory and the signing key."""
     instance.run(INSTALL_SCRIPT)
 
 
-def serve(instance, bind="127.0.0.1"):
+def serve_repository(instance, bind="127.0.0.1"):
     """Serve /srv/archive over HTTP. Bind to 0.0.0.0 to allow access from other hosts."""
     instance.run(SERVE_SCRIPT.replace("BIND", bind))
 
 
-def publish(instance, suite):
+def publish_index(instance, suite):
     """Generate and sign the package index."""
     instance.run(INDEX_SCRIPT.replace("SUITE", suite))
 

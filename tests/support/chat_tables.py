@@ -24,7 +24,7 @@ def is_stand_in(coordinator):
     return "stand-in" in coordinator.value("SELECT citus_version() AS v")
 
 
-def migrate(coordinator):
+def create_tables(coordinator):
     """Create the application's tables from its schema file."""
     with coordinator.connect() as connection:
         connection.execute(SCHEMA.read_text(encoding="utf-8"))

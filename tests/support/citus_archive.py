@@ -26,28 +26,28 @@ tar -C output -c .
 """
 
 
-def _tar(directory, *names):
+def _create_tar(directory, *names):
     return subprocess.check_output(["tar", "--create", "--dereference", "--directory", directory, *names])
 
 
 def _build_stand_in(host, target, directory):
-    sources = _tar(citus_packages.STAND_IN, "build.py", "extension")
+    sources = _create_tar(citus_packages.STAND_IN, "build.py", "extension")
     built = apt_archive.run_with_input(host, BUILD_SCRIPT.format(postgresql=target.postgresql), sources)
     subprocess.run(["tar", "--extract", "--directory", directory], input=built, check=True)
 
 
-def packages(host):
+def fetch_packages(host):
     """Return {version: path} of the releases available for a host's distribution, oldest first."""
     distribution, suite = host.run(". /etc/os-release; echo $ID $VERSION_CODENAME").split()
     target = citus_packages.Target(distribution, suite, citus_packages.HOST_POSTGRESQL)
-    return citus_packages.fetch(citus_packages.source(), target, functools.partial(_build_stand_in, host))
+    return citus_packages.fetch_releases(citus_packages.get_source(), target, functools.partial(_build_stand_in, host))
 
 
-def offer(host, version):
+def publish_release(host, version):
     """Add a release to the host's repository and sign the index."""
-    path = packages(host)[version]
-    apt_archive.run_with_input(host, f"tar -C {apt_archive.POOL} -x", _tar(path.parent, path.name))
-    apt_archive.publish(host, SUITE)
+    path = fetch_packages(host)[version]
+    apt_archive.run_with_input(host, f"tar -C {apt_archive.POOL} -x", _create_tar(path.parent, path.name))
+    apt_archive.publish_index(host, SUITE)
 
 
 def main():
@@ -55,13 +55,13 @@ def main():
     parser.add_argument("inventory")
     parser.add_argument("--release", choices=["latest", "previous"], default="latest")
     args = parser.parse_args()
-    print(citus_packages.source().notice(), flush=True)
+    print(citus_packages.get_source().notice(), flush=True)
     [host] = apt_archive.read_hosts(args.inventory, "archive")
-    versions = list(packages(host))
-    apt_archive.prepare(host)
-    offer(host, versions[0 if args.release == "previous" else -1])
+    versions = list(fetch_packages(host))
+    apt_archive.prepare_repository(host)
+    publish_release(host, versions[0 if args.release == "previous" else -1])
     apt_archive.fetch_key(host, f"citus-archive-{host.vars['lab_network']}.asc")
-    apt_archive.serve(host, "0.0.0.0")
+    apt_archive.serve_repository(host, "0.0.0.0")
 
 
 if __name__ == "__main__":

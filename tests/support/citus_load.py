@@ -9,7 +9,7 @@ import threading
 import time
 
 import psycopg
-from write_ledger import longest_gap
+from write_ledger import find_longest_gap
 
 CONVERSATIONS = 64
 # Reconnect regularly, so that a broken certificate or password change causes errors.
@@ -83,7 +83,7 @@ class Load:
 
     def gap(self):
         """Return the longest time, in seconds, without an acknowledged write."""
-        return longest_gap(self.acknowledged.values(), self.began, self.ended)[0]
+        return find_longest_gap(self.acknowledged.values(), self.began, self.ended)[0]
 
     def summary(self):
         return (
@@ -92,14 +92,14 @@ class Load:
         )
 
 
-def prepare(connection):
+def create_conversations(connection):
     """Create the conversations that the workload's messages refer to."""
     rows = ", ".join(f"({number})" for number in range(1, CONVERSATIONS + 1))
     connection.execute(f"INSERT INTO conversations (conversation_id) VALUES {rows} ON CONFLICT DO NOTHING")
 
 
 @contextlib.contextmanager
-def uninterrupted(connection_options):
+def assert_uninterrupted_writes(connection_options):
     """Write during the block, then assert that no write failed and no acknowledged row is missing."""
     with Load(connection_options, rate=20) as load:
         yield

@@ -39,7 +39,7 @@ class SourceError(Exception):
     """The selected source cannot provide the packages."""
 
     def __init__(self, message):
-        super().__init__(_without_credentials(message))
+        super().__init__(_strip_credentials(message))
 
 
 class Source(typing.NamedTuple):
@@ -56,7 +56,7 @@ class Source(typing.NamedTuple):
     def notice(self):
         """Return the text that tells the user which Citus is in use."""
         if self.is_real:
-            return f"Citus: packages from {_without_credentials(self.uri).removesuffix('/{distribution}')}"
+            return f"Citus: packages from {_strip_credentials(self.uri).removesuffix('/{distribution}')}"
         lines = [
             "[CITUS_STAND_IN_USED] WARNING: this is NOT real Citus. The stand-in does not distribute rows.",
             self.reason,
@@ -76,7 +76,9 @@ class Target(typing.NamedTuple):
 def select_source(environment, vendor=VENDOR):
     """Return the Source for these environment variables. Raise SourceError if there is no acceptable one."""
     if uri := environment.get("CITUS_TEST_APT_URI"):
-        if not re.match(r"https?://[^/\s]\S*$", uri) and not (uri.startswith("file:///") and _path(uri).is_dir()):
+        if not re.match(r"https?://[^/\s]\S*$", uri) and not (
+            uri.startswith("file:///") and _parse_file_uri(uri).is_dir()
+        ):
             raise SourceError(
                 f"[CITUS_SOURCE_INVALID] CITUS_TEST_APT_URI is {uri}. "
                 "Use an http(s):// URI, or file:// with the absolute path of an existing directory."
@@ -97,7 +99,7 @@ def select_source(environment, vendor=VENDOR):
 
 
 @functools.cache
-def source():
+def get_source():
     """Return the Source of this process."""
     return select_source(os.environ)
 
@@ -108,7 +110,7 @@ def build_stand_in_locally(target, directory):
     )
 
 
-def fetch(origin, target, build_stand_in=build_stand_in_locally):
+def fetch_releases(origin, target, build_stand_in=build_stand_in_locally):
     """Return {version: path} for the two newest releases of the tested series, oldest first.
 
     The series is CITUS_TEST_VERSION, 13.2 by default. Raise SourceError if the source has no such package.
@@ -116,13 +118,17 @@ def fetch(origin, target, build_stand_in=build_stand_in_locally):
     series = os.environ.get("CITUS_TEST_VERSION") or "13.2"
     package = f"postgresql-{target.postgresql}-citus-{series}"
     if origin.uri.startswith("file:"):
-        paths = list(_path(origin.uri).rglob(f"{package}_*_{_run('dpkg', '--print-architecture')}.deb"))
+        paths = list(
+            _parse_file_uri(origin.uri).rglob(f"{package}_*_{_run_command('dpkg', '--print-architecture')}.deb")
+        )
     elif origin.is_real:
-        with _locked_cache(target, origin.uri.encode()) as directory:
-            paths = _download(origin, target, package, directory)
+        with _lock_cache_directory(target, origin.uri.encode()) as directory:
+            paths = _download_packages(origin, target, package, directory)
     else:
         sources = [STAND_IN / "build.py", *sorted((STAND_IN / "extension").rglob("*"))]
-        with _locked_cache(target, b"".join(path.read_bytes() for path in sources if path.is_file())) as directory:
+        with _lock_cache_directory(
+            target, b"".join(path.read_bytes() for path in sources if path.is_file())
+        ) as directory:
             if not (directory / "complete").exists():
                 build_stand_in(target, directory)
                 (directory / "complete").touch()
@@ -133,16 +139,20 @@ def fetch(origin, target, build_stand_in=build_stand_in_locally):
             "Check CITUS_TEST_APT_URI and CITUS_TEST_VERSION."
         )
     releases = {path.name.split("_")[1].partition(".citus")[0]: path for path in sorted(paths)}
-    return {version: releases[version] for version in sorted(releases, key=_numbers)[-2:]}
+    return {version: releases[version] for version in sorted(releases, key=_parse_version)[-2:]}
 
 
-def local_package(postgresql_major):
+def fetch_local_package(postgresql_major):
     """Return the path of the newest package for this machine."""
     release = platform.freedesktop_os_release()
-    return [*fetch(source(), Target(release["ID"], release["VERSION_CODENAME"], str(postgresql_major))).values()][-1]
+    return [
+        *fetch_releases(
+            get_source(), Target(release["ID"], release["VERSION_CODENAME"], str(postgresql_major))
+        ).values()
+    ][-1]
 
 
-def _download(origin, target, package, directory):
+def _download_packages(origin, target, package, directory):
     """Download with apt, which verifies signatures and checksums, without touching the machine's own apt state."""
     uri = origin.uri.replace("{distribution}", target.distribution)
     with tempfile.TemporaryDirectory() as name:
@@ -155,11 +165,11 @@ def _download(origin, target, package, directory):
         (root / "apt.conf").write_text(
             f'Dir "{root}"; Dir::State::status "/dev/null"; APT::Sandbox::User "root"; Acquire::Retries "1";\n'
         )
-        apt = functools.partial(_run, cwd=directory, env={**os.environ, "APT_CONFIG": str(root / "apt.conf")})
+        apt = functools.partial(_run_command, cwd=directory, env={**os.environ, "APT_CONFIG": str(root / "apt.conf")})
         try:
             apt("apt-get", "update", "--error-on=any")
             rows = [line.replace(" ", "").split("|") for line in apt("apt-cache", "madison", package).splitlines()]
-            versions = sorted({row[1] for row in rows if row[0] == package}, key=_numbers)[-2:]
+            versions = sorted({row[1] for row in rows if row[0] == package}, key=_parse_version)[-2:]
             for version in versions:
                 apt("apt-get", "download", f"{package}={version}")
         except subprocess.CalledProcessError as error:
@@ -168,7 +178,7 @@ def _download(origin, target, package, directory):
 
 
 @contextlib.contextmanager
-def _locked_cache(target, identity):
+def _lock_cache_directory(target, identity):
     directory = CACHE / f"{target.suite}-{target.postgresql}-{hashlib.sha256(identity).hexdigest()[:12]}"
     directory.mkdir(parents=True, exist_ok=True)
     with open(directory / "lock", "w", encoding="utf-8") as lock:
@@ -176,24 +186,24 @@ def _locked_cache(target, identity):
         yield directory
 
 
-def _without_credentials(text):
+def _strip_credentials(text):
     return re.sub(r"://[^/\s]*@", "://", text)
 
 
-def _path(uri):
+def _parse_file_uri(uri):
     return Path(urllib.parse.unquote(uri.removeprefix("file://")))
 
 
-def _numbers(version):
+def _parse_version(version):
     return [int(part) for part in re.findall(r"\d+", version)]
 
 
-def _run(*command, **options):
+def _run_command(*command, **options):
     return subprocess.run(command, check=True, capture_output=True, text=True, **options).stdout.strip()
 
 
 if __name__ == "__main__":
     try:
-        print(source().notice())
+        print(get_source().notice())
     except SourceError as failure:
         sys.exit(str(failure))

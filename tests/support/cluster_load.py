@@ -12,7 +12,7 @@ from redis.cluster import ClusterNode, RedisCluster
 from redis.crc import key_slot
 from redis.exceptions import RedisClusterException
 from redis.retry import Retry
-from write_ledger import gaps, make_key
+from write_ledger import compute_gaps, make_key
 
 SLOTS = 16384
 
@@ -100,7 +100,7 @@ class ClusterLoad(Load):
         times = {part: [] for part in self.parts.values()}
         for write in writes:
             times[self.part_of(write.writer, write.n)].append(write.at)
-        return [gap for each in times.values() for gap in gaps(each, began, ended)]
+        return [gap for each in times.values() for gap in compute_gaps(each, began, ended)]
 
     def result(self):
         """Return the Result, with the longest write gap of any slot range."""

@@ -1,7 +1,7 @@
 """Inspect and populate a Redis Cluster without the collection's code, on lab hosts or on loopback."""
 
 from cluster_load import ClusterLoad
-from contents import contents
+from contents import dump_keys
 from waiting import wait_for
 
 # MIGRATE sends the remaining TTL, so the transfer time delays a key's expiry.
@@ -102,7 +102,7 @@ class ClusterView:
 
     def dump(self):
         """Return {key: (value, expiry time in milliseconds)} for all shards."""
-        return {key: item for node in self.primaries() for (_db, key), item in contents(self.connect(node)).items()}
+        return {key: item for node in self.primaries() for (_db, key), item in dump_keys(self.connect(node)).items()}
 
     def assert_data(self, expected):
         """Assert that the cluster contains exactly the keys, values and expiry times of an earlier dump()."""

@@ -13,7 +13,7 @@ READ_COMMANDS = {
 BATCH_SIZE = 1000
 
 
-def contents(client):
+def dump_keys(client):
     """Return {(database, key): (value, expiry time in milliseconds since the epoch)}. Requires Redis 7.0."""
     dump = {}
     for name in client.info("keyspace"):
@@ -49,7 +49,7 @@ def _run_pipelined(client, commands):
     return replies
 
 
-def fill(client, count):
+def write_mixed_keys(client, count):
     """Write `count` keys of all types, half of them with a TTL, plus one key each in databases 0 and 3."""
     pipeline = client.pipeline(transaction=False)
     for number in range(count):
@@ -75,7 +75,7 @@ def fill(client, count):
     pipeline.execute()
 
 
-def fill_random(client, count):
+def write_random_keys(client, count):
     """Replace a server's data with random strings, which a backup repository cannot deduplicate."""
     client.flushall()
     client.mset({f"random:{number}": os.urandom(250).hex() for number in range(count)})

@@ -22,14 +22,14 @@ STOPPED = {
 PLAY = "ansible-playbook -i inventories/staging playbooks"
 
 
-def unit(pid=100):
+def make_unit_state(pid=100):
     return {
         "load": "loaded", "active": "active", "sub": "running", "enabled": "enabled", "result": "success", "pid": pid,
         "restarts": 0, "replaced": "", "journal": [], "log": [],
     }  # fmt: skip
 
 
-def server(host, port, kind):
+def make_server_state(host, port, kind):
     """Return the (expected state, probe evidence) that Redis and Sentinel have in common."""
     address = ADDRESSES[host]
     want = {
@@ -37,7 +37,7 @@ def server(host, port, kind):
         "log": f"/var/log/redis/redis-{kind}.log", "addresses": ["127.0.0.1", address], "port": port,
     }  # fmt: skip
     have = {
-        "unit": unit(),
+        "unit": make_unit_state(),
         "file": {"exists": True, "mode": "0640", "problem": "", "password": True},
         "sockets": [
             {"address": each, "port": port, "pid": 100, "program": f"redis-{kind}"} for each in want["addresses"]
@@ -48,7 +48,7 @@ def server(host, port, kind):
     return want, have
 
 
-def info(host):
+def make_redis_info(host):
     is_primary = host == "redis1"
     return {
         "redis_version": "7.0.15", "used_cpu_sys": 1.0, "used_cpu_user": 1.0, "loading": 0,
@@ -75,11 +75,12 @@ def info(host):
     }  # fmt: skip
 
 
-def redis(host):
-    want, have = server(host, 6379, "server")
+def make_redis_state(host):
+    want, have = make_server_state(host, 6379, "server")
     want.update(directory="/var/lib/redis", deployment="cache", mode="sentinel")
     have.update(
-        info=info(host), later=info(host), seconds=1.0, ping_ms=0.2, slow=[], latency={}, drift=[], may_write=True,
+        info=make_redis_info(host), later=make_redis_info(host), seconds=1.0, ping_ms=0.2, slow=[],
+        latency={}, drift=[], may_write=True,
         swapped=0,
         config={
             "protected-mode": "yes", "maxclients": "10000", "save": "900 1", "appendonly": "no", "tcp-backlog": "511",
@@ -89,8 +90,8 @@ def redis(host):
     return want, have
 
 
-def sentinel(host):
-    want, have = server(host, 26379, "sentinel")
+def make_sentinel_state(host):
+    want, have = make_server_state(host, 26379, "sentinel")
     monitor = {
         "primary": "192.0.2.11 6379", "flags": ["master"], "quorum": 2, "ckquorum": True,
         "ckquorum_says": "OK 3 usable Sentinels.",
@@ -106,7 +107,7 @@ DISK = {
 }  # fmt: skip
 
 
-def machine(directories):
+def make_machine_state(directories):
     return {
         "container": False, "cores": 2, "load": 0.1,
         "memory": {"total": 4 * GIB, "available": 3 * GIB, "swap_total": 0, "swap_free": 0},
@@ -117,7 +118,7 @@ def machine(directories):
     }  # fmt: skip
 
 
-def application():
+def make_application_state():
     endpoints = [f"{ADDRESSES[host]}:26379" for host in HOSTS]
     login = {"connects": True, "login": "accepted", "words": "", "ms": 0.3}
     return {
@@ -155,18 +156,21 @@ def make_healthy_deployment():
     }  # fmt: skip
     evidence = {}
     for host in HOSTS:
-        (expected_redis, redis_evidence), (expected_sentinel, sentinel_evidence) = redis(host), sentinel(host)
+        (expected_redis, redis_evidence), (expected_sentinel, sentinel_evidence) = (
+            make_redis_state(host),
+            make_sentinel_state(host),
+        )
         want["hosts"][host] = {
             "machine": f"{ADDRESSES[host]} 22",
             "redis": expected_redis,
             "sentinel": expected_sentinel,
         }
         evidence[host] = {
-            "machine": machine(["/var/lib/redis", "/var/log/redis"]), "redis": redis_evidence,
+            "machine": make_machine_state(["/var/lib/redis", "/var/log/redis"]), "redis": redis_evidence,
             "sentinel": sentinel_evidence,
         }  # fmt: skip
     want["hosts"]["watch1"] = {"machine": "192.0.2.14 22", "app": {"path": "/srv/app/.env"}}
-    evidence["watch1"] = {"machine": machine(["/"]), "app": application()}
+    evidence["watch1"] = {"machine": make_machine_state(["/"]), "app": make_application_state()}
     want["hosts"]["db1"] = {
         "machine": "192.0.2.15 22",
         "citus": {
@@ -174,9 +178,9 @@ def make_healthy_deployment():
         },
     }  # fmt: skip
     evidence["db1"] = {
-        "machine": machine(["/var/lib/postgresql"]),
+        "machine": make_machine_state(["/var/lib/postgresql"]),
         "citus": {
-            "unit": {**unit(), "enabled": "enabled-runtime"},
+            "unit": {**make_unit_state(), "enabled": "enabled-runtime"},
             "sockets": [{"address": "192.0.2.15", "port": 5432, "pid": 0, "program": ""}],
             "data": {"path": "/var/lib/postgresql/17/citus", "is_initialized": True},
             "metadata": {

@@ -2,7 +2,7 @@
 
 import json
 
-from inventory import host_vars_of
+from inventory import read_host_vars
 
 # An overloaded test machine must not cause findings.
 RELAXED_THRESHOLDS = dict.fromkeys(("ping_ms", "connect_ms", "slow_command_ms", "latency_event_ms", "fork_ms"), 60000)
@@ -35,7 +35,7 @@ def run_doctor(playbook, inventory, path, options=(), *, hidden=(), **extra_vars
     secrets = {
         value
         for group, role, prefix in (("redis", "redis", "redis_"), ("citus", "citus", "citus_"))
-        for host_vars in host_vars_of(inventory, group, role, (prefix,)).values()
+        for host_vars in read_host_vars(inventory, group, role, (prefix,)).values()
         for name, value in host_vars.items()
         if name.endswith("_password")
     }

@@ -23,14 +23,14 @@ systemctl daemon-reload
 """
 
 
-def measure(run, unit):
+def measure_exposure(run, unit):
     """Return the exposure score of a unit including its drop-ins."""
     return _parse_score(run(f"systemd-analyze security --no-pager {unit} | tail -1"))
 
 
 def is_lower_than_packaged(run, unit):
     """Return whether a unit scores lower than its packaged version, or both already have the minimum score."""
-    before, after = measure_packaged(run, unit), measure(run, unit)
+    before, after = measure_packaged(run, unit), measure_exposure(run, unit)
     return after < before or after == before <= MINIMUM_SCORE
 
 

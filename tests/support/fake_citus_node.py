@@ -59,19 +59,19 @@ class Node:
             "password": "secret",
         }
 
-    def act(self, monkeypatch, rename=os.rename, write=journal.atomic.write):
+    def act(self, monkeypatch, rename=os.rename, write=journal.atomic.write_atomically):
         """Patch the restore code to operate on this node."""
         account, connection = pwd.getpwuid(os.getuid()), types.SimpleNamespace(close=lambda: None)
         for target, name, replacement in (
             (apply.systemd, "run_systemctl", self.steps.each(self.stop)),
             (apply.systemd, "observe", lambda _unit: {"active": "active" if self.active else "inactive"}),
             (apply.unit_start, "run", self.steps.each(self.start)),
-            (apply.files, "write", self.steps.each(self.write_hba)),
+            (apply.files, "write_managed_file", self.steps.each(self.write_hba)),
             (apply.citus_roles, "set_password", self.steps.each(self.give)),
             (apply.os, "rename", self.steps.each(rename)),
-            (journal.atomic, "write", self.steps.each(write)),
+            (journal.atomic, "write_atomically", self.steps.each(write)),
             (apply.pwd, "getpwnam", lambda _name: account),
-            (client, "connect", lambda _where: connection),
+            (client, "connect_to_local_server", lambda _where: connection),
             (client, "fetch_value", lambda *_words: False),
             (client, "run", lambda *_words: None),
             (apply, "_format_now", self.stamp),
@@ -116,7 +116,11 @@ class Node:
 
     def role(self):
         """Return the application's current role, or "" during a restore, when the data may name an older one."""
-        return (self.data / "login").read_text("utf-8") if journal.is_open(journal.read(self.state)) else ""
+        return (
+            (self.data / "login").read_text("utf-8")
+            if journal.is_admitting_clients(journal.read_journal(self.state))
+            else ""
+        )
 
     def go(self, *phases, point="noon", **plan):
         for phase in phases or ("fetch", "close", "replace", "finish"):

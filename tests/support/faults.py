@@ -18,7 +18,7 @@ table inet fault {{
 """
 
 
-def podman(*words, check=True):
+def run_podman(*words, check=True):
     done = subprocess.run([instances.ROOT / "lab/podman", *words], capture_output=True, text=True, check=False)
     assert not check or done.returncode == 0, f"podman {' '.join(words)}: {done.stderr}"
     return done.stdout.strip()
@@ -26,7 +26,7 @@ def podman(*words, check=True):
 
 def run_on_host(instance, command):
     """Run a shell command as root on the host, without SSH."""
-    return podman("exec", instance.vars["lab_container"], "sh", "-c", command)
+    return run_podman("exec", instance.vars["lab_container"], "sh", "-c", command)
 
 
 def build_netns_prefix(instance, environment=()):
@@ -35,13 +35,13 @@ def build_netns_prefix(instance, environment=()):
 
 
 def _build_nsenter_prefix(instance, namespace, environment=()):
-    pid = podman("inspect", "--format", "{{.State.Pid}}", instance.vars["lab_container"])
+    pid = run_podman("inspect", "--format", "{{.State.Pid}}", instance.vars["lab_container"])
     as_root = [] if os.geteuid() == 0 else ["sudo", f"--preserve-env={','.join(environment)}"]
     return [*as_root, "nsenter", "--target", pid, namespace]
 
 
 @contextlib.contextmanager
-def small_disk(instance, directory, size):
+def mount_small_disk(instance, directory, size):
     """Mount a tmpfs of this size, with the same contents, over a directory. The host itself may not mount."""
     fill = (
         f"set -e; mkdir /mnt/small; mount -t tmpfs -o size={size} small /mnt/small; cp -a {directory}/. /mnt/small; "
@@ -55,7 +55,7 @@ def small_disk(instance, directory, size):
         subprocess.run([*_build_nsenter_prefix(instance, "--mount"), "umount", directory], check=True)
 
 
-def kill(instance, unit="", stays_down=False):
+def kill_service(instance, unit="", stays_down=False):
     """Kill a service (default: the instance's) with SIGKILL. systemd restarts it unless `stays_down` is set."""
     unit = unit or instance.unit
     if stays_down:
@@ -65,20 +65,20 @@ def kill(instance, unit="", stays_down=False):
     run_on_host(instance, f"systemctl kill --signal=KILL {unit}")
 
 
-def revive(instance, unit=""):
+def restart_killed_service(instance, unit=""):
     """Start a service that was killed with `stays_down`."""
     unit = unit or instance.unit
     run_on_host(instance, f"rm -f /run/systemd/system/{unit}.d/zz-fault.conf; systemctl daemon-reload")
     run_on_host(instance, f"systemctl reset-failed {unit}; systemctl start {unit}")
 
 
-def freeze(instance):
+def freeze_host(instance):
     """Pause all processes of the host. Its kernel still accepts connections, like that of an overloaded machine."""
-    podman("pause", instance.vars["lab_container"])
+    run_podman("pause", instance.vars["lab_container"])
 
 
-def thaw(instance):
-    podman("unpause", instance.vars["lab_container"])
+def unfreeze_host(instance):
+    run_podman("unpause", instance.vars["lab_container"])
 
 
 def make_unreachable_vars(*hosts):
@@ -86,19 +86,19 @@ def make_unreachable_vars(*hosts):
     return {"ansible_port": f"{{{{ 1 if inventory_hostname in {[*hosts]} else 22 }}}}"}
 
 
-def reboot(instance):
+def reboot_host(instance):
     """Reboot the host cleanly and wait until it accepts SSH logins."""
-    podman("restart", "--time", "20", instance.vars["lab_container"])
+    run_podman("restart", "--time", "20", instance.vars["lab_container"])
     _wait_for_ssh_login(instance)
 
 
 def power_off(instance):
     """Kill all processes of the host. Unlike a real power failure, this keeps writes that were not yet synced."""
-    podman("kill", instance.vars["lab_container"])
+    run_podman("kill", instance.vars["lab_container"])
 
 
 def power_on(instance):
-    podman("start", instance.vars["lab_container"])
+    run_podman("start", instance.vars["lab_container"])
     _wait_for_ssh_login(instance)
 
 
@@ -109,8 +109,8 @@ def _wait_for_ssh_login(instance):
     wait_for(lambda: run_on_host(instance, state).split() == ["active", "active"], 120)
 
 
-def partition(instance, others=()):
-    """Partition the host from `others`, or from all hosts, until heal() or a reboot."""
+def partition_host(instance, others=()):
+    """Partition the host from `others`, or from all hosts, until heal_partition() or a reboot."""
     addresses = ", ".join(other.address for other in others)
     inward = f"ip saddr {{ {addresses} }}" if others else 'iif != "lo"'
     outward = f"ip daddr {{ {addresses} }}" if others else 'oif != "lo"'
@@ -118,7 +118,7 @@ def partition(instance, others=()):
     subprocess.run([*build_netns_prefix(instance), "nft", "-f", "-"], input=rules, text=True, check=True)
 
 
-def heal(instance):
+def heal_partition(instance):
     subprocess.run([*build_netns_prefix(instance), "nft", "delete", "table", "inet", "fault"], check=True)
 
 
@@ -146,15 +146,15 @@ def kill_modules(hosts):
         run_on_host(instance, "pkill -9 -x python3 || true")
 
 
-def clear_all(instance):
+def clear_all_faults(instance):
     """Undo any pause, power-off, network partition or killed service on the host."""
-    state = podman("inspect", "--format", "{{.State.Status}}", instance.vars["lab_container"])
+    state = run_podman("inspect", "--format", "{{.State.Status}}", instance.vars["lab_container"])
     if state == "paused":
-        thaw(instance)
+        unfreeze_host(instance)
     elif state != "running":
         power_on(instance)
     tables = [*build_netns_prefix(instance), "nft", "list", "tables"]
     if "inet fault" in subprocess.run(tables, capture_output=True, text=True, check=True).stdout:
-        heal(instance)
+        heal_partition(instance)
     for path in run_on_host(instance, "ls /run/systemd/system/*/zz-fault.conf 2> /dev/null || true").split():
-        revive(instance, path.split("/")[-2].removesuffix(".d"))
+        restart_killed_service(instance, path.split("/")[-2].removesuffix(".d"))

@@ -13,7 +13,7 @@ import tempfile
 import certificates
 import redis
 import yaml
-from inventory import ROOT, host_vars_of, ssh
+from inventory import ROOT, connect_over_ssh, read_host_vars
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
@@ -21,11 +21,11 @@ ROLE = ROOT / "roles" / "redis"
 _temporary_directories: list = []
 
 
-def read(inventory, group="redis"):
+def read_instances(inventory, group="redis"):
     """Return {name: Instance} for a group. `inventory` is a path or a list of paths."""
     return {
         name: Instance(name, host_vars)
-        for name, host_vars in host_vars_of(inventory, group, "redis", ("redis_", "firewall_")).items()
+        for name, host_vars in read_host_vars(inventory, group, "redis", ("redis_", "firewall_")).items()
     }
 
 
@@ -122,7 +122,7 @@ class Instance:
 
     @functools.cached_property
     def host(self):
-        return ssh(self.vars, self.address)
+        return connect_over_ssh(self.vars, self.address)
 
     def run(self, command):
         """Run a shell command as root, require success and return its output."""
@@ -238,12 +238,12 @@ class Tunnel:
         self.directory.cleanup()
 
 
-def primaries(instances):
+def list_primaries(instances):
     """Return the instances that report the role master."""
     return [instance for instance in instances.values() if instance.role() == "master"]
 
 
-def close(instances):
+def close_tunnels(instances):
     """Close the tunnels."""
     for instance in instances.values():
         if instance._tunnel:

@@ -40,7 +40,7 @@ def _trust_templates(value):
     return trust_as_template(value) if isinstance(value, str) else value
 
 
-def host_vars_of(inventory, group, role, prefixes):
+def read_host_vars(inventory, group, role, prefixes):
     """Return {host: variables} for a group. `inventory` is a path or a list of paths.
 
     The result includes the connection variables and those that start with one of `prefixes`, with the defaults of
@@ -79,7 +79,7 @@ def _evaluate(templar, value, label):
         raise AnsibleError(f"{label} cannot be evaluated") from error
 
 
-def ssh(host_vars, address):
+def connect_over_ssh(host_vars, address):
     """Return a testinfra host that runs commands as root."""
     return testinfra.get_host(
         f"ssh://{host_vars.get('ansible_user', 'root')}@{address}:{host_vars.get('ansible_port', 22)}",

@@ -3,13 +3,13 @@
 import subprocess
 
 
-def openssl(directory, *words):
+def run_openssl(directory, *words):
     subprocess.run(["openssl", *words], cwd=directory, check=True, capture_output=True)
 
 
 def create_authority(directory, name, by=None):
     issuer_options = ["-CA", f"{by}.crt", "-CAkey", f"{by}.key"] if by else []
-    openssl(
+    run_openssl(
         directory,
         *("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "9"),
         *("-subj", f"/CN={name}", "-addext", "keyUsage=critical,keyCertSign", "-keyout", f"{name}.key"),
@@ -18,7 +18,7 @@ def create_authority(directory, name, by=None):
 
 
 def issue_certificate(directory, by, names="IP:192.0.2.1", host="redis1", subject="", more=()):
-    openssl(
+    run_openssl(
         directory,
         *("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "9"),
         *(

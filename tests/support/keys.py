@@ -7,7 +7,7 @@ import redis
 KEYS = 10_000
 
 
-def fill(all_instances, count=KEYS):
+def write_test_keys(all_instances, count=KEYS):
     for instance in all_instances.values():
         client = instance.redis()
         client.flushall()
@@ -21,7 +21,7 @@ def count_keys(all_instances):
     return {name: instance.redis().dbsize() for name, instance in all_instances.items()}
 
 
-def expected_counts(all_instances, count=KEYS):
+def build_expected_counts(all_instances, count=KEYS):
     return dict.fromkeys(all_instances, count)
 
 
@@ -29,12 +29,12 @@ def read_config_values(all_instances, name):
     return {instance.redis().config_get(name)[name] for instance in all_instances.values()}
 
 
-def restart(all_instances):
+def restart_instances(all_instances):
     for instance in all_instances.values():
         instance.run(f"systemctl restart {instance.unit}")
 
 
-def save(instance, command="save"):
+def save_snapshot(instance, command="save"):
     """Run SAVE or BGSAVE, retrying while an automatic snapshot is in progress. 10,000 new keys trigger one."""
     deadline = time.monotonic() + 10
     while True:

@@ -24,7 +24,7 @@ import redis
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 from redis.sentinel import MasterNotFoundError, Sentinel
-from write_ledger import Errors, Write, build_result, find_missing, gaps, make_key
+from write_ledger import Errors, Write, build_result, compute_gaps, find_missing, make_key
 
 # Seconds to wait for a paused or partitioned host. This is shorter than the write pause of a switchover, so that
 # clients find the new primary sooner.
@@ -185,7 +185,9 @@ class Load:
 
     def gaps(self):
         """Return (duration, start time) of each interval without an acknowledged write."""
-        return gaps([write.at for each in self.writes for write in each], self.began, self.ended or time.monotonic())
+        return compute_gaps(
+            [write.at for each in self.writes for write in each], self.began, self.ended or time.monotonic()
+        )
 
     def result(self):
         ended = self.ended or time.monotonic()

@@ -1,6 +1,6 @@
 """Redis backup jobs for a local Deployment of any mode, with a restic repository in a temporary directory.
 
-    deployment = Deployment(network, 3, redis_mode="sentinel", redis_backup=backup_settings(network)).converge()
+    deployment = Deployment(network, 3, redis_mode="sentinel", redis_backup=build_backup_settings(network)).converge()
     jobs = install_backups(deployment)
     jobs["cache2"].run("take")
     jobs["cache1"].restore("latest")
@@ -36,7 +36,7 @@ pkgutil.resolve_name("{PLUGINS}.module_utils.backup.__main__:main")()
 """
 
 
-def backup_settings(network, name="cache", **settings):
+def build_backup_settings(network, name="cache", **settings):
     """Return a value for redis_backup."""
     repository = network.directory / f"repository-{name}"
     return {"repository": str(repository), "password": f"repository-password-of-{name}", **settings}
@@ -143,9 +143,11 @@ class BackupJobs:
     def restore(self, backup="latest", check=False, listings=None, **request):
         """Run the redis_restore module. `request` contains role variables such as redis_restore_families."""
         variables = self.instance.role_variables(**request, redis_restore_to=backup)
-        [task] = role_files.read("redis", "tasks/restore_module.yml")
+        [task] = role_files.read_role_file("redis", "tasks/restore_module.yml")
         private = {"__redis_restore": Backup(variables).describe_restore(), "__redis_restore_listings": listings}
-        arguments = local_role.evaluate(task["cistern.core.redis_restore"], collections.ChainMap(private, variables))
+        arguments = local_role.evaluate_task_options(
+            task["cistern.core.redis_restore"], collections.ChainMap(private, variables)
+        )
         with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
             return self.host.run("redis_restore", arguments, check)
 

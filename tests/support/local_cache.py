@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployme
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as model
 
 
-def _connection(server):
+def _build_connection_args(server):
     return {"addresses": [server.address], "port": server.port, "password": server.password}
 
 
@@ -30,7 +30,10 @@ class LocalCache:
         request, errors = invalidation.resolve_request(variables, {"cache": self.policy})
         assert errors == []
         arguments = {"targets": request["targets"], "flush": request["flush"]}
-        return [server.host.run("cache_invalidate", arguments | _connection(server), check) for server in self.servers]
+        return [
+            server.host.run("cache_invalidate", arguments | _build_connection_args(server), check)
+            for server in self.servers
+        ]
 
     def report(self, **options):
         """Run cache_report on each server and return the combined report."""
@@ -39,7 +42,9 @@ class LocalCache:
         # The module would lower the priority of the test process permanently.
         with mock.patch("os.nice"):
             results = {
-                server.name: server.host.run("cache_report", {**arguments, **_connection(server), "host": server.name})
+                server.name: server.host.run(
+                    "cache_report", {**arguments, **_build_connection_args(server), "host": server.name}
+                )
                 for server in self.servers
             }
         return report.build_report("cache", self.policy, results)

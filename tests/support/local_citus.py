@@ -13,9 +13,9 @@ import citus_load
 import citus_packages
 import psycopg
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import installed_version
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import read_installed_version
 from local_host import PLUGINS, run_module
-from local_postgres import LocalPostgres, make_directory, system_bin_dir
+from local_postgres import LocalPostgres, find_system_bin_dir, make_directory
 from waiting import wait_for
 
 DATABASE, APPLICATION = "chat", "chat_app"
@@ -31,18 +31,18 @@ TABLES = {
 
 
 @contextlib.contextmanager
-def private_installation():
+def create_private_installation():
     """Yield the program directory of a copy of this machine's PostgreSQL with the Citus package unpacked into it.
 
     PostgreSQL locates its libraries and extensions relative to its executable.
     """
-    system, root = system_bin_dir(), make_directory()
+    system, root = find_system_bin_dir(), make_directory()
     major = system.parent.name
     try:
         for source in (system.parent, Path("/usr/share/postgresql", major)):
             unused = shutil.ignore_patterns("bitcode", "man", "citus*")
             shutil.copytree(source, root / source.relative_to("/"), ignore=unused, ignore_dangling_symlinks=True)
-        subprocess.run(["dpkg-deb", "--extract", citus_packages.local_package(major), root], check=True)
+        subprocess.run(["dpkg-deb", "--extract", citus_packages.fetch_local_package(major), root], check=True)
         subprocess.run(["chmod", "-R", "a+rX", root], check=True)
         yield root / system.relative_to("/")
     finally:
@@ -56,7 +56,7 @@ class CitusNode(LocalPostgres):
         super().__init__(bin_dir=bin_dir, host_auth="trust", template=template)
         self.name, self.endpoint = name, (self.address, self.port)
         cluster = {
-            "version": installed_version(self.major),
+            "version": read_installed_version(self.major),
             "nodes": 4,
             "clients": 20,
             "address": self.address,
@@ -88,9 +88,9 @@ class CitusNode(LocalPostgres):
 
 
 @contextlib.contextmanager
-def node_template():
+def create_node_template():
     """Yield a stopped node with the application's role and database and the extension. Clusters start from copies."""
-    with private_installation() as bin_dir, CitusNode("template", bin_dir) as node:
+    with create_private_installation() as bin_dir, CitusNode("template", bin_dir) as node:
         node.sql(f"CREATE ROLE {APPLICATION} LOGIN", database="postgres")
         node.sql(f"CREATE DATABASE {DATABASE} OWNER {APPLICATION}", database="postgres")
         node.sql("CREATE EXTENSION citus")
@@ -171,14 +171,14 @@ class LocalCitus(contextlib.ExitStack):
         """Create the chat schema as the application, with 1,000 messages. The tables are not yet distributed."""
         with psycopg.connect(**self.coordinator.application_options()) as connection:
             connection.execute(chat_tables.SCHEMA.read_text(encoding="utf-8"))
-            citus_load.prepare(connection)
+            citus_load.create_conversations(connection)
             connection.execute(
                 "INSERT INTO messages (conversation_id, sender_id, body) "
                 f"SELECT n % {citus_load.CONVERSATIONS} + 1, n, md5(n::text) FROM generate_series(1, 1000) n"
             )
 
     def uninterrupted_writes(self):
-        return citus_load.uninterrupted(self.coordinator.application_options())
+        return citus_load.assert_uninterrupted_writes(self.coordinator.application_options())
 
     def colocation_ids(self):
         """Return {table: colocation ID} of the distributed and reference tables."""

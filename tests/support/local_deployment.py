@@ -54,7 +54,7 @@ class _Managed(Server):
         groups |= self.deployment.variables.get("groups", {})
         registers = dict.fromkeys(hosts, {"__redis_check": self.deployment.check_result()})
         play["inventory_dir"] = str(self.deployment.network.directory)
-        return local_role.resolve("redis", self.name, hosts, groups, registers, **play)
+        return local_role.resolve_host_variables("redis", self.name, hosts, groups, registers, **play)
 
     def arguments(self):
         """Return the arguments that the role passes to the module."""

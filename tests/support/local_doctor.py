@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks,
 from doctor_run import RELAXED_THRESHOLDS, DoctorReport
 
 OVERRIDES = {
-    "module_utils.doctor.machine.observe": doctor_evidence.machine,
+    "module_utils.doctor.machine.observe": doctor_evidence.make_machine_state,
     "module_utils.doctor.redis.SAMPLE_SECONDS": 0,
     "module_utils.doctor.service.describe_package": lambda _name: {"version": "", "offered": ""},
 }
@@ -22,7 +22,7 @@ OVERRIDES = {
 THRESHOLDS = {**doctor_evidence.LIMITS, **RELAXED_THRESHOLDS, "cpu_ratio": float("inf")}
 
 
-def diagnose(deployment, app=None, hidden=()):
+def diagnose_deployment(deployment, app=None, hidden=()):
     """Return a DoctorReport without an exit code. Fail if it contains a server password or a `hidden` string.
 
     `app` is doctor_probe's option of that name; it is probed on the first host.
@@ -32,7 +32,7 @@ def diagnose(deployment, app=None, hidden=()):
     sentinel_hosts = [sentinel.host for sentinel in deployment.sentinels]
     for instance in deployment.instances:
         host = instance.host
-        variables = local_role.resolve("doctor", host.name, {host.name: instance.hostvars})
+        variables = local_role.resolve_host_variables("doctor", host.name, {host.name: instance.hostvars})
         parts = {"redis": expected.describe_redis(variables, uses_tls)}
         if host in sentinel_hosts:
             parts["sentinel"] = expected.describe_sentinel(variables, uses_tls)
@@ -54,7 +54,7 @@ def diagnose(deployment, app=None, hidden=()):
     return DoctorReport(None, output, document)
 
 
-def paste(command, server, answer="", check=True):
+def run_suggested_command(command, server, answer="", check=True):
     """Run a suggested command in a shell and return its CompletedProcess. `answer` is its standard input.
 
     Calls of systemctl are recorded, and applied to the server's host after the command has ended.

@@ -27,7 +27,7 @@ OS_USER = pwd.getpwnam("postgres") if os.geteuid() == 0 else pwd.getpwuid(os.get
 AS_OS_USER = {"user": OS_USER.pw_uid, "group": OS_USER.pw_gid, "extra_groups": []} if os.geteuid() == 0 else {}
 
 
-def system_bin_dir():
+def find_system_bin_dir():
     """Return the program directory of the newest installed PostgreSQL server."""
     programs = list(Path("/usr/lib/postgresql").glob("*/bin/postgres"))
     assert programs, "no PostgreSQL server is installed in /usr/lib/postgresql"
@@ -59,7 +59,7 @@ class LocalPostgres:
     user = OS_USER.pw_name
 
     def __init__(self, settings=None, *, address=None, bin_dir=None, host_auth="scram-sha-256", template=None):
-        self.bin_dir = Path(bin_dir or system_bin_dir())
+        self.bin_dir = Path(bin_dir or find_system_bin_dir())
         self.major = self.bin_dir.parent.name
         self.address = address or "127." + ".".join(str(1 + secrets.randbelow(254)) for _ in range(3))
         with socket.create_server((self.address, 0)) as probe:

@@ -68,7 +68,7 @@ class Sentinel(Server):
     program, config_name, port = "redis-sentinel", "sentinel.conf", SENTINEL_PORT
 
 
-def _start(server, directives):
+def _configure_and_start(server, directives):
     common = {"bind": server.address, "port": server.port, "dir": server.data_directory, "requirepass": PASSWORD}
     directives = common | directives
     server.port, server.password = directives["port"], directives["requirepass"]
@@ -81,7 +81,7 @@ def start_server(network, directives=None, name=None):
     """Start a server without persistence on a new host."""
     server = Server(network.add_host(name))
     defaults = {"save": '""', "masterauth": PASSWORD, "repl-diskless-sync-delay": 0, "bind-source-addr": server.address}
-    return _start(server, defaults | (directives or {}))
+    return _configure_and_start(server, defaults | (directives or {}))
 
 
 def start_replica(network, primary, directives=None, name=None):
@@ -96,7 +96,9 @@ def start_sentinels(hosts, primary, name="cache", settings=None):
     settings = {"auth-pass": primary.password, "down-after-milliseconds": 2000, **(settings or {})}
     directives = {f"sentinel monitor {name}": f"{primary.endpoint} {len(hosts) // 2 + 1}"}
     directives |= {f"sentinel {key} {name}": value for key, value in settings.items()}
-    sentinels = [_start(Sentinel(host), {**directives, "sentinel announce-ip": host.address}) for host in hosts]
+    sentinels = [
+        _configure_and_start(Sentinel(host), {**directives, "sentinel announce-ip": host.address}) for host in hosts
+    ]
     replicas = primary.call("INFO", "replication")["connected_slaves"]
 
     def has_discovered_all(sentinel):

@@ -26,7 +26,7 @@ class _Undefined(jinja2.ChainableUndefined, jinja2.StrictUndefined):
 
 
 @functools.cache
-def _environment(role):
+def _create_jinja_environment(role):
     loader = jinja2.FileSystemLoader([ROOT / "roles" / role / "templates", ROOT / "templates"])
     environment = jinja2.Environment(loader=loader, undefined=_Undefined, trim_blocks=True, keep_trailing_newline=True)
     filters = core_filters.FilterModule().filters() | mathstuff.FilterModule().filters() | environment.filters
@@ -34,22 +34,22 @@ def _environment(role):
         module = importlib.import_module(f"{PLUGINS}.filter.{path.stem}")
         filters |= {f"cistern.core.{name}": function for name, function in module.FilterModule().filters().items()}
     for name in ("map", "select", "selectattr", "reject", "rejectattr", "unique"):
-        filters[name] = _returning_list(filters[name])
+        filters[name] = _wrap_to_return_list(filters[name])
     environment.filters = filters
     environment.tests = core_tests.TestModule().tests() | environment.tests
     return environment
 
 
-def _returning_list(function):
+def _wrap_to_return_list(function):
     return functools.wraps(function)(lambda *args, **kwargs: list(function(*args, **kwargs)))
 
 
 @functools.cache
-def _compile(role, text):
+def _compile_template(role, text):
     """Return a function that evaluates a template, and the names of the variables it uses."""
     if text.startswith("{{"):
         text = text.replace("\\", "\\\\")  # Ansible takes backslashes in expressions literally.
-    environment, expression = _environment(role), SINGLE_EXPRESSION.fullmatch(text)
+    environment, expression = _create_jinja_environment(role), SINGLE_EXPRESSION.fullmatch(text)
     names = jinja2.meta.find_undeclared_variables(environment.parse(text))
     if expression:
         return environment.compile_expression(expression[1], undefined_to_none=False), names
@@ -57,7 +57,7 @@ def _compile(role, text):
 
 
 class PlainSource:
-    """A replacement for ansible_compat.TaskVariableSource. See resolve()."""
+    """A replacement for ansible_compat.TaskVariableSource. See resolve_host_variables()."""
 
     strategy = "linear"
 
@@ -91,13 +91,13 @@ class PlainSource:
                 return [evaluate(item) for item in value]
             if not is_trusted_as_template(value):
                 return value
-            function, names = _compile("redis", str(value))
+            function, names = _compile_template("redis", str(value))
             return function({name: evaluate(variables[name]) for name in names if name in variables})
 
         return evaluate
 
 
-def resolve(role, host, hosts, groups=None, registers=None, **play):
+def resolve_host_variables(role, host, hosts, groups=None, registers=None, **play):
     """Return the HostVariables that a role's model receives on `host`.
 
     `hosts` is {name: literal inventory variables}, `groups` is {name: hosts}, `registers` is {host: {name: result}},
@@ -107,9 +107,9 @@ def resolve(role, host, hosts, groups=None, registers=None, **play):
     return hostvars.Inventory(source, role)[host]
 
 
-def evaluate(options, variables):
+def evaluate_task_options(options, variables):
     """Evaluate the options of a task."""
-    compiled = {option: _compile("redis", text) for option, text in options.items()}
+    compiled = {option: _compile_template("redis", text) for option, text in options.items()}
     return {
         option: function({name: variables[name] for name in names if name in variables})
         for option, (function, names) in compiled.items()
@@ -121,7 +121,7 @@ def render_file(role, variables, file):
     file = dict(file)
     template, source, own = file.pop("template", None), file.pop("source", None), file.pop("vars", {})
     if template and not file.get("absent"):
-        function, names = _compile(role, (ROOT / "roles" / role / "templates" / template).read_text())
+        function, names = _compile_template(role, (ROOT / "roles" / role / "templates" / template).read_text())
         names = {*names, *_list_included_names(role)} - {*own}
         file["content"] = function({name: variables[name] for name in names if name in variables} | own)
     elif source and not file.get("absent"):
@@ -132,4 +132,4 @@ def render_file(role, variables, file):
 @functools.cache
 def _list_included_names(role):
     paths = [*ROOT.glob(f"roles/{role}/templates/included/*"), *ROOT.glob("templates/*")]
-    return {name for path in paths for name in _compile(role, path.read_text())[1]}
+    return {name for path in paths for name in _compile_template(role, path.read_text())[1]}

@@ -146,7 +146,7 @@ class ServiceManager(dict):
         return self[unit]
 
     def systemctl(self, operation, *arguments, seconds=None):
-        """Replace module_utils.host.systemd._systemctl."""
+        """Replace module_utils.host.systemd._call_systemctl."""
         if operation == "show":
             units = arguments[: arguments.index("--property")]
             output = "\n\n".join(self[unit].show() if unit in self else "LoadState=not-found" for unit in units)

@@ -4,7 +4,7 @@ import contextlib
 import re
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, code_of, text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, extract_code, strip_code
 
 
 class Message:
@@ -19,34 +19,36 @@ class Message:
         self.code, self.values = code, values
 
     def __eq__(self, other):
-        text = " ".join(text_of(other).split())
-        return code_of(other) == self.code and all(re.search(_pattern(value), text) for value in self.values)
+        text = " ".join(strip_code(other).split())
+        return extract_code(other) == self.code and all(
+            re.search(_build_value_pattern(value), text) for value in self.values
+        )
 
     def __repr__(self):
         return f"Message({', '.join(map(repr, [self.code, *self.values]))})"
 
 
-def _pattern(value):
+def _build_value_pattern(value):
     if isinstance(value, (list, tuple)):
-        return ".*".join(map(_pattern, value))
+        return ".*".join(map(_build_value_pattern, value))
     text = " ".join(str(value).split())
     assert text, "an empty value would match every message"
     return (r"(?<!\w)" if text[0].isalnum() else "") + re.escape(text) + (r"(?!\w)" if text[-1].isalnum() else "")
 
 
-def expected(entries):
+def parse_expected_messages(entries):
     """Return a Message for each entry of a case file. An entry is CODE or [CODE, value, ...]."""
     return [Message(entry) if isinstance(entry, str) else Message(*entry) for entry in entries or []]
 
 
-def messages_in(output):
+def extract_messages(output):
     """Return the coded messages in program output. Each ends at the next code or blank line."""
     text = str(output)
     starts = [match.start() for match in CODE.finditer(text)]
     return [" ".join(text[start:end].split("\n\n")[0].split()) for start, end in zip(starts, [*starts[1:], None])]
 
 
-def codes_in(output):
+def extract_codes(output):
     """Return the codes in a string, an exception or a list of messages, in order."""
     return CODE.findall(str(output))
 
@@ -57,4 +59,4 @@ def raises(exception, code, *values):
     with pytest.raises(exception) as caught:
         yield caught
     wanted = Message(code, *values)
-    assert wanted in [caught.value, *messages_in(caught.value)], f"{wanted} is not in: {caught.value}"
+    assert wanted in [caught.value, *extract_messages(caught.value)], f"{wanted} is not in: {caught.value}"

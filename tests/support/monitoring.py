@@ -9,7 +9,7 @@ import shlex
 from urllib.parse import quote
 
 import yaml
-from inventory import ROOT, host_vars_of, ssh
+from inventory import ROOT, connect_over_ssh, read_host_vars
 
 PREFIXES = ("monitoring_", "redis_", "citus_", "firewall_")
 GROUPS = ("redis", "redis_sentinel", "citus", "monitoring")
@@ -17,9 +17,9 @@ SENTINELS = "sentinel"
 FETCH = "import sys, urllib.request as u; sys.stdout.write(u.urlopen(sys.argv[1], timeout=20).read().decode())"
 
 
-def read(inventory):
+def read_machines(inventory):
     """Return the machines by the name of their first inventory host, or {} if monitoring is disabled."""
-    hosts_by_group = {group: host_vars_of(inventory, group, "monitoring", PREFIXES) for group in GROUPS}
+    hosts_by_group = {group: read_host_vars(inventory, group, "monitoring", PREFIXES) for group in GROUPS}
     machines = {}
     is_enabled = any(host_vars.get("cistern_monitoring") for host_vars in hosts_by_group["monitoring"].values())
     for group in GROUPS if is_enabled else ():
@@ -43,7 +43,7 @@ class Machine:
 
     @functools.cached_property
     def host(self):
-        return ssh(self.vars, self.address)
+        return connect_over_ssh(self.vars, self.address)
 
     def run(self, command):
         """Run a shell command as root, require success and return its output."""
@@ -112,13 +112,13 @@ def list_expected_targets(machines, server):
         targets.add(("node", machine.name))
         targets |= {("redis", name) for name in machine.groups.get("redis", [])}
         targets |= {("postgresql", name) for name in machine.groups.get("citus", [])}
-        replicated = [name for name in machine.groups.get("redis", []) if _mode(machine, name) == SENTINELS]
+        replicated = [name for name in machine.groups.get("redis", []) if _get_redis_mode(machine, name) == SENTINELS]
         sentinel_hosts = machine.groups.get("redis_sentinel", [])[:1] or replicated[:1]
         targets |= {(SENTINELS, name) for name in sentinel_hosts if machine.hosts[name]["monitoring_scrape_sentinels"]}
     return targets
 
 
-def _mode(machine, name):
+def _get_redis_mode(machine, name):
     return machine.hosts[name].get("redis_mode", "standalone")
 
 

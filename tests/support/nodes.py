@@ -8,24 +8,24 @@ import json
 import shlex
 
 import psycopg
-from inventory import host_vars_of, ssh
+from inventory import connect_over_ssh, read_host_vars
 
 PREFIXES = ("citus_", "postgresql_", "firewall_")
 
 
-def read(inventory, group="citus"):
+def read_nodes(inventory, group="citus"):
     """Return {name: Node} for a group. `inventory` is a path or a list of paths."""
-    coordinators = host_vars_of(inventory, "citus_coordinator", "citus", PREFIXES)
-    found = host_vars_of(inventory, group, "citus", PREFIXES)
+    coordinators = read_host_vars(inventory, "citus_coordinator", "citus", PREFIXES)
+    found = read_host_vars(inventory, group, "citus", PREFIXES)
     return {name: Node(name, host_vars, name in coordinators) for name, host_vars in found.items()}
 
 
-def coordinator_of(nodes):
+def get_coordinator(nodes):
     [found] = [node for node in nodes.values() if node.coordinates]
     return found
 
 
-def workers_of(nodes):
+def list_workers(nodes):
     return [node for node in nodes.values() if not node.coordinates]
 
 
@@ -43,7 +43,7 @@ class Node:
 
     @functools.cached_property
     def host(self):
-        return ssh(self.vars, self.address)
+        return connect_over_ssh(self.vars, self.address)
 
     def run(self, command):
         """Run a shell command as root, require success and return its output."""

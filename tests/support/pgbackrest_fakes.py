@@ -3,7 +3,7 @@
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 
 
-def backup(label, at=NOON, timeline=1, lsn="0/2000100", size=23213879, **overrides):
+def make_backup(label, at=NOON, timeline=1, lsn="0/2000100", size=23213879, **overrides):
     """Return a backup entry that ended at Unix time `at` and at the WAL position `lsn`."""
     segment = f"{timeline:08X}000000000000000{int(lsn.partition('/')[2], 16) >> 24:X}"
     return {
@@ -20,7 +20,7 @@ def backup(label, at=NOON, timeline=1, lsn="0/2000100", size=23213879, **overrid
     }
 
 
-def stanza(name, *backups, code=0, message="ok"):
+def make_stanza(name, *backups, code=0, message="ok"):
     """Return a node's stanza entry. A `code` above 2 means that it is unreadable, and `message` gives the reason."""
     repository = {"cipher": "aes-256-cbc", "key": 1, "status": {"code": code, "message": message}}
     status = {"code": code, "message": "other" if code == 99 else message}

@@ -37,7 +37,9 @@ class Play:
     def __init__(self, arguments):
         read_end, write_end = os.pipe()
         output = multiprocessing.reduction.DupFd(write_end)
-        self._process = _get_fork_server().Process(target=_run, args=(arguments, dict(os.environ), output))
+        self._process = _get_fork_server().Process(
+            target=_run_playbook_in_child, args=(arguments, dict(os.environ), output)
+        )
         self._process.start()
         # A failed test may leave the run behind, which would prevent pytest from exiting.
         atexit.register(self._kill_if_running)
@@ -102,7 +104,7 @@ def _cache_collection_bytecode():
     Loader.get_code = get_code
 
 
-def _run(arguments, environment, output):
+def _run_playbook_in_child(arguments, environment, output):
     os.setsid()
     os.chdir(instances.ROOT)
     os.environ.clear()

@@ -14,7 +14,7 @@ GROUPING = r"\b(?:by|on|without|ignoring|group_left|group_right)\s*\([^)]*\)"
 SELECTOR = r"(?<![\w:\"$])([a-zA-Z_:][\w:]*)?(\{[^}]*\})?(?:\[[^\]]*\])?"
 
 
-def rules():
+def iter_rules():
     """Yield each Prometheus rule, with the stem of its file name as `file`."""
     for path in sorted(FILES.glob("rules/*.yml")):
         for group in yaml.safe_load(path.read_text(encoding="utf-8"))["groups"]:
@@ -22,21 +22,21 @@ def rules():
                 yield {"file": path.stem, **rule}
 
 
-def alerts():
-    return {rule["alert"]: rule for rule in rules() if "alert" in rule}
+def load_alerts():
+    return {rule["alert"]: rule for rule in iter_rules() if "alert" in rule}
 
 
-def records():
-    return {rule["record"]: rule for rule in rules() if "record" in rule}
+def load_recording_rules():
+    return {rule["record"]: rule for rule in iter_rules() if "record" in rule}
 
 
-def dashboards():
+def load_dashboards():
     return {path.stem: json.loads(path.read_text(encoding="utf-8")) for path in sorted(FILES.glob("dashboards/*.json"))}
 
 
-def panels():
+def iter_panels():
     """Yield (dashboard name, panel) for each panel that is not a row."""
-    for name, dashboard in dashboards().items():
+    for name, dashboard in load_dashboards().items():
         for panel in dashboard["panels"]:
             if panel["type"] != "row":
                 yield name, panel
@@ -48,16 +48,16 @@ def expand_variables(expr):
     return re.sub(r"\$\w+", ".*", expr)
 
 
-def queries():
+def iter_queries():
     """Yield (name, query) for recording rules and panels. Alerts are omitted: they normally return no data."""
-    for name, rule in records().items():
+    for name, rule in load_recording_rules().items():
         yield name, rule["expr"]
-    for name, panel in panels():
+    for name, panel in iter_panels():
         for target in panel["targets"]:
             yield f"{name}: {panel['title']} {target['refId']}", expand_variables(target["expr"])
 
 
-def selectors(expr):
+def extract_selectors(expr):
     """Return the series selectors in an expression: metric names with their label matchers."""
     bare = re.sub(GROUPING, " ", expr)
     result = []
@@ -82,7 +82,7 @@ def _is_in_string(text, match):
 def index_selectors():
     """Return {selector: name of the first rule or panel that uses it}."""
     users = {}
-    for name, expr in [*queries(), *((name, rule["expr"]) for name, rule in alerts().items())]:
-        for selector in selectors(expr):
+    for name, expr in [*iter_queries(), *((name, rule["expr"]) for name, rule in load_alerts().items())]:
+        for selector in extract_selectors(expr):
             users.setdefault(selector, name)
     return users

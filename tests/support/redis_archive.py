@@ -34,18 +34,18 @@ rm -r "$work"
 """
 
 
-def publish(instance, version, cve=""):
+def publish_version(instance, version, cve=""):
     """Add a version to the host's repository. `cve` is removed from its changelog."""
     instance.run(REPACK_SCRIPT.replace("VERSION", version).replace("CVE_ID", cve))
-    apt_archive.publish(instance, "stable")
+    apt_archive.publish_index(instance, "stable")
 
 
 def main(inventory, version, cve=""):
-    machines = {instance.address: instance for instance in instances.read(inventory).values()}
+    machines = {instance.address: instance for instance in instances.read_instances(inventory).values()}
     for instance in machines.values():
-        apt_archive.prepare(instance)
-        apt_archive.serve(instance)
-        publish(instance, version, cve)
+        apt_archive.prepare_repository(instance)
+        apt_archive.serve_repository(instance)
+        publish_version(instance, version, cve)
         apt_archive.fetch_key(instance, "archive.asc")
 
 

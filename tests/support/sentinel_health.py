@@ -11,25 +11,25 @@ def has_quorum(client, name):
         return False
 
 
-def _query(client, *words):
+def _query_sentinel(client, *words):
     return [dict(zip(entry[::2], entry[1::2], strict=True)) for entry in client.execute_command("SENTINEL", *words)]
 
 
 def read_monitors(client):
     """Return SENTINEL MASTERS by name, with string values."""
-    return {monitor["name"]: monitor for monitor in _query(client, "MASTERS")}
+    return {monitor["name"]: monitor for monitor in _query_sentinel(client, "MASTERS")}
 
 
 def is_healthy(client, name, replicas=2, peers=2):
     """Return whether a Sentinel has a quorum and reaches the primary, its connected replicas and its peers."""
     links = [
         (replica["flags"], replica["role-reported"], replica["master-link-status"])
-        for replica in _query(client, "REPLICAS", name)
+        for replica in _query_sentinel(client, "REPLICAS", name)
     ]
     return (
         read_monitors(client)[name]["flags"] == "master"
         and links == [("slave", "slave", "ok")] * replicas
-        and [peer["flags"] for peer in _query(client, "SENTINELS", name)] == ["sentinel"] * peers
+        and [peer["flags"] for peer in _query_sentinel(client, "SENTINELS", name)] == ["sentinel"] * peers
         and has_quorum(client, name)
     )
 

@@ -12,7 +12,7 @@ INHERITED_VARIABLES = ("redis_tls", "redis_tls_clients", "redis_ca_dir")
 BASELINE = {"down-after-milliseconds": 5000, "failover-timeout": 60000, "parallel-syncs": 1}
 
 
-def read(inventory):
+def read_sentinels(inventory):
     """Return the Sentinels by the name of their host."""
     hosts, instance_names, sentinel_names = _read_hosts(inventory)
     deployments = {}
@@ -45,7 +45,10 @@ def _list_monitored_deployments(host, deployments):
 
 def _read_hosts(inventory):
     """Return all hosts by name, the names of the instances, and those of the group redis_sentinel."""
-    redis_hosts, sentinel_hosts = instances.read(inventory), instances.read(inventory, "redis_sentinel")
+    redis_hosts, sentinel_hosts = (
+        instances.read_instances(inventory),
+        instances.read_instances(inventory, "redis_sentinel"),
+    )
     return {**sentinel_hosts, **redis_hosts}, list(redis_hosts), list(sentinel_hosts)
 
 
@@ -117,12 +120,12 @@ class Sentinel:
             return False
 
 
-def close(sentinels):
+def close_tunnels(sentinels):
     """Close the tunnels."""
     for sentinel in sentinels.values():
-        instances.close(sentinel._tunnel_instances)
+        instances.close_tunnels(sentinel._tunnel_instances)
         for deployment in sentinel.monitors.values():
-            instances.close({each.name: each for each in deployment.members.values()})
+            instances.close_tunnels({each.name: each for each in deployment.members.values()})
 
 
 def parse_fields(reply):

@@ -142,7 +142,9 @@ class SimulatedCluster:
 
     def observe(self, want):
         """Return the cluster state in the format that the redis_cluster module observes."""
-        slots = {name: [] if each.of else redis_slots.to_ranges(each.slots) for name, each in self.servers.items()}
+        slots = {
+            name: [] if each.of else redis_slots.convert_to_ranges(each.slots) for name, each in self.servers.items()
+        }
         up = {each.endpoint: each for each in self.up()}
         views = {
             (endpoint := each["endpoint"]): self._view(up[endpoint], slots)

@@ -70,7 +70,7 @@ def run_stages(stages, jobs):
             pool.shutdown(cancel_futures=True)
 
 
-def summarize(stages):
+def print_summary(stages):
     """Print a table of results. Return the exit code: 0 only if every stage ran and passed."""
     failed = [stage for stage in stages if stage.exit_code != 0]
     print(f"\n{'stage':<28} {'time':>6}  result")

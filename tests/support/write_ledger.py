@@ -25,15 +25,15 @@ def make_key(run, writer, n):
     return f"load:{run}:{writer}:{n}"
 
 
-def gaps(times, began, ended):
+def compute_gaps(times, began, ended):
     """Return (duration, start time) of the intervals into which `times` divide the period from began to ended."""
     marks = [began, *sorted(times), max(ended, began, *times)]
     return [(later - earlier, earlier) for earlier, later in itertools.pairwise(marks)]
 
 
-def longest_gap(times, began, ended):
-    """Return the longest of gaps() as (duration, start time)."""
-    return max(gaps(times, began, ended), key=lambda gap: gap[0])
+def find_longest_gap(times, began, ended):
+    """Return the longest of compute_gaps() as (duration, start time)."""
+    return max(compute_gaps(times, began, ended), key=lambda gap: gap[0])
 
 
 def classify_error(error):
@@ -109,7 +109,7 @@ class Result:
 def build_result(run, began, ended, writes, reads, reads_wrong, lost, errors):
     """Return a Result. `writes` has one list per writer, and `reads` lists the times of successful reads."""
     all_writes = sorted((write for each in writes for write in each), key=lambda write: write.at)
-    gap, gap_began = longest_gap([write.at for write in all_writes], began, ended)
+    gap, gap_began = find_longest_gap([write.at for write in all_writes], began, ended)
     writes_per_second = collections.Counter(int(write.at - began) for write in all_writes)
     return Result(
         run=run,
@@ -119,8 +119,8 @@ def build_result(run, began, ended, writes, reads, reads_wrong, lost, errors):
         missing=lost,
         longest_write_gap=gap,
         gap_began=gap_began - began,
-        worst_writer_gap=max(longest_gap([write.at for write in each], began, ended)[0] for each in writes),
-        longest_read_gap=longest_gap(reads, began, ended)[0],
+        worst_writer_gap=max(find_longest_gap([write.at for write in each], began, ended)[0] for each in writes),
+        longest_read_gap=find_longest_gap(reads, began, ended)[0],
         reads=len(reads),
         reads_wrong=reads_wrong,
         errors={kind: dict(entry) for kind, entry in list(errors.kinds.items())},

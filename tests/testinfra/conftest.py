@@ -46,13 +46,13 @@ def _get_inventory(config):
 
 def _read_instances(config):
     if not hasattr(config, "_instances"):
-        config._instances = instances.read(_get_inventory(config))
+        config._instances = instances.read_instances(_get_inventory(config))
     return config._instances
 
 
 def _read_citus_nodes(config):
     if not hasattr(config, "_nodes"):
-        config._nodes = nodes.read(_get_inventory(config))
+        config._nodes = nodes.read_nodes(_get_inventory(config))
     return config._nodes
 
 
@@ -66,7 +66,7 @@ def cluster(pytestconfig):
 def coordinator(cluster):
     if not cluster:
         pytest.skip("the inventory has no Citus")
-    return nodes.coordinator_of(cluster)
+    return nodes.get_coordinator(cluster)
 
 
 @pytest.fixture(scope="session")
@@ -76,7 +76,7 @@ def all_instances(pytestconfig):
 
 
 def pytest_unconfigure(config):
-    instances.close(getattr(config, "_instances", {}))
+    instances.close_tunnels(getattr(config, "_instances", {}))
 
 
 @pytest.hookimpl(wrapper=True)

@@ -20,7 +20,7 @@ def pytest_generate_tests(metafunc):
         if not inventory:
             raise pytest.UsageError("specify --ansible-inventory=inventories/<environment>")
         if not hasattr(metafunc.config, "_access_machines"):
-            metafunc.config._access_machines = access_checks.read(inventory)
+            metafunc.config._access_machines = access_checks.read_machines(inventory)
         found = metafunc.config._access_machines
         metafunc.parametrize("machine", found.values(), ids=list(found), scope="session")
 

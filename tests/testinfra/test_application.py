@@ -4,13 +4,13 @@ import json
 import urllib.request
 
 import pytest
-from inventory import host_vars_of, ssh
+from inventory import connect_over_ssh, read_host_vars
 
 
 @pytest.fixture(scope="module")
 def hosts(pytestconfig):
     """Return {name: variables} for the hosts that run the example application."""
-    app_hosts = host_vars_of(pytestconfig.getoption("ansible_inventory"), "app", "app_example", ["app_"])
+    app_hosts = read_host_vars(pytestconfig.getoption("ansible_inventory"), "app", "app_example", ["app_"])
     enabled = {name: host_vars for name, host_vars in app_hosts.items() if host_vars["app_example"]}
     return enabled or pytest.skip("no host runs the example")
 
@@ -25,6 +25,6 @@ def test_app_health_endpoint_reports_cache_and_database_ok(hosts):
 def test_env_file_is_private_and_units_are_active(hosts):
     for name, host_vars in hosts.items():
         path, owner = host_vars.get("app_env_path", "/srv/app/.env"), host_vars["app_env_owner"]
-        host = ssh(host_vars, host_vars["ansible_host"])
+        host = connect_over_ssh(host_vars, host_vars["ansible_host"])
         assert host.check_output(f"stat --format '%U %a' {path}") == f"{owner} 600", name
         assert host.check_output("systemctl is-active chat.socket chat.service").split() == ["active"] * 2, name

@@ -74,7 +74,7 @@ PRIVILEGED_STATEMENTS = (
 @pytest.fixture(scope="session")
 def machines(pytestconfig):
     if not hasattr(pytestconfig, "_access_machines"):
-        pytestconfig._access_machines = access_checks.read(pytestconfig.getoption("ansible_inventory"))
+        pytestconfig._access_machines = access_checks.read_machines(pytestconfig.getoption("ansible_inventory"))
     return pytestconfig._access_machines
 
 

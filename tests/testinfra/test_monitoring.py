@@ -20,7 +20,7 @@ def _machines(config):
     if not inventory:
         raise pytest.UsageError("specify --ansible-inventory=inventories/<environment>")
     if not hasattr(config, "_machines"):
-        config._machines = monitoring.read(inventory)
+        config._machines = monitoring.read_machines(inventory)
     return config._machines
 
 

@@ -17,7 +17,7 @@ import time
 
 import pytest
 import queries
-from inventory import host_vars_of, ssh
+from inventory import connect_over_ssh, read_host_vars
 
 # {reason: patterns of queries that return no data on a healthy deployment}
 EXPECTED_EMPTY = {
@@ -49,7 +49,7 @@ OPTIONAL_COMPONENTS = {
         "cistern_cache_scan_keys > 0",
     ),
 }
-QUERIES = dict(queries.queries())
+QUERIES = dict(queries.iter_queries())
 TIMEOUT = 120  # A rate needs two scrapes, and a recording rule based on it needs one more evaluation.
 
 QUERY_SCRIPT = """
@@ -80,7 +80,7 @@ def read_prometheus_hosts(config):
     if not inventory:
         raise pytest.UsageError("specify --ansible-inventory=inventories/<environment>")
     if not hasattr(config, "_watchers"):
-        config._watchers = host_vars_of(inventory, "monitoring", "monitoring", ("monitoring_",))
+        config._watchers = read_host_vars(inventory, "monitoring", "monitoring", ("monitoring_",))
     return config._watchers
 
 
@@ -93,7 +93,7 @@ def count_series(pytestconfig):
             subprocess.check_output([sys.executable, "-c", QUERY_SCRIPT, url, encode_expressions(expressions)])
         )
     name, host_vars = next(iter(read_prometheus_hosts(pytestconfig).items()))
-    host = ssh(host_vars, host_vars.get("ansible_host", name))
+    host = connect_over_ssh(host_vars, host_vars.get("ansible_host", name))
     address = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host_vars["monitoring_bind"], host_vars["monitoring_bind"])
     url = f"http://{f'[{address}]' if ':' in address else address}:{host_vars['monitoring_prometheus_port']}"
     return lambda expressions: json.loads(

@@ -7,7 +7,7 @@ import exposure
 import pytest
 import redis
 import sentinels as suite
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.directives import size_in_bytes
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.directives import parse_size
 
 # The minimum Redis version of baseline directives. The role omits them on older servers.
 MINIMUM_VERSIONS = {"cluster-ping-interval": (7, 2)}
@@ -63,7 +63,7 @@ def format_config_value(name, value):
     if isinstance(value, list):
         return " ".join(map(str, value))
     if isinstance(value, str) and re.fullmatch(r"(?i)\d+([kmg]b?|b)", value):
-        return str(size_in_bytes(value))
+        return str(parse_size(value))
     return str(value)
 
 

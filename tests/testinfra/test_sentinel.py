@@ -15,7 +15,7 @@ def pytest_generate_tests(metafunc):
         if not inventory:
             raise pytest.UsageError("specify --ansible-inventory=inventories/<environment>")
         if not hasattr(metafunc.config, "_sentinels"):
-            metafunc.config._sentinels = suite.read(inventory)
+            metafunc.config._sentinels = suite.read_sentinels(inventory)
         found = metafunc.config._sentinels
         metafunc.parametrize("sentinel", found.values(), ids=list(found), scope="session")
 
@@ -23,7 +23,7 @@ def pytest_generate_tests(metafunc):
 @pytest.fixture(scope="session", autouse=True)
 def close_tunnels(pytestconfig):
     yield
-    suite.close(getattr(pytestconfig, "_sentinels", {}))
+    suite.close_tunnels(getattr(pytestconfig, "_sentinels", {}))
 
 
 def test_sentinel_accepts_the_configured_password(sentinel):

@@ -13,7 +13,7 @@ from pathlib import Path
 import jinja2.nativetypes
 import pytest
 import yaml
-from messages import codes_in
+from messages import extract_codes
 
 ROOT = Path(__file__).resolve().parents[2]
 NAME = "ansible_collections.cistern.core.plugins.filter."
@@ -125,5 +125,5 @@ def test_filter_example_returns_the_documented_sample(name):
     message = task["ansible.builtin.debug"]["msg"]
     assert f"| cistern.core.{name}" in message
     returned, documented = environment.from_string(message).render(task.get("vars", {})), each["return"]["_value"]
-    assert (codes_in(returned) or returned) == (codes_in(documented["sample"]) or documented["sample"])
+    assert (extract_codes(returned) or returned) == (extract_codes(documented["sample"]) or documented["sample"])
     assert type(returned).__name__ == documented["type"]

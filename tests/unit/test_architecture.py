@@ -175,7 +175,7 @@ def test_every_plan_function_has_typed_input_and_output(path):
     fields = {node.target.id for node in ast.walk(shapes) if isinstance(node, ast.AnnAssign)}
     assert {"Have", "Step"} <= named and not fields & {"client", "connection", "link", "servers"}
     functions = {node.name: node for node in ast.parse(path.read_text(encoding="utf-8")).body if hasattr(node, "args")}
-    plan, describe = functions["plan"], functions.get("describe")
+    plan, describe = functions["plan"], functions.get("describe_step")
     assert [ast.unparse(each.annotation) for each in plan.args.args] == ["Want", "Have"]
     assert ast.unparse(plan.returns) == "list[Step]"
     assert not describe or ast.unparse(describe.args.args[0].annotation) == "Step"
@@ -185,7 +185,7 @@ def test_every_plan_function_has_typed_input_and_output(path):
 
 
 def test_secret_directives_in_the_schema_match_secrets_py():
-    schema = redis_schema.load()
+    schema = redis_schema.load_directives()
     names = {name for name, spec in schema.items() if spec.get("secret")}
     aliases = {name for name, spec in schema.items() if spec.get("alias") in names}
     assert names | aliases == set(secrets.REDIS)

@@ -101,7 +101,9 @@ def test_redis_defaults_pass_validation():
         baseline={},
         values={**literal_defaults(REDIS), "redis_deployment": "cache", "redis_password": "sixteen letters."},
     )
-    assert redis_inventory.validate_inventory([instance], redis_schema.load_options(), redis_schema.load()) == ([], [])
+    assert redis_inventory.validate_inventory(
+        [instance], redis_schema.load_options(), redis_schema.load_directives()
+    ) == ([], [])
 
 
 def test_citus_defaults_pass_validation():
@@ -111,11 +113,13 @@ def test_citus_defaults_pass_validation():
         "citus_client_networks": ["192.0.2.0/24"],
     }
     node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
-    assert citus_inventory.check([node], citus_schema.options(), citus_schema.settings()) == ([], [])
+    assert citus_inventory.validate_inventory(
+        [node], citus_schema.load_options(), citus_schema.load_known_settings()
+    ) == ([], [])
 
 
 def test_baseline_and_managed_directives_are_in_the_schema():
-    derived, schema = role_files.load_vars("redis"), redis_schema.load()
+    derived, schema = role_files.load_vars("redis"), redis_schema.load_directives()
     assert set(derived["__redis_baseline"]) | set(redis_variables.MANAGED_DIRECTIVES) <= set(schema)
     for version in redis_directives.SUPPORTED_VERSIONS:
         assert redis_directives.find_problems(derived["__redis_baseline"], schema, version) == []

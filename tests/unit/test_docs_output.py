@@ -15,7 +15,7 @@ from types import SimpleNamespace
 import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.callback.steps import CallbackModule
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore as citus_restore
@@ -24,7 +24,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report 
 from converged_instance import make_converged_instance
 from deep_merge import deep_merge
 from doctor_evidence import evaluate_changes
-from messages import codes_in
+from messages import extract_codes
 
 ROOT = Path(__file__).resolve().parents[2]
 # docs/reference is generated, and test_consistency.py compares it with the code.
@@ -99,13 +99,15 @@ def printed(**result):
     """Return what the steps callback prints for a result of the host redis1."""
     lines = []
     callback = SimpleNamespace(_display=SimpleNamespace(display=lines.append))
-    CallbackModule._report(callback, SimpleNamespace(result=result, host=SimpleNamespace(get_name=lambda: "redis1")))
+    CallbackModule._display_steps(
+        callback, SimpleNamespace(result=result, host=SimpleNamespace(get_name=lambda: "redis1"))
+    )
     return "".join(f"{line}\n" for line in lines)
 
 
 def steps(**have):
     want, found = make_converged_instance()
-    return [describe(step) for step in plan(want, deep_merge(found, have))]
+    return [describe_step(step) for step in plan(want, deep_merge(found, have))]
 
 
 def settings_changed_by_hand():
@@ -146,7 +148,7 @@ OUTPUTS = {
 @pytest.mark.parametrize("name", sorted({*OUTPUTS, *outputs()}))
 def test_documented_output_matches_actual_output(name, run_failing_playbook):
     documented, actual = outputs()[name], OUTPUTS[name](run_failing_playbook)
-    assert (codes_in(documented) or documented) == (codes_in(actual) or actual)
+    assert (extract_codes(documented) or documented) == (extract_codes(actual) or actual)
 
 
 # -- Code examples

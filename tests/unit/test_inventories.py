@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from messages import Message, messages_in
+from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
 ENVIRONMENTS = sorted(path.name for path in ROOT.glob("inventories/*") if path.is_dir())
@@ -112,7 +112,7 @@ def test_rejects_invalid_inventory_before_a_host_is_contacted(play, environment,
     done = play(environment, f"playbooks/{playbook}", "-e", json.dumps(variables))
     after = os.times()
     assert done.returncode != 0 and not done.contacted
-    assert [error for error in errors if error not in messages_in(done.stdout)] == []
+    assert [error for error in errors if error not in extract_messages(done.stdout)] == []
     # CPU time, so that other load on the machine does not affect the test.
     assert after.children_user + after.children_system - before.children_user - before.children_system < 3
 
@@ -132,5 +132,5 @@ def test_fake_ssh_detects_that_a_host_is_contacted(play):
 )
 def test_roles_that_read_monitoring_variables_reject_their_old_names(play, playbook, old, new):
     done = play("staging", f"playbooks/{playbook}.yml", "-e", f"{old}=false")
-    assert Message("VAR_REPLACED", old, new) in messages_in(done.stdout) and not done.contacted
-    assert Message("INVENTORY_INVALID", 1) in messages_in(done.stdout)
+    assert Message("VAR_REPLACED", old, new) in extract_messages(done.stdout) and not done.contacted
+    assert Message("INVENTORY_INVALID", 1) in extract_messages(done.stdout)

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, add_context, add_default_code
 from generator.codes import find_code_sources
-from messages import Message, messages_in
+from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
 FAILURES = {"Refused", "LosesData", "Failed", "BackupFailed", "Wrong", "fail_json", "warn"}
@@ -59,9 +59,9 @@ def test_negative_assertions_use_existing_codes():
 
 
 def test_adding_context_keeps_the_message_code_first():
-    assert with_context("cache1", "[VAR_MISSING] text") == "[VAR_MISSING] cache1: text"
-    assert with_default("[HOST_ERROR]", OSError("text")) == "[HOST_ERROR] text"
-    assert with_default("[HOST_ERROR]", OSError("[VAR_MISSING] text")) == "[VAR_MISSING] text"
+    assert add_context("cache1", "[VAR_MISSING] text") == "[VAR_MISSING] cache1: text"
+    assert add_default_code("[HOST_ERROR]", OSError("text")) == "[HOST_ERROR] text"
+    assert add_default_code("[HOST_ERROR]", OSError("[VAR_MISSING] text")) == "[VAR_MISSING] text"
 
 
 @pytest.mark.parametrize(
@@ -76,4 +76,4 @@ def test_adding_context_keeps_the_message_code_first():
     ],
 )
 def test_message_matcher_requires_code_and_values(message, matches):
-    assert (message in messages_in("a: [SET_VALUE] hz 10 ->\n  20\na: [FILE_WRITE] redis.conf")) == matches
+    assert (message in extract_messages("a: [SET_VALUE] hz 10 ->\n  20\na: [FILE_WRITE] redis.conf")) == matches

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -129,7 +129,7 @@ def test_every_destructive_step_has_a_risk_assessment_or_a_safeguard(path):
 
 def test_data_loss_guard_rejects_an_unclassified_step():
     with pytest.raises(KeyError):
-        safety.guard([{"do": "unknown"}], HAZARDS, {}, {})
+        safety.refuse_unconfirmed_risks([{"do": "unknown"}], HAZARDS, {}, {})
 
 
 @pytest.mark.parametrize(
@@ -139,16 +139,16 @@ def test_data_loss_guard_rejects_an_unclassified_step():
 def test_data_loss_guard_reports_every_unconfirmed_target(confirm, refused):
     steps = [{"do": "read"}, {"do": "erase", "on": "db1"}, {"do": "erase", "on": "db2"}]
     with pytest.raises(LosesData) as raised:
-        safety.guard(steps, HAZARDS, {"confirm": confirm}, {})
-    found = [(code_of(message), message.split()[-1]) for message in raised.value.args]
+        safety.refuse_unconfirmed_risks(steps, HAZARDS, {"confirm": confirm}, {})
+    found = [(extract_code(message), message.split()[-1]) for message in raised.value.args]
     assert found == [("TEST_LOSS", f"cistern_confirm={target}") for target in refused]
 
 
 def test_data_loss_guard_allows_and_returns_confirmed_risks():
-    risks = safety.guard([{"do": "erase", "on": "db2"}], HAZARDS, {"confirm": ["db1", " db2"]}, {})
+    risks = safety.refuse_unconfirmed_risks([{"do": "erase", "on": "db2"}], HAZARDS, {"confirm": ["db1", " db2"]}, {})
     assert [risk.target for risk in risks] == ["db2"]
 
 
 def test_data_loss_risk_without_a_target_cannot_be_confirmed():
     with pytest.raises(LosesData):
-        safety.guard([{"do": "erase", "on": None}], HAZARDS, {"confirm": ["", "None"]}, {})
+        safety.refuse_unconfirmed_risks([{"do": "erase", "on": None}], HAZARDS, {"confirm": ["", "None"]}, {})

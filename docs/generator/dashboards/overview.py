@@ -1,65 +1,65 @@
 """Dashboard with the health of all deployments."""
 
 from generator.dashboards.panels import (
-    bad_above,
-    bad_from,
-    choice,
-    dashboard,
-    good_above,
-    graph,
-    row,
-    stat,
-    table,
-    timeline,
+    build_dashboard,
+    build_graph,
+    build_row,
+    build_stat,
+    build_table,
+    build_timeline,
+    build_variable,
+    color_green_above,
+    color_red_above,
+    color_red_from,
 )
 
 OF = 'deployment=~"$deployment"'
 
 
-def overview():
-    return dashboard(
+def build_overview_dashboard():
+    return build_dashboard(
         "cistern-overview",
         "Cistern: overview",
         "All deployments: alerts, hit rate, memory, latency, replication and machines.",
         [
-            row("Current status"),
-            stat(
+            build_row("Current status"),
+            build_stat(
                 "Alerts",
                 'sum(ALERTS{alertstate="firing", severity=~"critical|warning"}) or vector(0)',
-                steps=bad_from(1),
+                steps=color_red_from(1),
             ),
-            stat("Instances down", 'count(redis_up{job="redis"} == 0) or vector(0)', steps=bad_from(1)),
-            stat("Machines down", 'count(up{job="node"} == 0) or vector(0)', steps=bad_from(1)),
-            stat(
+            build_stat("Instances down", 'count(redis_up{job="redis"} == 0) or vector(0)', steps=color_red_from(1)),
+            build_stat("Machines down", 'count(up{job="node"} == 0) or vector(0)', steps=color_red_from(1)),
+            build_stat(
                 "Deployments without primary",
                 "count(deployment:redis_primaries:count == 0) or vector(0)",
-                steps=bad_from(1),
+                steps=color_red_from(1),
             ),
-            stat(
+            build_stat(
                 "Lowest hit rate",
                 f"min(deployment:redis_hit_rate:ratio5m{{{OF}}})",
                 "percentunit",
-                good_above(0.5, 0.8),
+                color_green_above(0.5, 0.8),
                 decimals=1,
             ),
-            stat(
+            build_stat(
                 "Highest memory usage", f"max(deployment:redis_memory_usage:ratio{{{OF}}})", "percentunit", decimals=1
             ),
-            stat("Commands", f"sum(deployment:redis_commands:rate5m{{{OF}}})", "ops"),
-            stat(
+            build_stat("Commands", f"sum(deployment:redis_commands:rate5m{{{OF}}})", "ops"),
+            build_stat(
                 "Keys",
                 f'sum(redis_db_keys{{job="redis", {OF}}}'
                 " and on (deployment, instance) instance:redis_primary:bool == 1)",
             ),
-            table(
+            build_table(
                 "Firing alerts",
                 [("fires", 'ALERTS{alertstate="firing", severity!="none"}', "short")],
                 "severity",
                 about="Each alert has a runbook in docs/alerts/.",
                 hidden=("alertstate", "Value"),
             ),
-            row("Deployments"),
-            graph(
+            build_row("Deployments"),
+            build_graph(
                 "Hit rate",
                 (f"deployment:redis_hit_rate:ratio5m{{{OF}}}", "{{deployment}}"),
                 unit="percentunit",
@@ -67,68 +67,70 @@ def overview():
                 threshold="hit_rate",
                 about="Percentage of lookups that are hits, across all instances of the deployment.",
             ),
-            graph(
+            build_graph(
                 "Memory (% of maxmemory)",
                 (f"deployment:redis_memory_usage:ratio{{{OF}}}", "{{deployment}}"),
                 unit="percentunit",
                 threshold="memory_ratio",
                 about="The fullest instance. Deployments without maxmemory are not shown.",
             ),
-            graph(
+            build_graph(
                 "Command latency",
                 (f"deployment:redis_latency:seconds5m{{{OF}}}", "{{deployment}}"),
                 unit="s",
                 threshold="latency_seconds",
                 about="Mean execution time in the server, excluding network and queueing time.",
             ),
-            graph("Commands", (f"deployment:redis_commands:rate5m{{{OF}}}", "{{deployment}}"), unit="ops"),
-            graph("Evictions", (f"deployment:redis_evictions:rate5m{{{OF}}}", "{{deployment}}"), unit="ops"),
-            graph("Connections", (f"deployment:redis_connections:sum{{{OF}}}", "{{deployment}}")),
-            row("Replication and Sentinels"),
-            timeline(
+            build_graph("Commands", (f"deployment:redis_commands:rate5m{{{OF}}}", "{{deployment}}"), unit="ops"),
+            build_graph("Evictions", (f"deployment:redis_evictions:rate5m{{{OF}}}", "{{deployment}}"), unit="ops"),
+            build_graph("Connections", (f"deployment:redis_connections:sum{{{OF}}}", "{{deployment}}")),
+            build_row("Replication and Sentinels"),
+            build_timeline(
                 "Replication roles",
                 f"instance:redis_primary:bool{{{OF}}}",
                 "{{deployment}} {{instance}}",
                 {0: ("replica", "semi-dark-blue"), 1: ("primary", "semi-dark-green")},
             ),
-            graph(
+            build_graph(
                 "Replicas",
                 (f"deployment:redis_replicas:count{{{OF}}}", "{{deployment}}"),
                 (f"cistern:redis_replicas{{{OF}}}", "{{deployment}} expected"),
                 width=6,
             ),
-            graph(
+            build_graph(
                 "Sentinels",
                 (f"deployment:redis_sentinels:min{{{OF}}}", "{{deployment}}"),
                 (f"cistern:redis_sentinels{{{OF}}}", "{{deployment}} expected"),
                 width=6,
                 about="The lowest number of Sentinels that any Sentinel can reach, including itself.",
             ),
-            row("Redis Cluster"),
-            graph(
+            build_row("Redis Cluster"),
+            build_graph(
                 "Slots served",
                 (f"deployment:redis_slots_served:min{{{OF}}}", "{{deployment}}"),
                 width=8,
                 most=16384,
                 about="Out of 16384. Keys in unserved slots are unavailable.",
             ),
-            timeline(
+            build_timeline(
                 "Cluster state",
                 f'redis_cluster_state{{job="redis", {OF}}}',
                 "{{deployment}} {{instance}}",
                 {0: ("fail", "red"), 1: ("ok", "green")},
                 width=8,
             ),
-            graph(
+            build_graph(
                 "Nodes",
                 (f"deployment:redis_nodes_known:max{{{OF}}}", "{{deployment}}"),
                 (f"cistern:redis_nodes{{{OF}}}", "{{deployment}} expected"),
                 width=8,
                 about="A count above the expected value means that an unknown node has joined.",
             ),
-            row("Machines"),
-            graph("CPU usage", ("instance:node_cpu_busy:ratio5m", "{{instance}}"), unit="percentunit", most=1, width=6),
-            graph(
+            build_row("Machines"),
+            build_graph(
+                "CPU usage", ("instance:node_cpu_busy:ratio5m", "{{instance}}"), unit="percentunit", most=1, width=6
+            ),
+            build_graph(
                 "Available memory",
                 ("instance:node_memory_available:ratio", "{{instance}}"),
                 unit="percentunit",
@@ -136,7 +138,7 @@ def overview():
                 width=6,
                 threshold="memory_available_ratio",
             ),
-            graph(
+            build_graph(
                 "Free disk space",
                 ("device:node_disk_free:ratio", "{{instance}} {{device}}"),
                 unit="percentunit",
@@ -144,23 +146,27 @@ def overview():
                 width=6,
                 threshold="disk_free_ratio",
             ),
-            graph(
+            build_graph(
                 "Clock offset",
                 ('abs(node_timex_offset_seconds{job="node"})', "{{instance}}"),
                 unit="s",
                 width=6,
                 threshold="clock_offset_seconds",
             ),
-            row("Monitoring"),
-            timeline(
+            build_row("Monitoring"),
+            build_timeline(
                 "Targets",
                 "min by (job, instance) (up)",
                 "{{job}} {{instance}}",
                 {0: ("down", "red"), 1: ("up", "green")},
             ),
-            graph("Scrape duration", ("max by (job) (scrape_duration_seconds)", "{{job}}"), unit="s", width=6),
-            stat("Alertmanagers", "min(prometheus_notifications_alertmanagers_discovered)", steps=good_above(0.5, 1)),
-            stat("Series", "sum(prometheus_tsdb_head_series)", steps=bad_above(1000000, 3000000)),
+            build_graph("Scrape duration", ("max by (job) (scrape_duration_seconds)", "{{job}}"), unit="s", width=6),
+            build_stat(
+                "Alertmanagers",
+                "min(prometheus_notifications_alertmanagers_discovered)",
+                steps=color_green_above(0.5, 1),
+            ),
+            build_stat("Series", "sum(prometheus_tsdb_head_series)", steps=color_red_above(1000000, 3000000)),
         ],
-        [choice("deployment", 'label_values(redis_up{job="redis"}, deployment)')],
+        [build_variable("deployment", 'label_values(redis_up{job="redis"}, deployment)')],
     )

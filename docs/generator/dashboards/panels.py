@@ -5,39 +5,39 @@ WIDTH = 24
 GREEN, ORANGE, RED, BLUE = "green", "orange", "red", "blue"
 
 
-def good_above(*limits):
+def color_green_above(*limits):
     """Red below the first limit, orange below the second."""
-    return _steps((RED, None), (ORANGE, limits[0]), (GREEN, limits[1]))
+    return _build_threshold_steps((RED, None), (ORANGE, limits[0]), (GREEN, limits[1]))
 
 
-def bad_above(*limits):
+def color_red_above(*limits):
     """Green below the first limit, orange below the second."""
-    return _steps((GREEN, None), (ORANGE, limits[0]), (RED, limits[1]))
+    return _build_threshold_steps((GREEN, None), (ORANGE, limits[0]), (RED, limits[1]))
 
 
-def bad_from(limit):
-    return _steps((GREEN, None), (RED, limit))
+def color_red_from(limit):
+    return _build_threshold_steps((GREEN, None), (RED, limit))
 
 
-def good_from(limit):
-    return _steps((RED, None), (GREEN, limit))
+def color_green_from(limit):
+    return _build_threshold_steps((RED, None), (GREEN, limit))
 
 
-def _steps(*steps):
+def _build_threshold_steps(*steps):
     return {"mode": "absolute", "steps": [{"color": color, "value": value} for color, value in steps]}
 
 
-PLAIN = _steps((BLUE, None))
+PLAIN = _build_threshold_steps((BLUE, None))
 
 
-def _queries(pairs, **more):
+def _build_queries(pairs, **more):
     return [
         {"refId": chr(ord("A") + number), "datasource": SOURCE, "expr": expr, "legendFormat": legend, **more}
         for number, (expr, legend) in enumerate(pairs)
     ]
 
 
-def _panel(kind, title, about, targets, width, height, defaults, options, overrides=()):
+def _build_panel(kind, title, about, targets, width, height, defaults, options, overrides=()):
     return {
         "type": kind,
         "title": title,
@@ -50,9 +50,14 @@ def _panel(kind, title, about, targets, width, height, defaults, options, overri
     }
 
 
-def stat(title, expr, unit="short", steps=PLAIN, about="", width=3, legend="", words=None, decimals=None):
+def build_stat(title, expr, unit="short", steps=PLAIN, about="", width=3, legend="", words=None, decimals=None):
     """Return a single-value panel. `words` maps values to labels and colours: {0: ("down", "red")}."""
-    defaults = {"unit": unit, "thresholds": steps, "color": {"mode": "thresholds"}, "mappings": _mappings(words)}
+    defaults = {
+        "unit": unit,
+        "thresholds": steps,
+        "color": {"mode": "thresholds"},
+        "mappings": _build_value_mappings(words),
+    }
     if decimals is not None:
         defaults["decimals"] = decimals
     options = {
@@ -62,17 +67,17 @@ def stat(title, expr, unit="short", steps=PLAIN, about="", width=3, legend="", w
         "textMode": "auto",
         "justifyMode": "center",
     }
-    return _panel("stat", title, about, _queries([(expr, legend)]), width, 4, defaults, options)
+    return _build_panel("stat", title, about, _build_queries([(expr, legend)]), width, 4, defaults, options)
 
 
-def _mappings(words):
+def _build_value_mappings(words):
     if not words:
         return []
     options = {str(value): {"text": text, "color": color} for value, (text, color) in words.items()}
     return [{"type": "value", "options": options}]
 
 
-def graph(title, *pairs, unit="short", threshold=None, about="", width=8, stack=False, least=0, most=None):
+def build_graph(title, *pairs, unit="short", threshold=None, about="", width=8, stack=False, least=0, most=None):
     """Return a time series panel for (expr, legend) pairs. `threshold` names a threshold to draw as a dashed line."""
     custom = {
         "drawStyle": "line",
@@ -104,22 +109,22 @@ def graph(title, *pairs, unit="short", threshold=None, about="", width=8, stack=
         "legend": {"displayMode": "table", "placement": "bottom", "calcs": ["lastNotNull", "max"], "showLegend": True},
         "tooltip": {"mode": "multi", "sort": "desc"},
     }
-    return _panel("timeseries", title, about, _queries(pairs), width, 8, defaults, options, overrides)
+    return _build_panel("timeseries", title, about, _build_queries(pairs), width, 8, defaults, options, overrides)
 
 
-def timeline(title, expr, legend, words, about="", width=12):
+def build_timeline(title, expr, legend, words, about="", width=12):
     """Return a state timeline panel. `words` maps values to labels and colours."""
     defaults = {
-        "mappings": _mappings(words),
+        "mappings": _build_value_mappings(words),
         "color": {"mode": "thresholds"},
         "thresholds": PLAIN,
         "custom": {"fillOpacity": 75, "lineWidth": 0},
     }
     options = {"mergeValues": True, "showValue": "never", "rowHeight": 0.8, "legend": {"showLegend": True}}
-    return _panel("state-timeline", title, about, _queries([(expr, legend)]), width, 8, defaults, options)
+    return _build_panel("state-timeline", title, about, _build_queries([(expr, legend)]), width, 8, defaults, options)
 
 
-def bars(title, expr, legend, unit="short", steps=PLAIN, about="", width=8):
+def build_bar_gauge(title, expr, legend, unit="short", steps=PLAIN, about="", width=8):
     """Return a bar gauge panel with one bar per series, largest first."""
     defaults = {"unit": unit, "min": 0, "thresholds": steps, "color": {"mode": "thresholds"}}
     options = {
@@ -128,14 +133,21 @@ def bars(title, expr, legend, unit="short", steps=PLAIN, about="", width=8):
         "reduceOptions": {"calcs": ["lastNotNull"], "fields": "", "values": False},
         "showUnfilled": True,
     }
-    return _panel(
-        "bargauge", title, about, _queries([(f"sort_desc({expr})", legend)], instant=True), width, 8, defaults, options
+    return _build_panel(
+        "bargauge",
+        title,
+        about,
+        _build_queries([(f"sort_desc({expr})", legend)], instant=True),
+        width,
+        8,
+        defaults,
+        options,
     )
 
 
-def table(title, columns, key, about="", width=24, hidden=()):
+def build_table(title, columns, key, about="", width=24, hidden=()):
     """Return a table panel with a row for each value of the label `key`. Columns are (title, expr, unit)."""
-    targets = _queries([(expr, "") for _title, expr, _unit in columns], instant=True, format="table", range=False)
+    targets = _build_queries([(expr, "") for _title, expr, _unit in columns], instant=True, format="table", range=False)
     names = {f"Value #{target['refId']}": column[0] for target, column in zip(targets, columns)}
     if len(columns) == 1:
         names = {"Value": columns[0][0]}
@@ -143,7 +155,7 @@ def table(title, columns, key, about="", width=24, hidden=()):
         {"matcher": {"id": "byName", "options": title_}, "properties": [{"id": "unit", "value": unit}]}
         for title_, _expr, unit in columns
     ]
-    panel = _panel(
+    panel = _build_panel(
         "table",
         title,
         about,
@@ -162,11 +174,11 @@ def table(title, columns, key, about="", width=24, hidden=()):
     return panel
 
 
-def row(title):
+def build_row(title):
     return {"type": "row", "title": title, "collapsed": False, "panels": [], "gridPos": {"w": WIDTH, "h": 1}}
 
 
-def choice(name, query, several=True):
+def build_variable(name, query, several=True):
     """Return a dashboard variable that filters by the values of a label."""
     return {
         "name": name,
@@ -183,7 +195,7 @@ def choice(name, query, several=True):
     }
 
 
-def dashboard(uid, title, about, panels, choices=()):
+def build_dashboard(uid, title, about, panels, choices=()):
     source = {"name": "datasource", "type": "datasource", "query": "prometheus", "label": "Prometheus", "current": {}}
     return {
         "uid": uid,
@@ -202,7 +214,7 @@ def dashboard(uid, title, about, panels, choices=()):
         "links": [
             {"title": "Cistern", "type": "dashboards", "tags": ["cistern"], "asDropdown": True, "keepTime": True}
         ],
-        "panels": list(_lay_out(panels)),
+        "panels": list(_lay_out_panels(panels)),
     }
 
 
@@ -220,7 +232,7 @@ def _build_failover_annotation():
     }
 
 
-def _lay_out(panels):
+def _lay_out_panels(panels):
     """Yield the panels with IDs and positions, left to right, wrapping when a line is full."""
     left = top = height = 0
     for number, panel in enumerate(panels, 1):

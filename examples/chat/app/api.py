@@ -87,7 +87,7 @@ async def messages(chat: ChatService, me: Me, other: Other, limit: Limit = 20, o
 
 @router.post(MESSAGES, status_code=201)
 async def send(body: Text, chat: ChatService, me: Me, other: Other):
-    _require((await chat.users("user_id", [other]))[0], "User not found.")
+    _require_found((await chat.users("user_id", [other]))[0], "User not found.")
     return await chat.write("message_sent", me, other, chat.database.send(me, other, body))
 
 
@@ -95,13 +95,13 @@ async def send(body: Text, chat: ChatService, me: Me, other: Other):
 async def edit(message_id: Id, body: Text, chat: ChatService, me: Me, other: Other):
     change = chat.database.edit(me, other, message_id, body)
     edited = await chat.write("message_updated", me, other, change, message_id=message_id)
-    return _require(edited, "Message not found.")
+    return _require_found(edited, "Message not found.")
 
 
 @router.delete(MESSAGES + "/{message_id}", status_code=204)
 async def delete(message_id: Id, chat: ChatService, me: Me, other: Other):
     change = chat.database.delete(me, other, message_id)
-    _require(await chat.write("message_deleted", me, other, change, message_id=message_id), "Message not found.")
+    _require_found(await chat.write("message_deleted", me, other, change, message_id=message_id), "Message not found.")
 
 
 @router.post("/conversations/{user1}/{user2}/read", status_code=204)
@@ -133,7 +133,7 @@ async def stream(chat: ChatService, me: Me):
     return StreamingResponse(chat.live.events(me), 200, {"Cache-Control": "no-store"}, "text/event-stream")
 
 
-def _require(value, message):
+def _require_found(value, message):
     if not value:
         raise HTTPException(404, message)
     return value
@@ -141,5 +141,5 @@ def _require(value, message):
 
 def _select_public_fields(user):
     """Return the fields of a user that other users may see."""
-    _require(user, "User not found.")
+    _require_found(user, "User not found.")
     return {"user_id": user["user_id"], "username": user["username"]}

@@ -86,7 +86,7 @@ class Cache:
             replies = dict(zip(missing, await self.server.values([*missing])))
             cached = {key: reply for key, reply in replies.items() if reply and not reply.startswith(LEASE)}
             try:
-                found.update({key: decode(reply) for key, reply in cached.items()})
+                found.update({key: decode_value(reply) for key, reply in cached.items()})
             except (ValueError, zlib.error):  # not written by this application; load it again
                 await self.server.send(*[("UNLINK", key) for key in cached])
                 continue
@@ -111,7 +111,7 @@ class Cache:
             raise
         ttls_ms = {key: self.policy.ttl_ms(family, NEGATIVE_TTL_FRACTION if found[key] is None else 1) for key in rows}
         await self.server.send(
-            *[("EVAL", SET_IF_LEASED, 1, key, token, encode(found[key]), ttls_ms[key]) for key in rows]
+            *[("EVAL", SET_IF_LEASED, 1, key, token, encode_value(found[key]), ttls_ms[key]) for key in rows]
         )
 
     async def _load(self, family, rows, load):
@@ -126,12 +126,12 @@ def _summarize_hits(hits, misses):
     return {"hits": hits, "misses": misses, "hit_rate": round(hits / (hits + misses), 4) if hits + misses else None}
 
 
-def encode(value):
+def encode_value(value):
     """Encode a value as JSON, compressed if it is large. Pickle would let any Redis client run code here."""
     text = json.dumps(value, separators=(",", ":"), ensure_ascii=False).encode()
     return zlib.compress(text, 1) if len(text) > COMPRESS_ABOVE_BYTES else text
 
 
-def decode(stored):
+def decode_value(stored):
     """Decode a cached value. zlib output starts with "x", which JSON never does."""
     return json.loads(zlib.decompress(stored) if stored.startswith(b"x") else stored)

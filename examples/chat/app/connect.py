@@ -14,7 +14,7 @@ from app.settings import parse_endpoints
 SOCKET_TIMEOUT = 1.0
 
 
-def connect(settings, on_connect=None):
+def create_redis_client(settings, on_connect=None):
     """Return a client that has not connected yet.
 
     Except in Cluster mode, `on_connect(connection)` initializes each new connection and may raise to reject it.

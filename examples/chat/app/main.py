@@ -35,14 +35,14 @@ async def lifespan(app):
         (chat.live.listen, lambda: PROBE_SECONDS),
         (chat.warm, lambda: min(server.policy.ttls) / 2),
     ]
-    tasks = [asyncio.create_task(_repeat(*step)) for step in steps]
+    tasks = [asyncio.create_task(_repeat_forever(*step)) for step in steps]
     yield
     for task in tasks:
         task.cancel()
     await database.pool.close()
 
 
-async def _repeat(step, pause):
+async def _repeat_forever(step, pause):
     while True:
         try:
             await step()

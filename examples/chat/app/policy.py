@@ -15,7 +15,7 @@ class Policy:
         self.pages, self.ttls = pages, [spec["ttl"] for spec in self.families.values()] or [3600]
 
     def key(self, family, values):
-        return _substitute(self.families[family]["key"], values)
+        return _substitute_placeholders(self.families[family]["key"], values)
 
     def ttl_ms(self, family, fraction=1.0):
         """Return `fraction` of the family's TTL in ms, reduced by random jitter so that keys do not expire together."""
@@ -31,7 +31,7 @@ class Policy:
                 if values.keys() >= {*PLACEHOLDER.findall(rule)}:
                     known = self._expand_rule(spec["key"], rule, values)
                     keys.update(known)
-                    globs.update([] if known else [_substitute(rule, quoted)])
+                    globs.update([] if known else [_substitute_placeholders(rule, quoted)])
         return keys, globs
 
     def _expand_rule(self, key, rule, values):
@@ -40,10 +40,13 @@ class Policy:
         tail = ":".join(key.split(":")[stem.count(":") :]) if star else ""
         if rest or (star and not (stem.endswith(":") and self.pages[0].keys() >= {*PLACEHOLDER.findall(tail)})):
             return []
-        return [_substitute(stem, values) + _substitute(tail, page) for page in (self.pages if star else [{}])]
+        return [
+            _substitute_placeholders(stem, values) + _substitute_placeholders(tail, page)
+            for page in (self.pages if star else [{}])
+        ]
 
 
-def _substitute(text, values):
+def _substitute_placeholders(text, values):
     return PLACEHOLDER.sub(
         lambda match: f"{{{values[match[1]]}}}" if match[0][1] == "<" else str(values[match[1]]), text
     )

@@ -17,14 +17,14 @@ def create_token(key, user):
     return f"{user}.{hmac.new(key.encode(), str(user).encode(), hashlib.sha256).hexdigest()}"
 
 
-async def _authenticate(request: Request, bearer: Annotated[HTTPAuthorizationCredentials, Depends(HTTPBearer())]):
+async def _authenticate_user(request: Request, bearer: Annotated[HTTPAuthorizationCredentials, Depends(HTTPBearer())]):
     user = bearer.credentials.partition(".")[0]
     if not hmac.compare_digest(bearer.credentials.encode(), create_token(request.app.state.session_key, user).encode()):
         raise HTTPException(401, "Invalid token.")
     return int(user)
 
 
-Me = Annotated[int, Depends(_authenticate)]
+Me = Annotated[int, Depends(_authenticate_user)]
 
 
 async def track_response(response: Response):

@@ -12,7 +12,7 @@ from contextlib import asynccontextmanager, suppress
 from redis.asyncio import RedisCluster
 from redis.exceptions import RedisError
 
-from app.connect import connect, get_primary_endpoint
+from app.connect import create_redis_client, get_primary_endpoint
 
 TIMEOUT_SECONDS = 2.0  # for one pipeline, including the wait for a connection
 PROBE_SECONDS = 0.5  # interval between health checks
@@ -29,7 +29,7 @@ class CacheServer:
     """`unavailable_reason` is empty while the cache is in use. `info` is {endpoint: latest INFO} of the primaries."""
 
     def __init__(self, settings, policy):
-        self.client = connect(settings, self._verify_connection) if settings.cache_enabled else None
+        self.client = create_redis_client(settings, self._verify_connection) if settings.cache_enabled else None
         self.unavailable_reason = "not connected yet" if self.client else "disabled by CACHE_ENABLED"
         self.info, self.policy = {}, policy
         self._changes = {}  # {(event, arguments): time}, oldest first

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from servers import ROOT, Application, Postgres, Redis, free_port, wait
+from servers import ROOT, Application, Postgres, Redis, find_free_port, wait_for
 
 PASSWORD, DATABASE_PASSWORD = "$ecret-`of\\the-cache", "it's a $ecret: of the database"
 ADDRESSES = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
@@ -25,7 +25,7 @@ def directory():
 
 @pytest.fixture(scope="session")
 def ports():
-    return {"redis": free_port(ADDRESSES), "sentinel": free_port(ADDRESSES), "postgres": free_port()}
+    return {"redis": find_free_port(ADDRESSES), "sentinel": find_free_port(ADDRESSES), "postgres": find_free_port()}
 
 
 @pytest.fixture(scope="session")
@@ -94,11 +94,11 @@ class Caches:
             server.start()
         # Sentinel discovers replicas every ten seconds. Attach them before its first poll.
         first = self.servers[ADDRESSES[0]].client
-        wait(lambda: first.info("replication")["connected_slaves"] == 2, "the replicas")
+        wait_for(lambda: first.info("replication")["connected_slaves"] == 2, "the replicas")
         for sentinel in self.sentinels:
             sentinel.start()
         for sentinel in self.sentinels:
-            wait(lambda at=sentinel.client: has_discovered_all(at.sentinel_master("cache")), "the Sentinels")
+            wait_for(lambda at=sentinel.client: has_discovered_all(at.sentinel_master("cache")), "the Sentinels")
 
     def is_healthy(self):
         """Return whether the Sentinels agree on a primary that has both replicas. Earlier tests may cause failovers."""

@@ -23,7 +23,7 @@ CHAT = Path(__file__).resolve().parents[1]
 TIMEOUT_SECONDS = 60
 
 
-def wait(condition, description, seconds=TIMEOUT_SECONDS):
+def wait_for(condition, description, seconds=TIMEOUT_SECONDS):
     """Poll `condition` and return its first true result. Connection and server errors count as false."""
     deadline, last = time.monotonic() + seconds, None
     while time.monotonic() < deadline:
@@ -37,7 +37,7 @@ def wait(condition, description, seconds=TIMEOUT_SECONDS):
     raise AssertionError(f"Timed out after {seconds} s waiting for {description} (last error: {last})")
 
 
-def free_port(addresses=("127.0.0.1",)):
+def find_free_port(addresses=("127.0.0.1",)):
     """Return a port that is free on all of these addresses."""
     while True:
         with socket.socket() as first:
@@ -94,12 +94,12 @@ class Redis(Process):
 
     def start(self):
         super().start()
-        wait(self.client.ping, f"redis at {self.address}")
+        wait_for(self.client.ping, f"redis at {self.address}")
         return self
 
     def save(self):
         """Write a snapshot. Retry, because SAVE fails while a snapshot for a replica is being written."""
-        wait(self.client.save, f"a snapshot of {self.address}")
+        wait_for(self.client.save, f"a snapshot of {self.address}")
 
 
 class Postgres(Process):
@@ -145,7 +145,7 @@ class Postgres(Process):
 
     def start(self):
         super().start()
-        wait(lambda: psycopg.connect(f"host=127.0.0.1 port={self.port} user=postgres").close() or True, "postgres")
+        wait_for(lambda: psycopg.connect(f"host=127.0.0.1 port={self.port} user=postgres").close() or True, "postgres")
         return self
 
 
@@ -155,7 +155,7 @@ class Application(Process):
     def __init__(self, directory, env):
         directory.mkdir()
         (directory / ".env").write_text(env, encoding="utf-8")
-        self.port = free_port()
+        self.port = find_free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         program = Path(sys.executable).with_name("uvicorn")
         command = [
@@ -175,6 +175,8 @@ class Application(Process):
 
     def start(self):
         super().start()
-        wait(lambda: self.process.poll() is not None or httpx.get(f"{self.url}/health").status_code, "the application")
+        wait_for(
+            lambda: self.process.poll() is not None or httpx.get(f"{self.url}/health").status_code, "the application"
+        )
         assert self.process.poll() is None, self.log()
         return self

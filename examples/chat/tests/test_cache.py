@@ -9,10 +9,10 @@ import time
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation
-from servers import wait
+from servers import wait_for
 from simulated_users import wait_until
 
-from app.cache import Cache, decode, encode
+from app.cache import Cache, decode_value, encode_value
 from app.chat import PAGES
 from app.policy import Policy
 from app.presence import Presence
@@ -28,7 +28,7 @@ def run(env, directory, caches, monkeypatch):
     """Return a function that runs a test with `number` Cache objects, each simulating a separate process."""
     monkeypatch.chdir(directory / "srv")
     (directory / "srv/.env").write_text(env, encoding="utf-8")
-    wait(caches.is_healthy, "a primary with its replicas")
+    wait_for(caches.is_healthy, "a primary with its replicas")
     caches.primary().client.flushall()
 
     def run(test, number=1):
@@ -220,8 +220,8 @@ def test_wrong_key_type_does_not_open_the_circuit_breaker(run, caches):
 
 def test_cache_values_are_json_and_compressed_when_large():
     large = {"body": "ö" * 5000}
-    assert encode({"a": 1}) == b'{"a":1}' and len(encode(large)) < 200
-    assert [decode(encode(value)) for value in (None, 0, "x", large)] == [None, 0, "x", large]
+    assert encode_value({"a": 1}) == b'{"a":1}' and len(encode_value(large)) < 200
+    assert [decode_value(encode_value(value)) for value in (None, 0, "x", large)] == [None, 0, "x", large]
 
 
 # -- The application and cache_invalidate.yml delete the same keys.

@@ -6,7 +6,7 @@ import signal
 import subprocess
 
 import pytest
-from servers import Redis, free_port, wait
+from servers import Redis, find_free_port, wait_for
 
 from app.cache import Cache
 from app.chat import PAGES
@@ -22,7 +22,7 @@ SLOTS = 16384
 def start_tls_server(directory):
     make = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1"
     subprocess.run(f"{make} -keyout {directory}/key -out {directory}/ca".split(), check=True, stderr=subprocess.DEVNULL)
-    port = free_port()
+    port = find_free_port()
     directives = ["port 0", f"tls-port {port}", f"tls-cert-file {directory}/ca", f"tls-key-file {directory}/key"]
     # The commands that `redis_users` grants to an application.
     directives += [f"tls-ca-cert-file {directory}/ca", "tls-auth-clients yes"]
@@ -47,8 +47,8 @@ def hash_password():
 def start_cluster(directory):
     servers = []
     for number in (0, 1):
-        port = free_port()
-        more = ["cluster-enabled yes", f"cluster-port {free_port()}"]
+        port = find_free_port()
+        more = ["cluster-enabled yes", f"cluster-port {find_free_port()}"]
         servers.append(Redis(directory / str(number), "127.0.0.1", port, PASSWORD, more=more).start())
         slots = range(SLOTS * number // 2, SLOTS * (number + 1) // 2)
         servers[-1].client.execute_command("CLUSTER ADDSLOTS", *slots)
@@ -56,7 +56,7 @@ def start_cluster(directory):
     bus = other.client.config_get("cluster-port")["cluster-port"]
     one.client.execute_command("CLUSTER MEET", "127.0.0.1", other.port, bus)
     for server in servers:
-        wait(lambda at=server.client: at.cluster("info")["cluster_state"] == "ok", "the cluster")
+        wait_for(lambda at=server.client: at.cluster("info")["cluster_state"] == "ok", "the cluster")
     return servers, {"REDIS_CLUSTER_NODES": f"127.0.0.1:{one.port}"}
 
 

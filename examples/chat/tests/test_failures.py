@@ -5,7 +5,7 @@ import contextlib
 import signal
 import time
 
-from servers import Application, free_port, wait
+from servers import Application, find_free_port, wait_for
 from simulated_users import User, create_client, run_load, wait_until
 
 
@@ -44,7 +44,7 @@ def wait_for_health(state):
     return step
 
 
-def in_thread(action):
+def make_threaded_step(action):
     """Return a step that runs a blocking action in a thread, so that the load continues."""
 
     async def step(_client):
@@ -54,7 +54,7 @@ def in_thread(action):
 
 
 def test_app_responses_stay_correct_after_flushall(url, caches):
-    run_under_load([url], in_thread(lambda: caches.primary().client.flushall()), wait_for_health("ok"))
+    run_under_load([url], make_threaded_step(lambda: caches.primary().client.flushall()), wait_for_health("ok"))
 
 
 def test_app_responses_stay_correct_after_primary_is_killed(url, caches, directory, env):
@@ -70,7 +70,10 @@ def test_app_responses_stay_correct_after_primary_is_killed(url, caches, directo
 
     try:
         run_under_load(
-            [url, second.url], in_thread(lambda: killed.stop(signal.SIGKILL)), another_is_primary, another_is_primary
+            [url, second.url],
+            make_threaded_step(lambda: killed.stop(signal.SIGKILL)),
+            another_is_primary,
+            another_is_primary,
         )
     finally:
         killed.start()
@@ -94,7 +97,12 @@ def test_app_responses_stay_correct_after_redis_restarts_from_old_snapshots(url,
             server.start()
 
     run_under_load(
-        [url], in_thread(save), in_thread(stop), wait_for_health("degraded"), in_thread(start), wait_for_health("ok")
+        [url],
+        make_threaded_step(save),
+        make_threaded_step(stop),
+        wait_for_health("degraded"),
+        make_threaded_step(start),
+        wait_for_health("ok"),
     )
     assert any(server.client.dbsize() for server in servers)
 
@@ -121,7 +129,7 @@ async def register_reader_and_writer(reads, writes):
 
 def test_app_replays_pending_invalidations_of_a_suspended_process(directory, env, caches, database):
     """Redis restarts with data from before a write, while the process that made the write is suspended."""
-    wait(caches.is_healthy, "a primary with its replicas")
+    wait_for(caches.is_healthy, "a primary with its replicas")
     servers = caches.servers.values()
 
     async def main(one, other):
@@ -158,13 +166,13 @@ def test_app_invalidates_on_behalf_of_a_process_that_cannot_reach_redis(director
 
             await wait_until(sees_new_message)
 
-    with run_applications(directory, env, env.replace(f":{ports['sentinel']}", f":{free_port()}")) as programs:
+    with run_applications(directory, env, env.replace(f":{ports['sentinel']}", f":{find_free_port()}")) as programs:
         asyncio.run(main(*programs))
 
 
 def test_app_all_endpoints_work_without_the_cache(directory, env, database, ports):
     """The cache is unreachable from startup."""
-    program = Application(directory / "alone", env.replace(f":{ports['sentinel']}", f":{free_port()}")).start()
+    program = Application(directory / "alone", env.replace(f":{ports['sentinel']}", f":{find_free_port()}")).start()
 
     async def main():
         async with create_client(program.url) as client:

@@ -12,7 +12,7 @@ import sys
 import time
 
 from ..host import atomic
-from ..host.codes import with_context, with_default
+from ..host.codes import add_context, add_default_code
 from .errors import BackupFailed, NotReachable
 
 # How long to wait for another job of the same instance, such as a verification.
@@ -41,11 +41,13 @@ class Job:
     def path(self, *names):
         return os.path.join(self.state, *names)
 
-    def remember(self, **facts):
+    def update_state(self, **facts):
         """Merge `facts` into the persistent state. The write is durable and safe against concurrent jobs."""
         with open(self.path("facts.lock"), "w", encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
-            atomic.write(self.path("facts.json"), json.dumps({**self.load_state(), **facts}), 0o600, durable=True)
+            atomic.write_atomically(
+                self.path("facts.json"), json.dumps({**self.load_state(), **facts}), 0o600, durable=True
+            )
 
     def load_state(self):
         try:
@@ -74,7 +76,7 @@ class Job:
             "asked": self.request_id,
             **found,
         }
-        atomic.write(self.path(f"{operation}.json"), json.dumps(found), 0o600)
+        atomic.write_atomically(self.path(f"{operation}.json"), json.dumps(found), 0o600)
 
     @contextlib.contextmanager
     def locked(self, name="lock", seconds=None):
@@ -112,13 +114,13 @@ def run_operation(operation, main, kind):
     try:
         found = main(job)
     except (BackupFailed, OSError) as error:
-        text = with_default("[BACKUP_FAILED]", error)
+        text = add_default_code("[BACKUP_FAILED]", error)
         job.result(operation, ok=False, text=text, unreachable=isinstance(error, NotReachable))
-        sys.exit(with_context(f"{job.deployment}: {operation}", text))
+        sys.exit(add_context(f"{job.deployment}: {operation}", text))
     finally:
         _wait_for_child_processes()
     job.result(operation, ok=True, **found)
-    print(with_context(job.deployment, found["text"]), flush=True)
+    print(add_context(job.deployment, found["text"]), flush=True)
     if found.get("warning"):
         print(found["warning"], flush=True)
 

@@ -81,13 +81,13 @@ class Restic:
         until = time.monotonic() + self.timeout
         while True:
             try:
-                return self._call(words, seconds, cwd)
+                return self._run_restic(words, seconds, cwd)
             except Locked:
                 if time.monotonic() > until:
                     raise
                 time.sleep(LOCK_RETRY_SECONDS)
 
-    def _call(self, words, seconds, cwd):
+    def _run_restic(self, words, seconds, cwd):
         try:
             done = subprocess.run(
                 [BINARY, *self._options, *words],
@@ -114,7 +114,7 @@ class Restic:
             raise _classify_error(done.stderr, words[0])
         return done.stdout
 
-    def objects(self, *words, **options):
+    def call_json(self, *words, **options):
         """Run restic with --json and return the parsed output lines."""
         return [json.loads(line) for line in self.call(*words, "--json", **options).splitlines() if line.strip()]
 
@@ -138,7 +138,7 @@ class Restic:
 
     def snapshots(self, series):
         """Return the Redis snapshots whose restic host name is `series`."""
-        [found] = self.objects("snapshots", "--host", series, "--tag", "redis", seconds=QUERY_TIMEOUT_SECONDS) or [[]]
+        [found] = self.call_json("snapshots", "--host", series, "--tag", "redis", seconds=QUERY_TIMEOUT_SECONDS) or [[]]
         return found or []
 
 

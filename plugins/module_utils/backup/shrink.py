@@ -6,7 +6,7 @@ SIGNIFICANT = {"keys": 100, "bytes": 1 << 20}
 GRACE_SECONDS = 7 * 86400
 
 
-def find_drop(before, after):
+def find_size_drop(before, after):
     """Compare two backups' key counts and sizes, and return the first one that fell by more than half, or None.
 
     The result is {measure, before, after}.
@@ -21,12 +21,12 @@ def find_drop(before, after):
     return None
 
 
-def find_shrunk(backups, compare, key="id"):
+def find_backups_after_size_drop(backups, compare, key="id"):
     """Find the backups that follow a sharp drop in the amount of data, and the backups that retention must keep.
 
     Return ({name of a shrunk backup: its drop}, names of the protected backups).
     `backups` are dicts with their name in `key` and their time in "at", newest first. `compare(older, newer)` returns
-    a drop as find_drop() does; the result adds "from", the name of the last backup before the drop.
+    a drop as find_size_drop() does; the result adds "from", the name of the last backup before the drop.
 
     Backups count as shrunk until the data has grown back to half or a backup is "accepted". The last backup before a
     drop is protected. So are the first one after it, whose log covers the time of the loss, and the last shrunk one,
@@ -51,11 +51,11 @@ def find_shrunk(backups, compare, key="id"):
     return shrunk, protected
 
 
-def describe(drop):
+def describe_size_drop(drop):
     """Describe a drop in the amount of data, for example "0 keys, down from 5000 in 3810fb4c"."""
     return f"{drop['after']} {drop['measure']}, down from {drop['before']} in {drop['from']}"
 
 
-def ratio(drop):
+def compute_remaining_ratio(drop):
     """Return the fraction of the data that remains after a drop in size, or 1 if there was no drop."""
     return drop["after"] / drop["before"] if drop else 1

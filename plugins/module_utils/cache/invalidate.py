@@ -22,7 +22,7 @@ def find_keys(client, target):
         if client.exists(key):
             yield [key]
         return
-    glob, regex = pattern.matcher(target["values"])
+    glob, regex = pattern.build_matcher(target["values"])
     cursor, pending = 0, {}
     while True:
         cursor, keys = client.scan(cursor=cursor, match=glob, count=PAGE)
@@ -42,7 +42,7 @@ def count_keys(client, target, earlier=()):
 
     Return (count, up to three example keys).
     """
-    excluded = [Pattern(each["pattern"]).matcher(each["values"])[1] for each in earlier]
+    excluded = [Pattern(each["pattern"]).build_matcher(each["values"])[1] for each in earlier]
     examples: list = []
     seen: set = set()
     number = 0

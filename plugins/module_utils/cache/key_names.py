@@ -12,11 +12,11 @@ _NUMBERS = re.compile(
 def format_key(key):
     r"""Return a key as one truncated line, with unprintable characters escaped as \xNN or \uNNNN."""
     text = key[: MAX_LENGTH * 4].decode(errors="backslashreplace")
-    text = "".join(each if each.isprintable() else _escape(each) for each in text)
+    text = "".join(each if each.isprintable() else _escape_character(each) for each in text)
     return f"{text[:MAX_LENGTH]}..." if len(text) > MAX_LENGTH or len(key) > MAX_LENGTH * 4 else text
 
 
-def _escape(character):
+def _escape_character(character):
     number = ord(character)
     return f"\\x{number:02x}" if number < 0x100 else f"\\u{number:04x}" if number < 0x10000 else f"\\U{number:08x}"
 

@@ -37,7 +37,7 @@ class Pattern:
                     f"and {_format_part(other)}; add a colon between them"
                 )
 
-    def regex(self):
+    def build_regex(self):
         """Return the source of a regular expression that matches the keys, as bytes."""
         renderers = {"text": lambda value: re.escape(value), "name": lambda _: "[^:]+", "any": lambda _: ".*"}
         return "".join(renderers[kind](value) for kind, value in self.parts).encode()
@@ -51,7 +51,7 @@ class Pattern:
         }
         return "".join(renderers[kind](value) for kind, value in self.parts)
 
-    def matcher(self, values):
+    def build_matcher(self, values):
         """Return a SCAN MATCH glob and a compiled regular expression for the keys with these placeholder values.
 
         The glob matches more keys than the pattern, because its `*` also matches colons.
@@ -63,7 +63,7 @@ class Pattern:
             regex += (b".*" if kind == "any" else b"[^:]+") if literal is None else re.escape(literal.encode())
         return glob, re.compile(regex, re.DOTALL)
 
-    def tag(self):
+    def get_hash_tag_parts(self):
         """Return the parts of the key pattern that determine the hash slot: its hash tag, or else all parts."""
         begin = self.parts.index(("text", "{")) if ("text", "{") in self.parts else None
         return self.parts if begin is None else self.parts[begin + 1 : self.parts.index(("text", "}"))]
@@ -140,12 +140,12 @@ class Families:
 
     def __init__(self, policy):
         self.names = list(policy["families"])
-        patterns = [Pattern(policy["families"][name]["key"]).regex() for name in self.names]
+        patterns = [Pattern(policy["families"][name]["key"]).build_regex() for name in self.names]
         # Patterns do not overlap, so their order is irrelevant. One combined expression is faster.
         joined = b"|".join(b"(%s)" % regex for regex in patterns)
         self._match = re.compile(joined, re.DOTALL).fullmatch if patterns else lambda _key: None
 
-    def of(self, key):
+    def find_family(self, key):
         """Return the name of the cache key family whose pattern matches a key (bytes), or None."""
         found = self._match(key)
         return self.names[(found.lastindex or 1) - 1] if found else None

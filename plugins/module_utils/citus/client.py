@@ -5,7 +5,7 @@ import os
 import pwd
 import time
 
-from ..host.codes import with_default
+from ..host.codes import add_default_code
 
 try:
     import psycopg2
@@ -65,7 +65,7 @@ def strip_public_schema(name):
     return name.removeprefix("public.")
 
 
-def connect(params):
+def connect_to_local_server(params):
     """Open an autocommit connection to the local PostgreSQL server over its Unix socket.
 
     `params` are options.CONNECTION, optionally with a `timeout` setting.
@@ -104,7 +104,7 @@ def connect(params):
 @contextlib.contextmanager
 def connect_with_lock(module):
     """Yield a PostgreSQL connection that holds the advisory lock against concurrent runs, except in check mode."""
-    connection = connect({**module.params, **LOCK_TIMEOUT})
+    connection = connect_to_local_server({**module.params, **LOCK_TIMEOUT})
     try:
         if not module.check_mode:
             take_lock(connection)
@@ -160,7 +160,7 @@ def take_lock(connection, seconds=60):
 
 def format_coded_error(error):
     """Format an exception as one line that starts with an error code, such as [CITUS_SQL_ERROR]."""
-    return with_default(
+    return add_default_code(
         "[CITUS_SQL_ERROR]" if isinstance(error, Error) else "[CITUS_OPERATION_FAILED]", format_error(error)
     )
 

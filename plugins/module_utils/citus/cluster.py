@@ -19,7 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.contract import
     Server,
     Shards,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 
@@ -39,7 +39,7 @@ _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d
 def format_refusal(error):
     """Format the reasons of a Refused exception as one message."""
     if len(error.args) == 1:
-        return with_context("Nothing was changed", f"{error}.")
+        return add_context("Nothing was changed", f"{error}.")
     return "\n".join(
         ["[CITUS_CHANGE_REFUSED] Nothing was changed, for these reasons:", *[f"- {text}." for text in error.args]]
     )

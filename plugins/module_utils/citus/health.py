@@ -6,7 +6,7 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Cluster
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 
 
@@ -35,14 +35,16 @@ def find_problems(params) -> list[str]:
     """Connect to the local node and return the cluster's problems. `params` are the options of citus_health."""
     hosts = {citus_cluster.format_endpoint(node): node["host"] for node in params["nodes"]}
     try:
-        with contextlib.closing(citus_sql.connect({**params, **citus_sql.OBSERVE_TIMEOUT})) as connection:
+        with contextlib.closing(
+            citus_sql.connect_to_local_server({**params, **citus_sql.OBSERVE_TIMEOUT})
+        ) as connection:
             nodes = citus_cluster.read_nodes(connection)
             answers = citus_cluster.probe_nodes(connection, nodes)
             metadata = citus_cluster.collect_metadata(connection, nodes, answers)
     except Failed as error:
         return [str(error)]
     except (citus_sql.Absent, citus_sql.Error) as error:
-        return [f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {text_of(citus_sql.format_error(error))}"]
+        return [f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {strip_code(citus_sql.format_error(error))}"]
     return evaluate_health(typing.cast("Cluster", {"nodes": nodes, "answers": answers, "metadata": metadata}), hosts)
 
 

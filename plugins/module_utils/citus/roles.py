@@ -72,7 +72,7 @@ def observe(connection, roles: list[str], password: str) -> dict[str, Role]:
     }
 
 
-def determine_state(roles: list[str], have: dict[str, Role]) -> State | None:
+def determine_rotation_state(roles: list[str], have: dict[str, Role]) -> State | None:
     """Determine which of the two login roles is active, and which one the next password rotation uses.
 
     Return None if the first role does not exist.
@@ -104,12 +104,12 @@ def set_password(connection, roles: list[str], role: str, password: str) -> None
     An empty `role` means the active role.
     """
     have = observe(connection, roles, password)
-    in_use = determine_state(roles, have)
+    in_use = determine_rotation_state(roles, have)
     for step in plan(roles, have, role or (in_use["name"] if in_use else roles[0]), alone=True):
         apply(connection, step, roles, password)
 
 
-def describe(step: Step) -> str:
+def describe_step(step: Step) -> str:
     """Describe a planned role or password change for the operator."""
     messages = {
         "make": "[CITUS_ROLE_CREATE] create role {role}",

@@ -8,7 +8,7 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
 
@@ -17,7 +17,7 @@ TRIES = 3
 ENDED = ("finished", "cancelled", "failed")
 
 
-def start(connection, mode, strategy=None, drain_only=False):
+def start_rebalance(connection, mode, strategy=None, drain_only=False):
     """Start a rebalance and return its job ID, or None if there is nothing to move."""
     return citus_sql.fetch_value(
         connection,
@@ -76,7 +76,7 @@ def format_task_error(message):
     return re.sub(r"^(?:(?:ERROR|FATAL): *)+", "", text).rstrip(".")
 
 
-def wait(connection, job, until, pause, hosts):
+def wait_for_rebalance(connection, job, until, pause, hosts):
     """Wait for a rebalance job. Return None once it has finished, or its progress if it still runs at `pause`.
 
     `pause` is a monotonic time.
@@ -93,13 +93,13 @@ def wait(connection, job, until, pause, hosts):
                 f"[CITUS_MOVE_CANCELLED] the shard moves were stopped outside this run (job {job} is {now['state']})"
             )
         if time.monotonic() >= until:
-            raise Failed(f"[CITUS_MOVE_TIMEOUT] timed out waiting for shard moves: {text_of(now['message'])}")
+            raise Failed(f"[CITUS_MOVE_TIMEOUT] timed out waiting for shard moves: {strip_code(now['message'])}")
         if time.monotonic() >= pause:
             return now
         time.sleep(min(1, max(0.05, min(until, pause) - time.monotonic())))
 
 
-def stop(connection, seconds=60):
+def cancel_rebalance(connection, seconds=60):
     """Cancel the running job. Completed moves remain, and a partial move is rolled back."""
     active_job = citus_cluster.find_rebalance_job(connection)
     if not active_job:

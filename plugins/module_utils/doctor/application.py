@@ -31,7 +31,7 @@ def observe(want):
     result = {"exists": True, "mode": f"{state.st_mode & 0o7777:04o}"}
     if not doctor_dotenv.is_available():
         return {**result, "missing_package": "python3-dotenv"}
-    values, invalid_lines = doctor_dotenv.parse(text)
+    values, invalid_lines = doctor_dotenv.parse_env_file(text)
     expected = {**want["values"], **want["secrets"]}
     result |= {
         "wrong_lines": invalid_lines,

@@ -31,7 +31,7 @@ def observe(want, sockets):
     return {
         "data": data,
         "metadata": metadata,
-        "nodes": query(want, NODES_QUERY) if is_coordinator else {},
+        "nodes": run_json_query(want, NODES_QUERY) if is_coordinator else {},
         "unit": doctor_unit.observe(want["unit"], want["log"]),
         "sockets": listeners,
         "endpoints": {
@@ -45,13 +45,13 @@ def observe(want, sockets):
 
 def _read_metadata(want, data):
     """Return the node's Citus metadata, or None if the node has databases that cannot be queried."""
-    has_citus = query(want, "SELECT to_json(EXISTS (SELECT FROM pg_extension WHERE extname = 'citus'))")
+    has_citus = run_json_query(want, "SELECT to_json(EXISTS (SELECT FROM pg_extension WHERE extname = 'citus'))")
     if has_citus:
-        return query(want, membership.METADATA_QUERY)
+        return run_json_query(want, membership.METADATA_QUERY)
     return None if has_citus is None and data["is_initialized"] and data["has_databases"] else membership.EMPTY
 
 
-def query(want, statement):
+def run_json_query(want, statement):
     """Run an SQL query with psql and return its JSON result, or None after an error or timeout.
 
     citus/client.py changes the effective user ID to connect, which would affect the probe's other threads.

@@ -36,7 +36,9 @@ def observe(connection: redis_queries.Connection):
     if not knows[own]["of"]:
         # Migrating and importing slots have their own finding.
         known = {*redis_slots.expand_ranges(knows[own]["slots"]), *(mark["slot"] for mark in marks)}
-        view["stray"] = redis_slots.to_ranges(_find_slots_with_keys(connection, set(range(redis_slots.COUNT)) - known))
+        view["stray"] = redis_slots.convert_to_ranges(
+            _find_slots_with_keys(connection, set(range(redis_slots.COUNT)) - known)
+        )
     return view
 
 

@@ -13,7 +13,7 @@ def is_available():
     return dotenv is not None
 
 
-def parse(text):
+def parse_env_file(text):
     """Parse a .env file, and return its variables and the numbers of its invalid lines. Requires python-dotenv.
 
     The result is ({key: value}, [line number]). A line is invalid if it is not an assignment.

@@ -47,7 +47,7 @@ def observe(url):
     options = _parse_url(url, host)
     if not options:
         return {**result, "login": "refused", "why": INVALID_URL}
-    result.update(_log_in(options))
+    result.update(_probe_login(options))
     if result["tls"] == "verified" and options.get("sslmode", "").startswith("verify"):
         if not shutil.which("openssl"):
             return {**result, "missing_package": "openssl"}
@@ -69,7 +69,7 @@ def _parse_url(url, host):
     return options if options.get("host", "").lower() == host else None
 
 
-def _log_in(options):
+def _probe_login(options):
     try:
         psycopg2.connect(
             **{**options, "connect_timeout": TIMEOUT_SECONDS, "application_name": "cistern doctor"}

@@ -77,7 +77,7 @@ def observe(want, sockets):
         "file": file,
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
-        "installed": redis_server.installed_version(),
+        "installed": redis_server.read_installed_version(),
         "package": doctor_unit.describe_package("redis-server"),
         "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
         "may_write": doctor_machine.is_writable_by(want["directory"], redis_server.USER),
@@ -87,7 +87,7 @@ def observe(want, sockets):
         "why": "",
     }
     if unit["active"] != "active":
-        found["blocked"] = startup.find_block(want["unit"])
+        found["blocked"] = startup.find_blocked_start(want["unit"])
         found["corruption"] = startup.find_corruption(want, meaning, unit.get("journal", []))
     passwords = list(dict.fromkeys([want["password"], redis_conf.get_value(text, "requirepass", "")]))
     read = functools.partial(_read_state, meaning=meaning)

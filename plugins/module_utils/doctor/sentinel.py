@@ -4,7 +4,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_q
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 
 
 def observe(want, sockets):
@@ -20,7 +20,7 @@ def observe(want, sockets):
         "file": file,
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
-        "installed": redis_sentinel_state.installed_version(),
+        "installed": redis_sentinel_state.read_installed_version(),
         "package": doctor_unit.describe_package("redis-sentinel"),
         "login": "",
         "answers": False,
@@ -46,7 +46,7 @@ def _read_state(connection: redis_queries.Connection):
         except redis_queries.ErrorReply as error:
             quorum = [False, str(error)]
         monitors[name] = {
-            "primary": endpoint_key(master["ip"], master["port"]),
+            "primary": normalize_endpoint(master["ip"], master["port"]),
             "flags": master["flags"].split(","),
             "quorum": int(master["quorum"]),
             "ckquorum": quorum[0],
@@ -60,4 +60,4 @@ def _read_state(connection: redis_queries.Connection):
 def _parse_member_flags(entries):
     """Return {endpoint: flags} for a reply to SENTINEL REPLICAS or SENTINEL SENTINELS."""
     known = map(redis_queries.parse_pairs, entries)
-    return {endpoint_key(each["ip"], each["port"]): each["flags"].split(",") for each in known}
+    return {normalize_endpoint(each["ip"], each["port"]): each["flags"].split(",") for each in known}

@@ -30,7 +30,7 @@ def observe(unit, log=""):
         state["journal"] = logs.extract_last_lines(
             logs.run("journalctl", "--no-pager", "--output=cat", f"--lines={logs.LINES}", f"--unit={unit}")
         )
-        state["log"] = logs.extract_last_lines(logs.tail(log))
+        state["log"] = logs.extract_last_lines(logs.read_file_tail(log))
     return state
 
 

@@ -15,12 +15,12 @@ RDB_ERRORS = r"Short read or OOM loading DB|Internal error in RDB reading|Wrong 
 STARTED = "eady to accept connections"
 
 
-def find_block(unit):
+def find_blocked_start(unit):
     """Return the reason why the pre-start data check (start guard) blocked the unit's last start, or None.
 
     The result is {message, waits_for: [host]}.
     """
-    return json.loads(start_guard.read(unit, "blocked") or "null")
+    return json.loads(start_guard.read_state_file(unit, "blocked") or "null")
 
 
 def find_corruption(want, settings, journal):
@@ -31,7 +31,7 @@ def find_corruption(want, settings, journal):
     `format` ("aof" or "rdb") is that of the damaged part, and `file` is the argument for its redis-check program.
     `entries` are the RDB and AOF files and directories in the data directory.
     """
-    log = (logs.tail(want["log"], LOG_BYTES) or "\n".join(journal)).rpartition(STARTED)[2]
+    log = (logs.read_file_tail(want["log"], LOG_BYTES) or "\n".join(journal)).rpartition(STARTED)[2]
     errors = [line for line in log.splitlines() if re.search(f"{AOF_ERRORS}|{RDB_ERRORS}", line)]
     settings = {**settings, "dir": want["directory"]}
     rdb, aof = data_files.list_files(settings)
@@ -46,5 +46,5 @@ def find_corruption(want, settings, journal):
         "format": "aof" if is_aof else "rdb",
         "file": next((path for path in loaded if marker in os.path.basename(path)), loaded[0]),
         "entries": [os.path.join(want["directory"], name) for name in sorted(names)],
-        "has_guard": start_guard.read(want["unit"], "json") is not None,
+        "has_guard": start_guard.read_state_file(want["unit"], "json") is not None,
     }

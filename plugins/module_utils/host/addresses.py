@@ -11,7 +11,7 @@ PROBE_DESTINATIONS = ((socket.AF_INET, "192.0.2.1"), (socket.AF_INET6, "2001:db8
 UNAVAILABLE_ERRNOS = (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT)
 
 
-def find_unbindable(addresses):
+def find_unbindable_addresses(addresses):
     """Return the IP addresses that cannot be bound on this machine. Host names are ignored."""
     return [address for address in dict.fromkeys(addresses) if not _can_listen(address)]
 

@@ -8,14 +8,14 @@ import os
 import tempfile
 
 
-def write(path, text, mode=0o644, errors="strict", **more):
-    """Atomically replace a file with UTF-8 text, preserving line endings. `more` is passed to replacing()."""
-    with replacing(path, mode, **more) as file:
+def write_atomically(path, text, mode=0o644, errors="strict", **more):
+    """Atomically replace a file with UTF-8 text, keeping line endings. See open_for_atomic_replace() for `more`."""
+    with open_for_atomic_replace(path, mode, **more) as file:
         file.write(text.encode("utf-8", errors))
 
 
 @contextlib.contextmanager
-def replacing(path, mode, owner=None, modified=None, durable=False):
+def open_for_atomic_replace(path, mode, owner=None, modified=None, durable=False):
     """Yield a binary file that replaces `path` when the block exits without an error.
 
     `owner` is (uid, gid) and `modified` is the mtime to set. `durable` calls fsync before the rename. The temporary

@@ -59,7 +59,7 @@ class CertificateState(typing.TypedDict):
 
 def observe(tls: Certificate) -> CertificateState:
     """Return whether the CA bundle is up to date (`trusts`) and the reason to replace the certificate (`why`)."""
-    return {"trusts": _read(tls["ca"]) == tls["ca_content"], "why": find_renewal_reason(tls)}
+    return {"trusts": _read_text_or_none(tls["ca"]) == tls["ca_content"], "why": find_renewal_reason(tls)}
 
 
 def find_renewal_reason(tls: Certificate) -> str:
@@ -74,9 +74,9 @@ def find_renewal_reason(tls: Certificate) -> str:
 
 def _find_renewal_reason(tls):
     if tls.get("issued"):
-        if not _is_matching_pair(tls["certificate"], tls["key"], _stat_pair(tls)):
+        if not _is_matching_pair(tls["certificate"], tls["key"], _stat_certificate_and_key(tls)):
             return KEY_MISMATCH
-        if _read(tls["certificate"]) == tls["certificate_content"]:
+        if _read_text_or_none(tls["certificate"]) == tls["certificate_content"]:
             return ""
         has_same_ca = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
         return REISSUED if has_same_ca else OTHER_CA
@@ -110,7 +110,9 @@ def find_client_ca_change(tls: Certificate | None) -> str:
     """
     return (
         OTHER_CA
-        if tls and find_client_renewal_reason(tls) == OTHER_CA and tls["authority"] in (_read(tls["ca"]) or "")
+        if tls
+        and find_client_renewal_reason(tls) == OTHER_CA
+        and tls["authority"] in (_read_text_or_none(tls["ca"]) or "")
         else ""
     )
 
@@ -123,7 +125,7 @@ def observe_offline(tls: Certificate | None) -> dict:
     """
     if not tls:
         return {}
-    trusts = _read(tls["ca"]) == tls["ca_content"]
+    trusts = _read_text_or_none(tls["ca"]) == tls["ca_content"]
     return {
         "certificate": find_renewal_reason(tls),
         "client_certificate": find_client_renewal_reason(tls),
@@ -135,13 +137,13 @@ def _has_certificate_and_key(pair):
     return os.path.exists(pair["certificate"]) and os.path.exists(pair["key"])
 
 
-def _stat_pair(pair):
+def _stat_certificate_and_key(pair):
     """Return the inode and mtime of the certificate and key files, for use as a cache key."""
     return tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (pair["certificate"], pair["key"])))
 
 
 def _find_pair_renewal_reason(pair, tls, names, common_name=""):
-    identity = pair["certificate"], pair["key"], _stat_pair(pair)
+    identity = pair["certificate"], pair["key"], _stat_certificate_and_key(pair)
     reason = _check_certificate(*identity, tls["authority"], tls["days_left"], tuple(names), common_name)
     return reason or (ROTATION_REQUESTED if tls.get("rotate") else "")
 
@@ -225,7 +227,7 @@ def _normalize_name(name):
         return name.lower()
 
 
-def restrict_to_phase(tls, may_rotate):
+def restrict_rotation_to_phase(tls, may_rotate):
     """Return the TLS options with certificate rotation turned off, unless this phase of the run may rotate."""
     return {**tls, "rotate": tls["rotate"] and may_rotate} if tls else None
 
@@ -238,7 +240,7 @@ def has_unloaded_changes(tls: Certificate | None, since: float) -> bool:
     return tls is not None and files.is_any_modified_after([tls["ca"], tls["certificate"], tls["key"]], since)
 
 
-def _read(path):
+def _read_text_or_none(path):
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             return file.read()
@@ -246,7 +248,7 @@ def _read(path):
         return None
 
 
-def install(tls: Certificate, user):
+def install_certificate_and_key(tls: Certificate, user):
     """Install the new key and certificate back to back, to minimize the time in which they do not match."""
     if not tls["certificate_content"]:
         raise RuntimeError("[TLS_CERT_NOT_SIGNED] no signed certificate is available to install")
@@ -254,6 +256,6 @@ def install(tls: Certificate, user):
     with open(f"{tls['key']}.new", encoding="utf-8") as file:
         key = {"path": tls["key"], "content": file.read(), "mode": "0600", **attributes}
     certificate = {"path": tls["certificate"], "content": tls["certificate_content"], "mode": "0644", **attributes}
-    files.write(key)
-    files.write(certificate)
+    files.write_managed_file(key)
+    files.write_managed_file(certificate)
     os.unlink(f"{tls['key']}.new")

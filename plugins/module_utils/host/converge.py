@@ -2,7 +2,7 @@
 
 import functools
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code, strip_code
 
 
 def mark_changed(module):
@@ -19,13 +19,13 @@ def make_step_runner(apply, describe, failures=(OSError, RuntimeError)):
             try:
                 apply(step)
             except failures as error:
-                cause = with_default("[HOST_STEP_FAILED]", error)
-                raise RuntimeError(with_context(text_of(describe(step)), cause)) from error
+                cause = add_default_code("[HOST_STEP_FAILED]", error)
+                raise RuntimeError(add_context(strip_code(describe(step)), cause)) from error
 
     return apply_all
 
 
-def converge(module, steps, apply_all, replan, describe, result):
+def apply_and_verify_steps(module, steps, apply_all, replan, describe, result):
     """Apply the planned steps, then plan again and fail the module if changes remain. Does nothing in check mode.
 
     `apply_all(steps)` applies them, `replan()` returns the remaining steps, and `describe(step)` returns a message.

@@ -8,11 +8,11 @@ import stat
 DEFAULT_MODE = 0o755
 
 
-def make(path, mode=DEFAULT_MODE):
+def make_directory(path, mode=DEFAULT_MODE):
     """Create a directory with `mode` and its missing parents with 0755, ignoring the umask."""
     parent = os.path.dirname(path)
     if parent and not os.path.isdir(parent):
-        make(parent)
+        make_directory(parent)
     try:
         os.mkdir(path)
     except FileExistsError:

@@ -16,7 +16,7 @@ def normalize_host_name(name):
     return str(name).lower().rstrip(".")
 
 
-def to_connect_address(address):
+def convert_to_connect_address(address):
     """Return the address to connect to for a Redis bind address, which may be a wildcard or have a `-` prefix."""
     address = str(address).lstrip("-")
     return WILDCARD_TO_LOOPBACK.get(address, address)

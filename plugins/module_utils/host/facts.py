@@ -37,7 +37,7 @@ def observe(names, paths, claims=None):
     * host: the current use of the resources in `claims`; see claims/observe.py.
     """
     release = _read_os_release()
-    installed = packages.query_installed(names)
+    installed = packages.query_installed_packages(names)
     missing = [name for name in names if name not in installed]
     return {
         "distribution": release.get("ID", "").capitalize(),
@@ -72,7 +72,7 @@ def read_memory_mb():
 
 def find_missing_packages(names):
     """Return the packages that are not installed."""
-    installed = packages.query_installed(names) if names else {}
+    installed = packages.query_installed_packages(names) if names else {}
     return [name for name in names if name not in installed]
 
 
@@ -89,7 +89,7 @@ def query_package_versions(names):
 
     The result is {name: {version, offered, security}}.
     """
-    installed, found = packages.query_installed(names), {}
+    installed, found = packages.query_installed_packages(names), {}
     known = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names), re.MULTILINE))
     for name in names:
         text = known.get(name, "")

@@ -54,10 +54,10 @@ def observe(paths):
     Return {path: {kind, text, owner, group, mode, mtime}, or None if missing}. Invalid UTF-8 is kept as surrogate
     escapes.
     """
-    return {path: _observe(path) for path in paths}
+    return {path: _observe_path(path) for path in paths}
 
 
-def _observe(path):
+def _observe_path(path):
     try:
         stat = os.stat(path)
     except FileNotFoundError:
@@ -129,7 +129,7 @@ def strip_comments(text):
     return [line for line in (text or "").splitlines() if line.strip() and not line.lstrip().startswith("#")]
 
 
-def write(want, modified=None):
+def write_managed_file(want, modified=None):
     """Create, atomically replace or remove a file, or create a directory.
 
     `modified` sets the mtime, so that a cosmetic change does not trigger a restart.
@@ -141,13 +141,13 @@ def write(want, modified=None):
     path, mode = want["path"], int(want["mode"], 8)
     uid, gid = pwd.getpwnam(want["owner"]).pw_uid, grp.getgrnam(want["group"]).gr_gid
     if want.get("content") is None:
-        directories.make(path)
+        directories.make_directory(path)
         os.chown(path, uid, gid)
         os.chmod(path, mode)
         return
-    directories.make(os.path.dirname(path))
+    directories.make_directory(os.path.dirname(path))
     attributes = {"mode": mode, "owner": (uid, gid), "modified": modified, "durable": True}
-    atomic.write(path, want["content"], errors="surrogateescape", **attributes)
+    atomic.write_atomically(path, want["content"], errors="surrogateescape", **attributes)
 
 
 def write_once(want, modified=None):
@@ -156,8 +156,8 @@ def write_once(want, modified=None):
     A second write would bump its mtime.
     """
     with lock.hold_machine_lock("files"):
-        if list_differences(want, _observe(want["path"])):
-            write(want, modified)
+        if list_differences(want, _observe_path(want["path"])):
+            write_managed_file(want, modified)
 
 
 def is_package_default(path, text):
@@ -169,7 +169,7 @@ def is_package_default(path, text):
     return f" {path} {digest}" in conffiles
 
 
-def diff(want, have, show=lambda text: text):
+def build_file_diff(want, have, show=lambda text: text):
     """Return an entry for Ansible's --diff output. `show` masks secrets in the content."""
     before = show((have or {}).get("text") or "")
     after = "" if want.get("absent") else show(want.get("content") or "")

@@ -6,7 +6,7 @@ _THP = "transparent_hugepage"
 _THP_PATH = "/sys/kernel/mm/transparent_hugepage/enabled"
 
 
-def _path(name):
+def _get_setting_path(name):
     return _THP_PATH if name == _THP else "/proc/sys/" + name.replace(".", "/")
 
 
@@ -15,7 +15,7 @@ def observe(names):
     found = {}
     for name in names:
         try:
-            with open(_path(name), encoding="utf-8") as setting:
+            with open(_get_setting_path(name), encoding="utf-8") as setting:
                 text = setting.read().strip()
         except OSError:
             continue
@@ -43,5 +43,5 @@ def is_sufficient(name, have, want):
 
 def apply(name, value):
     """Change a setting of the running kernel."""
-    with open(_path(name), "w", encoding="utf-8") as setting:
+    with open(_get_setting_path(name), "w", encoding="utf-8") as setting:
         setting.write(str(value))

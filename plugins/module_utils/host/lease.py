@@ -14,7 +14,7 @@ from pathlib import Path
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 
 
-def acquire(directory: Path, holder: dict, duration: float, replace: str = "") -> dict:
+def acquire_lease(directory: Path, holder: dict, duration: float, replace: str = "") -> dict:
     """Take or renew the lock unless another holder has it. Return the lease in effect: {holder, renewed, duration}.
 
     `holder` has an "id". `replace` is the ID of a holder that is known to have exited. Times are seconds of the host's
@@ -24,21 +24,21 @@ def acquire(directory: Path, holder: dict, duration: float, replace: str = "") -
     with open(directory / ".mutex", "w", encoding="ascii") as mutex:
         os.fchmod(mutex.fileno(), 0o600)
         fcntl.flock(mutex, fcntl.LOCK_EX)
-        for path in {*directory.glob("*.json")} - {lease_path(directory, holder)}:
-            lease = _read_unexpired(path)
+        for path in {*directory.glob("*.json")} - {get_lease_path(directory, holder)}:
+            lease = _read_unexpired_lease(path)
             if lease and path.stem != replace:
                 return lease
             path.unlink(missing_ok=True)
         lease = {"holder": holder, "renewed": time.monotonic(), "duration": duration}
-        atomic.write(lease_path(directory, holder), json.dumps(lease) + "\n")
+        atomic.write_atomically(get_lease_path(directory, holder), json.dumps(lease) + "\n")
         return lease
 
 
-def lease_path(directory: Path, holder: dict) -> Path:
+def get_lease_path(directory: Path, holder: dict) -> Path:
     return directory / f"{holder['id']}.json"
 
 
-def _read_unexpired(path):
+def _read_unexpired_lease(path):
     with contextlib.suppress(FileNotFoundError, ValueError, KeyError, TypeError):
         lease = json.loads(path.read_text(encoding="utf-8"))
         # A negative age means that the file has survived a reboot.

@@ -31,7 +31,7 @@ def _is_system_python():
     return PACKAGED in sys.path and os.path.basename(os.path.realpath(SYSTEM)) == own
 
 
-def find_installable(packages):
+def find_missing_library_packages(packages):
     """Return the apt packages to install for the Python libraries that this interpreter is missing.
 
     `packages` is {import name: package}. Return [] if the interpreter cannot use apt's packages.

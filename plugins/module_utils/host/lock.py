@@ -13,7 +13,7 @@ TIMEOUT_SECONDS = 600
 @contextlib.contextmanager
 def hold_machine_lock(lock_name):
     """Hold the named machine-wide lock for the duration of the block. Raises TimeoutError."""
-    directories.make(systemd.RUNTIME_DIRECTORY)
+    directories.make_directory(systemd.RUNTIME_DIRECTORY)
     with open(os.path.join(systemd.RUNTIME_DIRECTORY, f"{lock_name}.lock"), "w", encoding="ascii") as file:
         deadline = time.monotonic() + TIMEOUT_SECONDS
         while True:

@@ -26,7 +26,7 @@ def run(*words, seconds=SECONDS):
     return done.stdout
 
 
-def tail(path, size=4096):
+def read_file_tail(path, size=4096):
     """Return the last `size` bytes of a file as text, or "" if it is unreadable."""
     try:
         with open(path, "rb") as file:

@@ -11,7 +11,7 @@ SECONDS = 3
 TIMED_OUT = f"no response within {SECONDS} s"
 
 
-def resolve(names, seconds=SECONDS):
+def resolve_host_names(names, seconds=SECONDS):
     """Resolve names concurrently, waiting at most `seconds`. Return {name: {addresses, why, in_hosts}}.
 
     `addresses` is in the resolver's order, `why` is the error if there are none, and `in_hosts` is true for names in
@@ -20,7 +20,7 @@ def resolve(names, seconds=SECONDS):
     answers = {}
 
     def resolve_one(name):
-        answers[name] = _resolve(name)
+        answers[name] = _resolve_host_name(name)
 
     # Unlike a thread pool, daemon threads do not block the exit of the process if they hang.
     threads = [threading.Thread(target=resolve_one, args=(name,), daemon=True) for name in dict.fromkeys(names)]
@@ -34,7 +34,7 @@ def resolve(names, seconds=SECONDS):
     return {name: {**answer, "in_hosts": normalize_host_name(name) in listed} for name, answer in found.items()}
 
 
-def _resolve(name):
+def _resolve_host_name(name):
     try:
         answers = socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)
     except (OSError, UnicodeError) as error:

@@ -3,7 +3,7 @@
 import subprocess
 
 
-def query_installed(names):
+def query_installed_packages(names):
     """Return the version and apt hold state of each installed package in `names`, as {name: {version, hold}}."""
     output = subprocess.run(
         [

@@ -39,7 +39,7 @@ class BackupJobRunner:
 
         The unit may still be serving the request of a killed module.
         """
-        self._remove(f"{operation}.json")  # The previous result.
+        self._remove_state_file(f"{operation}.json")  # The previous result.
         request_id = uuid.uuid4().hex
         self.write_file("request.json", json.dumps({**request, "id": request_id} if request else {}).encode())
         unit, failure = f"{self._unit}@{operation}.service", ""
@@ -50,7 +50,7 @@ class BackupJobRunner:
             failure = str(error)
         finally:
             # The request may contain secrets, and remains if the job did not start.
-            self._remove("request.json")
+            self._remove_state_file("request.json")
         result = self._read_result(operation)
         result_id = result.get("asked", request_id) if result and request else request_id
         # A job that failed before it read the request reports no request ID.
@@ -75,7 +75,7 @@ class BackupJobRunner:
         with open(path, encoding="utf-8") as file:
             return json.load(file)
 
-    def _remove(self, name):
+    def _remove_state_file(self, name):
         with contextlib.suppress(FileNotFoundError):
             os.unlink(os.path.join(self.state, name))
 
@@ -96,4 +96,4 @@ class BackupJobRunner:
         if not os.path.isdir(os.path.dirname(path)):
             os.makedirs(os.path.dirname(path), mode=0o700)
             os.chown(os.path.dirname(path), owner.st_uid, owner.st_gid)
-        return atomic.replacing(path, 0o600, owner=(owner.st_uid, owner.st_gid))
+        return atomic.open_for_atomic_replace(path, 0o600, owner=(owner.st_uid, owner.st_gid))

@@ -53,7 +53,7 @@ class Hazard(typing.NamedTuple):
 HARMLESS = Hazard(Effect.NONE)
 
 
-def guard(steps, hazards: typing.Mapping[str, Hazard], want, have) -> list[Risk]:
+def refuse_unconfirmed_risks(steps, hazards: typing.Mapping[str, Hazard], want, have) -> list[Risk]:
     """Refuse steps that endanger data unless the operator has confirmed them, and return the confirmed risks.
 
     The caller must keep a copy of the affected data.

@@ -27,7 +27,7 @@ class Timeout(RuntimeError):
     """systemctl did not return in time. The job continues in systemd."""
 
 
-def _systemctl(*words, seconds=QUERY_TIMEOUT_SECONDS):
+def _call_systemctl(*words, seconds=QUERY_TIMEOUT_SECONDS):
     try:
         return subprocess.run(["systemctl", *words], capture_output=True, text=True, check=False, timeout=seconds)
     except subprocess.TimeoutExpired as error:
@@ -83,7 +83,7 @@ def _query_properties(units):
     if not units:
         return {}
     # systemctl prints one block per unit, in order, separated by blank lines.
-    blocks = _systemctl("show", *units, "--property", ",".join(PROPERTIES)).stdout.split("\n\n")
+    blocks = _call_systemctl("show", *units, "--property", ",".join(PROPERTIES)).stdout.split("\n\n")
     if len(blocks) != len(units) > 1:
         return {unit: properties for each in units for unit, properties in _query_properties([each]).items()}
     lines = [[line.partition("=") for line in block.splitlines()] for block in blocks]
@@ -123,7 +123,7 @@ def read_reload_time(unit) -> float:
 
 def record_reload_time(unit, at):
     """Record that the unit was reloaded at the Unix time `at`."""
-    directories.make(RUNTIME_DIRECTORY)
+    directories.make_directory(RUNTIME_DIRECTORY)
     path = os.path.join(RUNTIME_DIRECTORY, unit)
     with open(path, "w", encoding="utf-8"):
         pass
@@ -151,13 +151,13 @@ def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS):
     was_stopped = operation == "start" and observe(units[0])["active"] in ("inactive", "failed")
     if operation in ("start", "restart"):
         # Clear the start rate limit (five failures in ten seconds), which outlasts the cause of the failures.
-        _systemctl("reset-failed", *units)
-    process = _systemctl(operation, *units, seconds=seconds)
+        _call_systemctl("reset-failed", *units)
+    process = _call_systemctl(operation, *units, seconds=seconds)
     if process.returncode == 0:
         return
     message = process.stderr.strip()
     if units:
         message += "\n" + read_journal_tail(units[0])
     if was_stopped:
-        _systemctl("stop", *units)
+        _call_systemctl("stop", *units)
     raise RuntimeError(f"[UNIT_SYSTEMCTL_FAILED] systemctl {operation} {' '.join(units)} failed: {message}")

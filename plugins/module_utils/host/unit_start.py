@@ -7,14 +7,14 @@ from ansible_collections.cistern.core.plugins.module_utils.host import logs, sys
 
 def run(operation, unit, log="", **timeout):
     """Start or restart a unit. Raises RuntimeError with systemd's error and the new log lines, secrets masked."""
-    before = _size(log)
+    before = _get_log_size(log)
     try:
         systemd.run_systemctl(operation, unit, **timeout)
     except RuntimeError as error:
         raise type(error)("\n".join([str(error), *_read_new_lines(log, before)])) from error
 
 
-def _size(log):
+def _get_log_size(log):
     try:
         return os.path.getsize(log)
     except (OSError, ValueError):
@@ -26,7 +26,7 @@ def _read_new_lines(log, before):
 
     A log that is smaller than that counts as rotated.
     """
-    written = _size(log) - before
+    written = _get_log_size(log) - before
     if written < 0:
         written += before
-    return logs.extract_last_lines(logs.tail(log, min(written, 4096))) if written else []
+    return logs.extract_last_lines(logs.read_file_tail(log, min(written, 4096))) if written else []

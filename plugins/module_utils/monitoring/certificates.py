@@ -28,7 +28,7 @@ def read_expiry(path):
 
 def write_metrics(target, directory="/etc/ssl"):
     samples = [(METRIC, DESCRIPTION, {"path": path}, read_expiry(path)) for path in list_certificates(directory)]
-    atomic.write(target, textfile.format_gauges(samples))
+    atomic.write_atomically(target, textfile.format_gauges(samples))
 
 
 if __name__ == "__main__":

@@ -23,16 +23,16 @@ def main():
     with open(source, encoding="utf-8") as file:
         known = json.load(file)
     advisories = known["advisories"]
-    installed = packages.query_installed(vulnerabilities.SERVERS)
+    installed = packages.query_installed_packages(vulnerabilities.SERVERS)
     fixed_ids = changelog.read_fixed_cves(installed)
     found = {
         each["id"]
         for package in installed.values()
-        for each in vulnerabilities.find_unfixed(advisories, package["version"], fixed_ids)
+        for each in vulnerabilities.find_unfixed_vulnerabilities(advisories, package["version"], fixed_ids)
     }
     if has_outdated_process():
         found |= read_reported_ids(target)
-    atomic.write(target, format_metrics(known, found))
+    atomic.write_atomically(target, format_metrics(known, found))
 
 
 def format_metrics(known, found):

@@ -43,7 +43,7 @@ def hash_password(password):
     return hashlib.sha256(password.encode()).hexdigest()
 
 
-def read(path, user=None):
+def read_acl_file(path, user=None):
     """Return the text of an ACL file. Raises Unusable if this process or the OS account `user` cannot read it."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
@@ -132,7 +132,7 @@ def validate_default_user(path, state, mode=""):
     )
     missing = [
         f"the command {name.upper()}"
-        for name in redis_commands.list_required(mode)
+        for name in redis_commands.list_required_commands(mode)
         if not _is_command_allowed(state, name)
     ]
     if modes.get_mode(mode).has_sentinels and not state["channels"] & {"*", HELLO_CHANNEL, "__sentinel__:*"}:
@@ -189,7 +189,7 @@ def has_conflicting_default_user(text, password, default_user=True):
 
 def validate_no_users_lost(conf, users, path):
     """Raise Unusable if the ACL file lacks users from redis.conf. The server would load only the ACL file."""
-    defined = {words[1] for words in map(_split_line, read(path).split("\n")) if _is_user_line(words)}
+    defined = {words[1] for words in map(_split_line, read_acl_file(path).split("\n")) if _is_user_line(words)}
     lost = sorted(set(users) - defined - {USER})
     if lost:
         raise Unusable(
@@ -216,7 +216,7 @@ def migrate_user_lines(text, previous_path, path):
         return redis_conf.remove_directives(text, ("user",))
     if previous_path and os.path.exists(previous_path):
         text += "".join(
-            line.strip() + "\n" for line in read(previous_path).split("\n") if _split_line(line)[0] == "user"
+            line.strip() + "\n" for line in read_acl_file(previous_path).split("\n") if _split_line(line)[0] == "user"
         )
     return text
 
@@ -226,7 +226,7 @@ def replace_managed_users(text, users, former=()):
 
     Only for a file that no server uses yet. A running server writes the file itself with ACL SAVE.
     """
-    managed = redis_users.list_managed(
+    managed = redis_users.list_managed_users(
         [words[1] for words in map(_split_line, text.split("\n")) if _is_user_line(words)], users, former
     )
     kept = [

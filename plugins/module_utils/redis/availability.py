@@ -4,8 +4,8 @@ import contextlib
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, tls, topology, writes
@@ -33,7 +33,11 @@ def find_problems(params, states=None) -> list[str]:
 
     If `states` is a dictionary, it receives {host: NodeState}.
     """
-    local = {"host": params["host"], "address": to_connect_address(params["addresses"][0]), "port": params["port"]}
+    local = {
+        "host": params["host"],
+        "address": convert_to_connect_address(params["addresses"][0]),
+        "port": params["port"],
+    }
     deployment: typing.Any = params["deployment"] or {"mode": modes.STANDALONE.name, "nodes": [local], "sentinels": []}
     mode = modes.get_deployment_mode(deployment)
 
@@ -131,7 +135,7 @@ def _check_sentinels(deployment, members, states):
     )
     if decision.primary and not all("s_down" in state["flags"] for state in quorate.values()):
         return []
-    reason = f"they consider {members[decision.primary].host} down" if decision.primary else text_of(decision.why)
+    reason = f"they consider {members[decision.primary].host} down" if decision.primary else strip_code(decision.why)
     return [f"[SENTINEL_NO_PRIMARY] the Sentinels cannot direct clients to a working primary: {reason}"]
 
 
@@ -146,7 +150,7 @@ def _check_cluster(members):
         for node_id, peer in view["knows"].items()
         if node_id not in running and (peer["endpoint"] in members or {"fail", "fail?", "noaddr"} & set(peer["flags"]))
     }
-    uncovered = slots.to_ranges(slot for slot, owner in enumerate(owners) if owner is None or owner in lost)
+    uncovered = slots.convert_to_ranges(slot for slot, owner in enumerate(owners) if owner is None or owner in lost)
     if uncovered:
         down = "".join(f"; {member.host}: {member.state['why']}" for member in members.values() if not member.view)
         yield f"[CLUSTER_SLOTS_UNCOVERED] no available primary serves {slots.format_ranges(uncovered)}{down}"

@@ -9,7 +9,7 @@ import subprocess
 import time
 import typing
 
-from ..host.endpoint import to_connect_address
+from ..host.endpoint import convert_to_connect_address
 from .connection import Client, RedisError, parse_pairs
 
 # Error prefixes that show a successful login to a server that is temporarily unable to serve requests.
@@ -40,10 +40,10 @@ def is_installed():
 
     A package that is only unpacked, by an interrupted or running installation, does not count. Its user is missing.
     """
-    return os.path.exists(BINARY) and _user_exists(USER)
+    return os.path.exists(BINARY) and _has_os_user(USER)
 
 
-def installed_version():
+def read_installed_version():
     """Return the version of the installed server, or "" if there is none."""
     return read_version(BINARY) if is_installed() else ""
 
@@ -61,7 +61,7 @@ def parse_series(version):
     return [int(part) for part in version.split(".")[:2]]
 
 
-def _user_exists(user):
+def _has_os_user(user):
     try:
         pwd.getpwnam(user)
     except KeyError:
@@ -81,7 +81,7 @@ def connect_remote(host, port, passwords, seconds, sentinel=False):
     return client
 
 
-def connect(addresses, ports, passwords, seconds=10, sentinel=False):
+def connect_to_server(addresses, ports, passwords, seconds=10, sentinel=False):
     """Return a client for the first combination of address, port and password that works.
 
     During a change, the configuration file, the inventory and the server may disagree, so all candidates are tried.
@@ -89,7 +89,7 @@ def connect(addresses, ports, passwords, seconds=10, sentinel=False):
 
     Raises WrongPassword if a server rejects all passwords, and ConnectionError if none responds.
     """
-    endpoints = list(dict.fromkeys(itertools.product(map(to_connect_address, addresses), map(int, ports))))
+    endpoints = list(dict.fromkeys(itertools.product(map(convert_to_connect_address, addresses), map(int, ports))))
     deadline = time.monotonic() + seconds
     while True:
         client = _connect_to_first_available(
@@ -133,7 +133,7 @@ def list_ports(settings):
 def find_unprotected_addresses(addresses, port_numbers):
     """Return the addresses at which a server accepts commands without a password on one of `port_numbers`."""
     open_addresses = []
-    for address, port in itertools.product(dict.fromkeys(map(to_connect_address, addresses)), port_numbers):
+    for address, port in itertools.product(dict.fromkeys(map(convert_to_connect_address, addresses)), port_numbers):
         client = Client(address, port, connect_seconds=2, seconds=2)
         try:
             client.execute_command("PING")
@@ -167,7 +167,7 @@ def _list_commands(client):
         return [command[0] for command in client.execute_command("COMMAND")]
 
 
-def wait_loaded(client, seconds=3600):
+def wait_until_loaded(client, seconds=3600):
     """Wait until the server has loaded its data. Raises TimeoutError."""
     deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:
@@ -179,7 +179,7 @@ def wait_loaded(client, seconds=3600):
     )
 
 
-def set_live(client, values, version):
+def set_config_at_runtime(client, values, version):
     """Apply {directive: value} with CONFIG SET: atomically since Redis 7.0, and one directive at a time before."""
     if parse_series(version) >= [7, 0]:
         client.execute_command("CONFIG", "SET", *[word for pair in values.items() for word in pair])
@@ -196,7 +196,7 @@ def switch_append_only(client, value, seconds=3600):
     """
     client.execute_command("CONFIG", "SET", "appendonly", value)
     if value == "no":
-        save(client, seconds)
+        save_snapshot(client, seconds)
         return
     try:
         _wait_for_background_save(
@@ -216,7 +216,7 @@ def rewrite_aof(client, seconds=3600):
     )
 
 
-def save(client, seconds=3600):
+def save_snapshot(client, seconds=3600):
     """Write a snapshot in the background and wait for it."""
     _start_background_save(client, "BGSAVE", seconds)
     _wait_for_background_save(

@@ -24,7 +24,7 @@ CLIENTS = "+@connection +@transaction -@dangerous"
 CLIENTS_OF_CLUSTER = "+readonly +asking +command +cluster|slots +cluster|shards +cluster|nodes"
 
 
-def list_required(mode):
+def list_required_commands(mode):
     """Return the Redis commands that a deployment mode needs, as {command: the component that needs it}."""
     found = dict.fromkeys(MANAGEMENT, "Cistern")
     if modes.get_mode(mode).replicated:

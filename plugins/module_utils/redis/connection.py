@@ -2,7 +2,7 @@
 
 * Client is for modules. It decodes replies and reconnects where that is safe.
 * Connection is a single connection with replies as bytes, for pipelines and connection state.
-* connect() returns a redis.Redis, for the backup and cache jobs.
+* connect_to_first_address() returns a redis.Redis, for the backup and cache jobs.
 
 All three use RESP2 and send nothing but AUTH and SELECT when they connect. They support redis-py 3.5 and later.
 """
@@ -19,7 +19,7 @@ import time
 import typing
 
 from ..host import libraries
-from ..host.endpoint import to_connect_address
+from ..host.endpoint import convert_to_connect_address
 from . import trust
 
 # A command may have to wait for a fork or a slow disk.
@@ -254,7 +254,7 @@ class Connection:
         poller.register(self._socket, select.POLLIN)
         return bool(poller.poll(0))
 
-    def idle(self):
+    def is_idle(self):
         """Whether the connection has been idle long enough for a server to close it."""
         return time.monotonic() - self._last_reply >= IDLE_SECONDS
 
@@ -270,7 +270,7 @@ class Connection:
         return False
 
     @contextlib.contextmanager
-    def _closing_on_failure(self):
+    def _close_on_failure(self):
         """Close the connection after a failure, and raise the socket's OSError instead of redis-py's wrapper."""
         unrelated = sys.exc_info()[1]
         try:
@@ -290,12 +290,12 @@ class Connection:
 
     def send(self, commands):
         """Send commands that were encoded with pack_command() and concatenated, without waiting for replies."""
-        with self._closing_on_failure():
+        with self._close_on_failure():
             self._connection.send_packed_command([commands])
 
     def read_replies(self, count):
         """Read and return the next `count` replies. An error reply is returned as an ErrorReply, not raised."""
-        with self._closing_on_failure():
+        with self._close_on_failure():
             replies = [self._connection.read_response() for _index in range(count)]
         self._last_reply = time.monotonic()
         return replies
@@ -313,7 +313,7 @@ class Connection:
         text = self.call("INFO", section).decode(errors="replace")
         return dict(line.split(":", 1) for line in text.split("\r\n") if ":" in line)
 
-    def primary(self):
+    def is_primary(self):
         """Whether the server reports the primary role."""
         return self.call("ROLE")[0] == b"master"
 
@@ -323,7 +323,7 @@ class Connection:
         redis-py cannot read the reply to SYNC: newlines precede it, it has no terminator, and it may exceed the memory.
         """
         self.send(pack_command("SYNC"))
-        with self._closing_on_failure(), self._socket.makefile("rb") as stream:
+        with self._close_on_failure(), self._socket.makefile("rb") as stream:
             while (header := stream.readline()) == b"\n":
                 yield b""
             if header.startswith(b"-"):
@@ -364,17 +364,17 @@ class Client:
 
     def execute_command(self, *words):
         """Run one command and return its reply: a string, an integer, None or a list."""
-        with self._translating_errors():
-            connection = self._open()
+        with self._translate_errors():
+            connection = self._ensure_connection()
             try:
                 return decode_reply(connection.call(*words), "surrogateescape")
             except ConnectionError:
                 self.close()
                 if self._in_transaction or not _is_read_only(words):
                     raise
-            return decode_reply(self._open().call(*words), "surrogateescape")
+            return decode_reply(self._ensure_connection().call(*words), "surrogateescape")
 
-    def together(self, *commands):
+    def execute_transaction(self, *commands):
         """Run commands in a transaction, so that an interruption executes all or none. Raises the first error."""
         self.execute_command("MULTI")
         self._in_transaction = True
@@ -388,13 +388,13 @@ class Client:
             self._in_transaction = False
         _raise_first_error(replies)
 
-    def many(self, commands):
+    def execute_pipeline(self, commands):
         """Run commands in a pipeline and return their scalar replies as strings, with "" for nil.
 
         All commands run even if one fails. Raises the first error.
         """
-        with self._translating_errors():
-            connection = self._open()
+        with self._translate_errors():
+            connection = self._ensure_connection()
             connection.send(b"".join(pack_command(*words) for words in commands))
             replies = connection.read_replies(len(commands))
         _raise_first_error(replies)
@@ -412,7 +412,7 @@ class Client:
             self._connection = None
 
     @contextlib.contextmanager
-    def _translating_errors(self):
+    def _translate_errors(self):
         try:
             yield
         except ErrorReply as error:
@@ -421,19 +421,19 @@ class Client:
             self.close()
             raise
 
-    def _open(self):
+    def _ensure_connection(self):
         if self._in_transaction:
             return self._connection
         if self._connection is not None and self._connection.is_closed_by_server():
             self.close()
         if self._connection is None:
             self._connection = Connection(**self._options)
-        elif self._connection.idle():
+        elif self._connection.is_idle():
             self._connection.reconnect_if_closed()
         return self._connection
 
 
-def connect(addresses, port, password, username=None, db=0, seconds=10):
+def connect_to_first_address(addresses, port, password, username=None, db=0, seconds=10):
     """Return a redis.Redis for the first of the addresses that responds. It returns bytes and retries no command.
 
     Without `username`, list_login_users() are tried. Raises redis.ConnectionError if no address responds, and
@@ -444,7 +444,7 @@ def connect(addresses, port, password, username=None, db=0, seconds=10):
     options = {"port": port, "db": db, "password": password or None, **select_resp2(redis)}
     options |= {"socket_connect_timeout": min(CONNECT_TIMEOUT_SECONDS, seconds), "socket_timeout": seconds}
     users, last_error = [username] if username or not password else list_login_users(port), None
-    for address in map(to_connect_address, addresses):
+    for address in map(convert_to_connect_address, addresses):
         for user in users:
             pool = redis.ConnectionPool(connection_class, host=address, username=user or None, **options)
             client = redis.Redis(connection_pool=pool)

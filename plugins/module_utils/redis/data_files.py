@@ -91,9 +91,14 @@ def observe(settings, count_keys=False) -> DataFiles:
         "replication_id": position.get("repl-id") or None,
         "offset": int(position.get("repl-offset") or 0),
         "age_seconds": int(time.time()) - written,
-        "free_bytes": _free_bytes(get_path(settings)),
+        "free_bytes": _read_free_bytes(get_path(settings)),
     }
-    if count_keys and not is_empty and found["bytes"] <= LOAD_LIMIT_BYTES and (info := _load(settings, loaded)):
+    if (
+        count_keys
+        and not is_empty
+        and found["bytes"] <= LOAD_LIMIT_BYTES
+        and (info := _load_in_temporary_server(settings, loaded))
+    ):
         counts = {int(name[2:]): info[name]["keys"] for name in info if name[:2] == "db" and name[2:].isdigit()}
         found.update({"exact": True, "has_data": bool(counts), "keys": sum(counts.values()), "databases": [*counts]})
         skipped = info.get("rdb_last_load_keys_expired", max(0, position.get("keys", 0) - found["keys"]))
@@ -119,10 +124,10 @@ def list_files(settings) -> tuple[dict[str, os.stat_result], dict[str, os.stat_r
     parts = sorted(glob.glob(glob.escape(get_path(settings, "appenddirname", "appendfilename")) + "*"))
     if not any(path.endswith(".manifest") for path in parts) and os.path.exists(get_path(settings, "appendfilename")):
         parts = [get_path(settings, "appendfilename")]
-    return _stat([get_path(settings, "dbfilename")]), _stat(parts)
+    return _stat_existing_files([get_path(settings, "dbfilename")]), _stat_existing_files(parts)
 
 
-def _stat(paths):
+def _stat_existing_files(paths):
     found = {}
     for path in filter(os.path.isfile, paths):
         with contextlib.suppress(FileNotFoundError):  # An AOF rewrite has just finished.
@@ -130,14 +135,14 @@ def _stat(paths):
     return found
 
 
-def _free_bytes(directory):
+def _read_free_bytes(directory):
     directory = os.path.abspath(directory)
     while not os.path.exists(directory):
         directory = os.path.dirname(directory)
     return shutil.disk_usage(directory).free
 
 
-def describe(data: DataFiles) -> str:
+def describe_data_size(data: DataFiles) -> str:
     """Return the amount of data in the data files as text for messages, for example "120 keys"."""
     if data["exact"]:
         return f"{data['keys']} keys"
@@ -190,11 +195,11 @@ def _read_string(file) -> str:
     return ""
 
 
-def _load(settings, paths) -> dict | None:
+def _load_in_temporary_server(settings, paths) -> dict | None:
     """Load a copy of the data files in a temporary server and return its INFO, or None if loading fails."""
     with contextlib.suppress(OSError), tempfile.TemporaryDirectory(prefix="cistern-count-") as directory:
         account, socket = pwd.getpwnam(redis_server.USER), os.path.join(directory, "socket")
-        _copy(settings, paths, directory, (account.pw_uid, account.pw_gid))
+        _copy_data_files(settings, paths, directory, (account.pw_uid, account.pw_gid))
         options = {name: settings.get(name) for name in (*DEFAULTS, "appendonly")}
         options |= {"dir": directory, "port": "0", "unixsocket": socket, "databases": "1024"}
         arguments = [word for name, value in options.items() if value for word in (f"--{name}", value)]
@@ -221,7 +226,7 @@ def _load(settings, paths) -> dict | None:
     return None
 
 
-def keep_copy(settings, label="confirmed") -> str:
+def make_safety_copy(settings, label="confirmed") -> str:
     """Copy all data files to a new subdirectory of the data directory, and return a message on how to recover them.
 
     Returns "" if there are no files. Save a running server first. Raises OSError, for example if the disk is full.
@@ -229,14 +234,16 @@ def keep_copy(settings, label="confirmed") -> str:
     rdb, aof = list_files(settings)
     if not rdb and not aof:
         return ""
-    with new_copy_directory(settings, label) as directory:
+    with create_safety_copy_directory(settings, label) as directory:
         owner = os.stat(get_path(settings))
-        _copy(settings, [*rdb, *aof], directory, (owner.st_uid, owner.st_gid) if os.geteuid() == 0 else (-1, -1))
+        _copy_data_files(
+            settings, [*rdb, *aof], directory, (owner.st_uid, owner.st_gid) if os.geteuid() == 0 else (-1, -1)
+        )
     return describe_copy(settings, directory, settings.get("appendonly") == "yes" and bool(aof))
 
 
 @contextlib.contextmanager
-def new_copy_directory(settings, label):
+def create_safety_copy_directory(settings, label):
     """Create and yield a directory for a safety copy. Remove it if the block fails."""
     prefix = f"{COPY_PREFIX}{label}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-"
     directory = tempfile.mkdtemp(prefix=prefix, dir=get_path(settings))
@@ -257,7 +264,7 @@ def describe_copy(settings, directory, is_aof=False) -> str:
     )
 
 
-def _copy(settings, paths, directory, owner):
+def _copy_data_files(settings, paths, directory, owner):
     """Copy data files into `directory`. RDB files are hard-linked, because Redis never modifies them in place."""
     created = {directory}
     for path in paths:

@@ -68,7 +68,7 @@ def parse_info(info) -> dict:
     }
 
 
-def from_server(state) -> DataSet:
+def build_from_server_state(state) -> DataSet:
     """Return a DataSet (key count and replication position) for the observed state of a running server."""
     return DataSet(
         has_data=bool(state["keys"]),
@@ -81,13 +81,13 @@ def from_server(state) -> DataSet:
     )
 
 
-def from_files(files, origin) -> DataSet:
+def build_from_data_files(files, origin) -> DataSet:
     """Return a DataSet (key count and replication position) for the files that a stopped server would load."""
     fields = {name: files[name] for name in ("keys", "has_data", "exact", "expired", "replication_id", "offset")}
     return DataSet(age=files["age_seconds"], origin=origin, is_aof=files["loads"] == "aof", **fields)
 
 
-def contains(source: DataSet, copy: DataSet) -> bool:
+def has_all_writes_of(source: DataSet, copy: DataSet) -> bool:
     """Whether `source` is known to have received every write in `copy`."""
     ids = {copy.replication_id, copy.previous_id if copy.offset < copy.fork_offset else None} - {None}
     return (
@@ -99,7 +99,7 @@ def contains(source: DataSet, copy: DataSet) -> bool:
 
 def has_diverged(primary: DataSet, copy: DataSet) -> bool:
     """Whether `copy` is known to contain writes that a running primary never received."""
-    if not copy.replication_id or contains(primary, copy):
+    if not copy.replication_id or has_all_writes_of(primary, copy):
         return False
     if copy.replication_id in (primary.replication_id, primary.previous_id):
         return True
@@ -127,9 +127,9 @@ def find_newest(primary: DataSet, replica: DataSet) -> Newest:
 
     The replica is either running, or has `age` None.
     """
-    if contains(primary, replica):
+    if has_all_writes_of(primary, replica):
         return Newest.PRIMARY
-    if contains(replica, primary):
+    if has_all_writes_of(replica, primary):
         return Newest.REPLICA
     if replica.age is None:
         # After deletions or expiry, older files can have more keys.
@@ -157,7 +157,9 @@ def select_newest(replicas: typing.Mapping[str, DataSet]) -> typing.Optional[str
 
     def rank(name):
         data = replicas[name]
-        is_superseded = any(contains(other, data) and not contains(data, other) for other in replicas.values())
+        is_superseded = any(
+            has_all_writes_of(other, data) and not has_all_writes_of(data, other) for other in replicas.values()
+        )
         return not is_superseded, data.age is not None, -(data.age or 0), data.offset, data.keys
 
     return max((name for name in replicas if replicas[name].has_data), key=rank, default=None)

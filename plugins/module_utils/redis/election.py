@@ -41,7 +41,7 @@ def select_shard_nodes(nodes, shard):
     return [node for node in nodes if _get_endpoint(node) in shard.members] if shard else nodes
 
 
-def elect(replication, me, nodes, in_sync=None, is_up=None):
+def elect_instance_to_scan(replication, me, nodes, in_sync=None, is_up=None):
     """Decide whether the instance on the host `me` is the one whose keys are scanned, and return an Election.
 
     `replication` is its INFO replication, and `nodes` is the deployment's [{host, address, port}].
@@ -53,7 +53,7 @@ def elect(replication, me, nodes, in_sync=None, is_up=None):
         return _elect_on_primary(replication, me, others, in_sync)
     if not is_synchronized(replication):
         return Election(False, "replica", f"{me} is disconnected from its primary or still loading its data")
-    primary = endpoint_key(replication["master_host"], replication["master_port"])
+    primary = normalize_endpoint(replication["master_host"], replication["master_port"])
     comes_before = in_sync or is_up or is_reachable
     for node in others:
         if node["host"] < me and _get_endpoint(node) != primary and comes_before(node):
@@ -82,7 +82,7 @@ def _list_online_replicas(replication):
     """Return the endpoints of a primary's synchronized replicas. A replica that is still loading has offset 0."""
     attached = [value for key, value in replication.items() if key.startswith("slave") and key[5:].isdigit()]
     return {
-        endpoint_key(each["ip"], each["port"])
+        normalize_endpoint(each["ip"], each["port"])
         for each in attached
         if each["state"] == "online" and int(each.get("offset", 0))
     }
@@ -93,13 +93,13 @@ def is_synchronized(replication):
     return replication.get("master_link_status") == "up" and not int(replication.get("master_sync_in_progress", 0))
 
 
-def endpoint_key(address, port):
+def normalize_endpoint(address, port):
     """Return the normalized endpoint, "address port"."""
     return Endpoint(address, port).key()
 
 
 def _get_endpoint(node):
-    return endpoint_key(node["address"], node["port"])
+    return normalize_endpoint(node["address"], node["port"])
 
 
 def make_sync_probe(password, user=None):
@@ -110,7 +110,9 @@ def make_sync_probe(password, user=None):
         if not is_reachable(node):
             return False
         try:
-            client = connection.connect([node["address"]], node["port"], password, user, seconds=TIMEOUT_SECONDS)
+            client = connection.connect_to_first_address(
+                [node["address"]], node["port"], password, user, seconds=TIMEOUT_SECONDS
+            )
             state = client.info("replication")
         except (redis.RedisError, OSError):
             return False

@@ -56,14 +56,14 @@ def expand_includes(text, user=None, parents=()):
     return "".join(lines)
 
 
-def locate_lines(path, text, parents=()):
+def iter_lines_with_location(path, text, parents=()):
     """Yield (path, line number, line) for a configuration and its readable includes, without validating them."""
     for number, line in enumerate(redis_conf.split_lines(text), 1):
         yield path, number, line
         pattern = redis_conf.get_value(line, "include") if "include" in line.lower() else None
         for included in _expand_pattern(pattern) if pattern and path not in parents else ():
             with contextlib.suppress(OSError), open(included, encoding="utf-8", errors="surrogateescape") as file:
-                yield from locate_lines(included, file.read(), (*parents, path))
+                yield from iter_lines_with_location(included, file.read(), (*parents, path))
 
 
 def _expand_pattern(pattern):

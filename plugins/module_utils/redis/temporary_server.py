@@ -62,7 +62,9 @@ def query_version_and_settings(text, users=()):
         found.setdefault(name, []).append(args)
     acl_file = found.get("aclfile", [[""]])[-1][0]
     acl = (
-        redis_acl_file.adapt_for_temporary_server(redis_acl_file.read(acl_file, redis_server.USER)) if acl_file else ""
+        redis_acl_file.adapt_for_temporary_server(redis_acl_file.read_acl_file(acl_file, redis_server.USER))
+        if acl_file
+        else ""
     )
     rules = tuple((name, tuple(words)) for name, words in dict(users).items())
     version, known = _query_settings_cached(redis_conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl))

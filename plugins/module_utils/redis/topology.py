@@ -45,13 +45,13 @@ class Decision(typing.NamedTuple):
     named: typing.Optional[str] = None
 
 
-def endpoint_key(address, port) -> str:
+def normalize_endpoint(address, port) -> str:
     """Return the normalized endpoint, "address port"."""
     return Endpoint(address, port).key()
 
 
 def get_endpoint(each: Node) -> str:
-    return endpoint_key(each["address"], each["port"])
+    return normalize_endpoint(each["address"], each["port"])
 
 
 def get_monitor_name(deployment) -> str:
@@ -104,14 +104,16 @@ def parse_node_state(info) -> NodeState:
     return {
         "answers": True,
         "role": "replica" if replica else "primary",
-        "of": endpoint_key(info["master_host"], info["master_port"]) if replica else None,
+        "of": normalize_endpoint(info["master_host"], info["master_port"]) if replica else None,
         "link": info.get("master_link_status") == "up",
         "syncs": bool(int(info.get("master_sync_in_progress", 0))),
         "loading": bool(int(info.get("loading", 0))),
         **data_sets.parse_info(info),
         "is_recovery_source": any(each["ip"] == data_sets.DOWNLOAD_ADDRESS for each in attached),
         "priority": int(info.get("slave_priority", 100)),
-        "replicas": [endpoint_key(each["ip"], each["port"]) for each in attached if each.get("state") == "online"],
+        "replicas": [
+            normalize_endpoint(each["ip"], each["port"]) for each in attached if each.get("state") == "online"
+        ],
         "version": info["redis_version"],
         "run_id": info["run_id"],
     }
@@ -131,9 +133,9 @@ def observe_sentinel(sentinel: Node, name, passwords) -> SentinelState:
         replicas = [parse_pairs(each) for each in client.execute_command("SENTINEL", "REPLICAS", name)]
         return {
             "answers": True,
-            "primary": endpoint_key(state["ip"], state["port"]),
+            "primary": normalize_endpoint(state["ip"], state["port"]),
             "flags": state["flags"].split(","),
-            "replicas": [endpoint_key(each["ip"], each["port"]) for each in replicas],
+            "replicas": [normalize_endpoint(each["ip"], each["port"]) for each in replicas],
         }
     except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:
         return {"answers": False, "why": str(error), "primary": None, "flags": [], "replicas": []}

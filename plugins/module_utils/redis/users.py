@@ -64,12 +64,12 @@ def list_missing_passwords(users):
 
 def generate_password(path):
     """Generate a password file if it is missing. If two instances on a host race, the first password wins."""
-    directories.make(os.path.dirname(path))
+    directories.make_directory(os.path.dirname(path))
     if os.path.exists(path) and not read_password(path):
         os.unlink(path)
     if not os.path.exists(path):
         new = f"{path}.{os.getpid()}"
-        files.write({**FILE, "path": new, "content": secrets.token_hex(32) + "\n"})
+        files.write_managed_file({**FILE, "path": new, "content": secrets.token_hex(32) + "\n"})
         try:
             os.link(new, path)
         except FileExistsError:
@@ -102,7 +102,7 @@ def format_line(user):
     return " ".join(["user", user["name"], *build_rules(user)])
 
 
-def list_managed(names, users, former=()):
+def list_managed_users(names, users, former=()):
     """Return the names of the ACL users that Cistern manages: all of `users`, and those in `names` to be removed."""
     removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
     return sorted((removable | {user["name"] for user in users}) - {DEFAULT})
@@ -118,7 +118,7 @@ def read_users(client):
     found = {}
     for entry in client.execute_command("ACL", "LIST"):
         _user, name, *words = entry.split()
-        found[name] = _normalize(words)
+        found[name] = _normalize_rules(words)
     return found
 
 
@@ -137,7 +137,7 @@ def normalize_on_server(client, rules_of):
     return found
 
 
-def _normalize(words):
+def _normalize_rules(words):
     """Return ACL rules as a comparable string: sorted, and without sanitize-payload.
 
     Their order differs between processes, and defaults may be omitted.

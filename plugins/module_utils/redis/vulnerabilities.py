@@ -9,7 +9,7 @@ import re
 SERVERS = ("redis-server", "redis-sentinel")
 
 
-def find_unfixed(advisories, version, fixed_ids):
+def find_unfixed_vulnerabilities(advisories, version, fixed_ids):
     """Return the advisories that affect a package version.
 
     `fixed_ids` are the CVE IDs in the package's changelog, or None if it has none. Without a changelog, a

@@ -12,14 +12,14 @@ from ansible_collections.cistern.core.plugins.module_utils.units.contract import
 def apply(step: Step):
     """Apply one planned change to a systemd unit or file. Raises RuntimeError with a failed command's output."""
     try:
-        _apply(step)
+        _apply_step(step)
     except (KeyError, subprocess.SubprocessError) as error:
         raise RuntimeError(getattr(error, "stderr", "") or str(error)) from error
 
 
-def _apply(step: Step):
+def _apply_step(step: Step):
     if step["do"] == "write":
-        files.write(step["file"])
+        files.write_managed_file(step["file"])
     elif step["do"] == "keep":
         os.rename(step["path"], step["to"])
     elif step["do"] == "remove":
@@ -37,6 +37,6 @@ def _apply(step: Step):
         systemd.run_systemctl("reload", step["unit"])
         systemd.record_reload_time(step["unit"], began)
     elif step["do"] == "wait":
-        readiness.wait(step["unit"], step["for"])
+        readiness.wait_until_responding(step["unit"], step["for"])
     else:
         systemd.run_systemctl(step["do"], step["unit"])

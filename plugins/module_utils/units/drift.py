@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.options import 
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan
 
 
-def drift(params):
+def detect_unit_drift(params):
     """Check whether systemd units, their files or their users differ from the desired state.
 
     Return {differs, notes, health}. Resource conflicts and missing packages count as drift.

@@ -99,13 +99,13 @@ def summarize_steps(steps: list[Step]) -> list[str]:
     for step in steps:
         siblings = directories.get(os.path.dirname(step.get("path", "")), [])
         if len(siblings) <= MAX_LISTED_WRITES or step not in siblings:
-            lines.append(describe(step))
+            lines.append(describe_step(step))
         elif step is siblings[0]:
             lines.append(f"[FILE_WRITE] write {len(siblings)} files in {os.path.dirname(step['path'])}")
     return lines
 
 
-def describe(step: Step) -> str:
+def describe_step(step: Step) -> str:
     """Describe a planned change to a systemd unit or file for the operator."""
     messages = {
         "stop": "[UNIT_STOP] stop and disable {unit}",

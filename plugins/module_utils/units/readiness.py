@@ -15,25 +15,25 @@ STABLE_SECONDS = 0.5
 def is_responding(address):
     """Return whether an HTTP request to the URL succeeds."""
     try:
-        _read(address)
+        _request_url(address)
     except (OSError, http.client.HTTPException):
         return False
     return True
 
 
-def _read(address):
+def _request_url(address):
     # Ignore proxies in the environment.
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     with opener.open(address, timeout=5) as response:
         response.read()
 
 
-def wait(unit, address):
+def wait_until_responding(unit, address):
     """Wait until the unit responds at an HTTP URL. Raises RuntimeError with its last journal lines."""
     deadline = time.monotonic() + SECONDS
     while True:
         try:
-            _read(address)
+            _request_url(address)
             if _stays_running(unit):
                 return
             message = f"[UNIT_PORT_CONFLICT] another program responds at {address}"

@@ -20,7 +20,7 @@ def select_checks(want: Want, steps: list[Step]):
     return [check for check in want["checks"] if any(path.startswith(tuple(check["files"])) for path in paths)]
 
 
-def validate(checks, wanted, may_be_missing):
+def validate_candidate_files(checks, wanted, may_be_missing):
     """Run each validation command on temporary copies of the new files. Raises Refused if a command fails.
 
     The copies are staged under a private root directory.
@@ -34,7 +34,7 @@ def validate(checks, wanted, may_be_missing):
             for file in wanted:
                 if file["path"].startswith(tuple(check["files"])) and not file["absent"]:
                     _stage_file(root + file["path"], file["content"])
-            _run([word.replace(ROOT, root) for word in check["command"]], root)
+            _run_validation_command([word.replace(ROOT, root) for word in check["command"]], root)
         finally:
             shutil.rmtree(root)
 
@@ -46,7 +46,7 @@ def _stage_file(path, content):
             file.write(content)
 
 
-def _run(command, root):
+def _run_validation_command(command, root):
     try:
         process = subprocess.run(command, capture_output=True, text=True, check=False, timeout=COMMAND_TIMEOUT_SECONDS)
     except subprocess.TimeoutExpired as error:

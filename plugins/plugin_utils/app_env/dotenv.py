@@ -18,7 +18,7 @@ PLAIN = re.compile(r"[A-Za-z0-9_.:/@%+,=-]+")
 def format_lines(values):
     """Return the lines of an .env file, starting with the helper variables that the values need."""
     quoted = {key: quote_value(format_value(value)) for key, value in values.items()}
-    used = [char for char in HELPERS if any(_reference_helper(char) in text for text in quoted.values())]
+    used = [char for char in HELPERS if any(_format_helper_reference(char) in text for text in quoted.values())]
     return [f"{HELPERS[char]}='{char}'" for char in used] + [f"{key}={text}" for key, text in quoted.items()]
 
 
@@ -31,17 +31,17 @@ def quote_value(text):
         return f"'{text}'"
     out = "".join(_escape_character(char) for char in text)
     # python-dotenv 1.2.2 and older misread a trailing \\" as an escaped quote.
-    end = _reference_helper("") if text.endswith("\\") else ""
+    end = _format_helper_reference("") if text.endswith("\\") else ""
     return f'"{out}{end}"'
 
 
 def _escape_character(char):
     if char in HELPERS:
-        return _reference_helper(char)
+        return _format_helper_reference(char)
     return "\\" + char if char in '"\\' else char
 
 
-def _reference_helper(char):
+def _format_helper_reference(char):
     return f"${{{HELPERS[char]}}}"
 
 

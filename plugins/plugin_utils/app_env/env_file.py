@@ -4,9 +4,9 @@ import re
 from pathlib import Path
 from urllib.parse import quote
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import get_monitor_name
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
@@ -15,10 +15,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env import transp
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.database import build_database_url
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
     InvalidVariables,
-    find_unknown,
+    find_unknown_variables,
     format_endpoint,
     format_label,
-    read,
+    read_host_variable,
     read_password,
     read_role_variables,
     read_settings,
@@ -28,7 +28,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
 from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_yaml_misreadings
 
-BASELINE = role_files.load(Path(__file__).with_name("data") / "baseline.yml")
+BASELINE = role_files.load_yaml_file(Path(__file__).with_name("data") / "baseline.yml")
 DEFAULT_PATH = role_files.load_options("app_env")["app_env_path"]["default"]
 # Keys that app_env must not set, each with the remedy for its error message.
 _DEPLOYMENT_KEYS = ("URL", "REPLICAS", "SENTINELS", "SENTINEL_MASTER", "CLUSTER_NODES", "TLS_CA", "TLS_CERT", "TLS_KEY")
@@ -71,7 +71,7 @@ def _group_by_file(hosts, inventory):
     hosts_by_file: dict = {}
     for host in hosts:
         try:
-            path = str(read(inventory, host, "app_env_path", DEFAULT_PATH))
+            path = str(read_host_variable(inventory, host, "app_env_path", DEFAULT_PATH))
         except InvalidVariables:
             continue
         # Invalid paths are reported separately.
@@ -90,7 +90,7 @@ def build_env_file(host, inventory, deployments, baseline, cluster=None, policie
     content} for the cache policy file, or {} without key families.
     """
     variables = read_role_variables(inventory, host)
-    messages, results = list(find_unknown(inventory[host], "app_env")), []
+    messages, results = list(find_unknown_variables(inventory[host], "app_env")), []
     policy = cache_policy.select_policy(variables, deployments, policies or {})
     for part in (
         lambda: _validate_location(variables),
@@ -138,7 +138,7 @@ def _merge_settings(declared, broken, baseline, ttls):
         if not problem and value is not None:
             problem = next(find_yaml_misreadings(value), None) or env.validate_value(value)
         if problem:
-            messages.append(with_context(format_label(f"{key} in app_env", value, key), problem))
+            messages.append(add_context(format_label(f"{key} in app_env", value, key), problem))
     if messages:
         raise InvalidVariables(*messages)
     return {**{key: value for key, value in merged.items() if value is not None}, **ttls}
@@ -179,7 +179,7 @@ def _select_deployment(name, deployments):
         raise InvalidVariables(
             f"[VAR_MISSING] app_env_deployment: is required with several deployments; set it to one of {known}"
         )
-    label, hint = format_label("app_env_deployment", name), did_you_mean(name, deployments) or "."
+    label, hint = format_label("app_env_deployment", name), format_spelling_hint(name, deployments) or "."
     raise InvalidVariables(
         f"[APP_DEPLOYMENT_UNKNOWN] {label}: there is no deployment {name}{hint} The inventory has {known}"
     )
@@ -272,7 +272,7 @@ def _resolve_reachable_address(host, node, inventory):
 
     Raises InvalidVariables if the node is on another machine and listens only on loopback.
     """
-    bind = read(inventory, node["host"], "redis_bind", ["127.0.0.1"])
+    bind = read_host_variable(inventory, node["host"], "redis_bind", ["127.0.0.1"])
     local = [str(address).lstrip("-") for address in bind]
     if not all(is_loopback(address) for address in local):
         return node

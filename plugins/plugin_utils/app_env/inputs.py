@@ -1,10 +1,10 @@
 """Read the variables for an .env file from a hostvars.Inventory. Invalid values raise InvalidVariables."""
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
-from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import origin
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import format_source_location
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
@@ -13,19 +13,23 @@ class InvalidVariables(ValueError):
     """Raised for invalid inventory variables. `args` contains one or more error messages for the operator."""
 
 
-def read(inventory, host, name, default=None):
+def read_host_variable(inventory, host, name, default=None):
     """Return a variable of a host, or `default` if it is null or undefined."""
     try:
         value = inventory[host].get(name)
     except AnsibleError as error:
-        raise InvalidVariables(with_context(f"{name} of {host}", describe_template_error(error))) from error
+        raise InvalidVariables(add_context(f"{name} of {host}", describe_template_error(error))) from error
     return default if value is None else value
 
 
 def read_role_variables(inventory, host):
     """Return the app_env_* variables of a host. app_env is read separately, to report errors per key."""
     options = role_files.load_options("app_env")
-    return {name: read(inventory, host, name, options[name]["default"]) for name in options if name != "app_env"}
+    return {
+        name: read_host_variable(inventory, host, name, options[name]["default"])
+        for name in options
+        if name != "app_env"
+    }
 
 
 def read_settings(inventory, host) -> tuple[dict, dict]:
@@ -35,7 +39,7 @@ def read_settings(inventory, host) -> tuple[dict, dict]:
     """
     raw = inventory[host].select_defined("app_env").get("app_env")
     if not isinstance(raw, dict):
-        return read(inventory, host, "app_env", {}), {}
+        return read_host_variable(inventory, host, "app_env", {}), {}
     values: dict = {}
     errors = {}
     for key, value in raw.items():
@@ -46,12 +50,15 @@ def read_settings(inventory, host) -> tuple[dict, dict]:
     return values, errors
 
 
-def find_unknown(variables, role):
+def find_unknown_variables(variables, role):
     """Yield an error for each variable that starts with the role's name and is not one of its options."""
     known = role_files.load_options(role)
     for name in variables.select_defined(role):
         if name not in known:
-            yield f"[VAR_UNKNOWN] {format_label(name, name)}: there is no such variable{did_you_mean(name, known)}"
+            yield (
+                f"[VAR_UNKNOWN] {format_label(name, name)}: there is no such "
+                f"variable{format_spelling_hint(name, known)}"
+            )
 
 
 def describe_template_error(error):
@@ -59,10 +66,10 @@ def describe_template_error(error):
 
 
 def read_password(inventory, server, name, default=None):
-    value = read(inventory, server["host"], name, default)
+    value = read_host_variable(inventory, server["host"], name, default)
     problem = env.validate_value(value)
     if problem:
-        raise InvalidVariables(with_context(f"{format_label(name, value)} of {server['host']}", problem))
+        raise InvalidVariables(add_context(f"{format_label(name, value)} of {server['host']}", problem))
     return value
 
 
@@ -72,5 +79,5 @@ def format_endpoint(server):
 
 def format_label(name, *values):
     """Return the name of a variable, with its file and line if they are known."""
-    location = origin(*values)
+    location = format_source_location(*values)
     return f"{name} ({location})" if ":" in location else name

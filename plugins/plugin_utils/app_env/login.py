@@ -1,10 +1,14 @@
 """Select the credentials of an application that has its own Redis ACL user."""
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import InvalidVariables, format_label, read
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
+    InvalidVariables,
+    format_label,
+    read_host_variable,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
 
 CREDENTIAL_KEYS = ("REDIS_USERNAME", "REDIS_PASSWORD")
@@ -16,7 +20,7 @@ def select_credentials(name, node, inventory, values):
     `values` are the .env values so far. For a user who authenticates by certificate, both results are None, because a
     client with a user name would send AUTH with an empty password. Raises InvalidVariables if the user is unusable.
     """
-    if not name and boolean(read(inventory, node["host"], "redis_default_user", True), strict=False):
+    if not name and boolean(read_host_variable(inventory, node["host"], "redis_default_user", True), strict=False):
         return {}
     if not name:
         raise InvalidVariables(
@@ -24,11 +28,12 @@ def select_credentials(name, node, inventory, values):
             "set it to a user in redis_users"
         )
     users = {
-        user["name"]: user for user in redis_users.select_present(read(inventory, node["host"], "redis_users", []))
+        user["name"]: user
+        for user in redis_users.select_present_users(read_host_variable(inventory, node["host"], "redis_users", []))
     }
     label = format_label("app_env_redis_user", name)
     if name not in users:
-        hint = did_you_mean(name, users) or "; add the user there, or choose an existing user"
+        hint = format_spelling_hint(name, users) or "; add the user there, or choose an existing user"
         raise InvalidVariables(
             f"[APP_REDIS_USER_UNKNOWN] {label}: {name} is not in redis_users of {node['host']}{hint}"
         )
@@ -42,7 +47,7 @@ def select_credentials(name, node, inventory, values):
         )
     problem = "" if by_certificate else env.validate_value(secret)
     if problem:
-        raise InvalidVariables(with_context(f"{label}: the password of {name} in redis_users", problem))
+        raise InvalidVariables(add_context(f"{label}: the password of {name} in redis_users", problem))
     if values.get("REDIS_SENTINEL_PASSWORD") == values["REDIS_PASSWORD"]:
         raise InvalidVariables(
             f"[APP_SENTINEL_PASSWORD_SHARED] {label}: the Sentinels use redis_password, "

@@ -2,9 +2,9 @@
 
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
     InvalidVariables,
-    find_unknown,
+    find_unknown_variables,
     format_label,
-    read,
+    read_host_variable,
     read_role_variables,
     read_settings,
 )
@@ -67,9 +67,9 @@ def _validate_host(host, inventory):
             f"[APP_SESSION_KEY_TOO_SHORT] {label}: must have at least {MIN_KEY_LENGTH} characters. "
             "It signs session tokens, so use the same value on all hosts and store it in Ansible Vault"
         )
-    yield from find_unknown(inventory[host], "app_example")
-    port = read(inventory, host, "app_example_port")
-    if validation.to_integer(port, 0) not in range(1, 65536):
+    yield from find_unknown_variables(inventory[host], "app_example")
+    port = read_host_variable(inventory, host, "app_example_port")
+    if validation.parse_integer_or_default(port, 0) not in range(1, 65536):
         yield (
             f"[VAR_OUT_OF_RANGE] {format_label('app_example_port', port)}: must be a port from 1 to 65535, not {port!r}"
         )

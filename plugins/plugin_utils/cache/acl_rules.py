@@ -24,7 +24,7 @@ WARMING = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire
 
 def build_key_rules(families):
     """Return the ACL key patterns (~pattern) that allow access to these cache key families, {name: family}."""
-    return [f"~{key}" for key in sorted({Pattern(family["key"]).matcher({})[0] for family in families.values()})]
+    return [f"~{key}" for key in sorted({Pattern(family["key"]).build_matcher({})[0] for family in families.values()})]
 
 
 def build_application_rules(declared, divided):
@@ -51,5 +51,9 @@ def build_warming_rules(declared, divided):
 
     `declared` is cache_families. `divided` is true in Redis Cluster, where the user must also read the slot map.
     """
-    patterns = build_key_rules(cache_policy.select_warmed(cache_policy.resolve_families(declared))) if declared else []
+    patterns = (
+        build_key_rules(cache_policy.select_warmed_families(cache_policy.resolve_families(declared)))
+        if declared
+        else []
+    )
     return " ".join([*patterns, WARMING, *(["+cluster|nodes"] if divided else [])]) if patterns else ""

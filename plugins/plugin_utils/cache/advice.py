@@ -4,7 +4,13 @@ A finding is {id, severity, title, evidence, do}, with the severity high, medium
 """
 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import advice_keys as cache_advice_keys
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import count, plural, share, size, usec
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import (
+    format_count,
+    format_microseconds,
+    format_percentage,
+    format_quantity,
+    format_size,
+)
 
 THRESHOLDS = {
     "memory_ratio": 0.9,  # of maxmemory
@@ -27,7 +33,7 @@ THRESHOLDS = {
 ORDER = ("high", "medium", "low")
 
 
-def advise(report, thresholds=None):
+def build_recommendations(report, thresholds=None):
     """Return tuning recommendations for a cache report, most severe first."""
     limits = {**THRESHOLDS, **(thresholds or {})}
     found = [*cache_advice_keys.check_keys(report, limits)]
@@ -57,15 +63,18 @@ def check_memory(host, facts, limits):
             "memory_unlimited",
             "high",
             f"{host} has no memory limit",
-            [f"maxmemory is 0, and {size(used)} are in use"],
+            [f"maxmemory is 0, and {format_size(used)} are in use"],
             ["Set maxmemory in redis_config, so that the machine does not run out of memory."],
         )
         return
-    evidence = [f"{size(used)} of {size(limit)} are in use ({share(used, limit)}), policy {facts['policy']}"]
+    evidence = [
+        f"{format_size(used)} of {format_size(limit)} are in use ({format_percentage(used, limit)}), "
+        f"policy {facts['policy']}"
+    ]
     evicted = facts["interval"]["evicted"]
     if evicted or facts["evicted"]:
-        recent_evictions = f", {count(evicted)} of them in the last {facts['interval']['seconds']} s"
-        evidence.append(f"{plural(facts['evicted'], 'key')} evicted since startup{recent_evictions}")
+        recent_evictions = f", {format_count(evicted)} of them in the last {facts['interval']['seconds']} s"
+        evidence.append(f"{format_quantity(facts['evicted'], 'key')} evicted since startup{recent_evictions}")
     rejects_writes = facts["policy"] == "noeviction"
     if used >= limits["memory_ratio"] * limit:
         do = [
@@ -86,7 +95,7 @@ def check_fragmentation(host, facts, limits):
     ratio, used, rss = float(facts["fragmentation"] or 0), facts["used_memory"], facts["rss"]
     if used < limits["fragmentation_bytes"]:
         return
-    evidence = [f"{size(used)} are in use, and the resident size is {size(rss)} (ratio {ratio:.2f})"]
+    evidence = [f"{format_size(used)} are in use, and the resident size is {format_size(rss)} (ratio {ratio:.2f})"]
     if ratio > limits["fragmentation"]:
         do = [
             "Set activedefrag: true in redis_config, if the server was built with jemalloc.",
@@ -103,14 +112,14 @@ def check_latency(host, facts, limits):
     recent = [each for each in log["newest"] if facts["at"] - each["at"] <= limits["slow_seconds"]]
     evidence, do = [], []
     for each in sorted(recent, key=lambda each: -each["usec"])[:3]:
-        evidence.append(f"{each['command']} took {usec(each['usec'])}")
+        evidence.append(f"{each['command']} took {format_microseconds(each['usec'])}")
     if recent:
         do.append("Request less data per command: paginate lists, use HSCAN and SCAN, and store smaller values.")
     if latency["ping_usec"] > limits["ping_usec"]:
-        evidence.append(f"a local PING takes {usec(latency['ping_usec'])}")
+        evidence.append(f"a local PING takes {format_microseconds(latency['ping_usec'])}")
         do.append("Check with top whether other processes compete for the CPU.")
     if facts["interval"]["cpu_ratio"] > limits["cpu_ratio"]:
-        evidence.append(f"the server uses {share(facts['interval']['cpu_ratio'], 1)} of a CPU core")
+        evidence.append(f"the server uses {format_percentage(facts['interval']['cpu_ratio'], 1)} of a CPU core")
         do.append("Read from replicas, or split the families across two deployments. Redis runs commands on one core.")
     for each in latency["events"]:
         if facts["at"] - each["at"] <= limits["slow_seconds"]:
@@ -129,14 +138,16 @@ def check_hit_rate(host, facts, limits):
     if hits + missed < limits["lookups"] or sample["hit_rate"] >= limits["hit_rate"]:
         return
     when = f"in {interval['seconds']} s" if has_recent_lookups else "since startup"
-    evidence = [f"{share(hits, hits + missed)} of {count(hits + missed)} lookups {when} were hits"]
+    evidence = [f"{format_percentage(hits, hits + missed)} of {format_count(hits + missed)} lookups {when} were hits"]
     do = []
     if sample["evicted"]:
         cause = "the cache is too small for the working set"
-        evidence.append(f"{plural(sample['evicted'], 'key')} were evicted: {cause}")
+        evidence.append(f"{format_quantity(sample['evicted'], 'key')} were evicted: {cause}")
         do.append("Raise maxmemory, or cache less data.")
     if sample["expired"] > missed / 2:
-        evidence.append(f"{plural(sample['expired'], 'key')} expired in that period, which may explain most misses")
+        evidence.append(
+            f"{format_quantity(sample['expired'], 'key')} expired in that period, which may explain most misses"
+        )
         do.append("Increase the TTLs of frequently read families (cache_ttls).")
     do += [
         "Check whether invalidated_by rules delete more keys than necessary.",
@@ -155,7 +166,10 @@ def check_invalidation(host, facts, limits):
             "keys_command",
             "high",
             f"Clients run KEYS on {host}",
-            [f"KEYS was called {plural(by_keys, 'time')}; each call blocked all clients for {usec(mean_usec)}"],
+            [
+                f"KEYS was called {format_quantity(by_keys, 'time')}; "
+                f"each call blocked all clients for {format_microseconds(mean_usec)}"
+            ],
             ["Use SCAN in the application; invalidate by pattern with playbooks/cache_invalidate.yml."],
         )
     flushes = calls.get("flushdb", 0) + calls.get("flushall", 0)
@@ -164,13 +178,16 @@ def check_invalidation(host, facts, limits):
             "flushes",
             "low",
             f"{host} was flushed",
-            [f"FLUSHDB or FLUSHALL was called {plural(flushes, 'time')} since startup"],
+            [f"FLUSHDB or FLUSHALL was called {format_quantity(flushes, 'time')} since startup"],
             ["Invalidate by family or event instead, with playbooks/cache_invalidate.yml."],
         )
     written = sum(calls.get(name, 0) for name in ("set", "setex", "psetex"))
     dropped = calls.get("del", 0) + calls.get("unlink", 0)
     if facts["role"] == "primary" and dropped >= limits["drops"] and dropped > limits["drops_share"] * written:
-        evidence = [f"{plural(dropped, 'call')} of DEL and UNLINK for {plural(written, 'call')} of SET since startup"]
+        evidence = [
+            f"{format_quantity(dropped, 'call')} of DEL and UNLINK for {format_quantity(written, 'call')} of SET since "
+            "startup"
+        ]
         do = [
             "Check whether the invalidated_by rules in cache_families delete more keys than necessary.",
             "If the new value is known, write it instead of deleting the old one.",
@@ -184,23 +201,23 @@ def check_connections(host, facts, limits):
     if interval["rejected"]:
         severity = "high"
     if facts["rejected"]:
-        refused = plural(facts["rejected"], "connection")
+        refused = format_quantity(facts["rejected"], "connection")
         evidence.append(f"{refused} rejected since startup, {interval['rejected']} during this report")
         do.append("Raise maxclients in redis_config, or lower REDIS_MAX_CONNECTIONS or the number of processes.")
     if max_clients and clients > limits["clients_ratio"] * max_clients:
-        evidence.append(f"{count(clients)} of {count(max_clients)} connections are open")
+        evidence.append(f"{format_count(clients)} of {format_count(max_clients)} connections are open")
         do.append("Check the number of application processes. Each has a pool of REDIS_MAX_CONNECTIONS.")
     new_connections = interval["connections"]
     if (
         new_connections >= limits["connections"]
         and new_connections > limits["connections_ratio"] * interval["commands"]
     ):
-        used = f"{count(interval['commands'])} commands in {interval['seconds']} s"
-        evidence.append(f"{count(new_connections)} new connections for {used}")
+        used = f"{format_count(interval['commands'])} commands in {interval['seconds']} s"
+        evidence.append(f"{format_count(new_connections)} new connections for {used}")
         do.append("Use one connection pool per process. Opening a connection costs more than a command.")
     buffers = facts["clients_memory"] or 0
     if buffers > limits["clients_memory_ratio"] * facts["used_memory"] and buffers > 10 << 20:
-        evidence.append(f"{size(buffers)} are buffered for clients that do not read their replies")
+        evidence.append(f"{format_size(buffers)} are buffered for clients that do not read their replies")
         do.append("Find the clients with large output buffers (omem in CLIENT LIST).")
     if evidence:
         yield make_finding("connections", severity, f"Connections to {host} are not pooled well", evidence, do)
@@ -218,7 +235,9 @@ def check_persistence(host, facts, limits):
         )
     evidence = []
     if facts["fork_usec"] and facts["fork_usec"] > limits["fork_usec"] and (snapshots or facts["aof"]):
-        evidence.append(f"the last fork for a snapshot blocked all clients for {usec(facts['fork_usec'])}")
+        evidence.append(
+            f"the last fork for a snapshot blocked all clients for {format_microseconds(facts['fork_usec'])}"
+        )
     if facts["aof"]:
         evidence.append("the append-only file is enabled, so every write goes to disk")
     if evidence:

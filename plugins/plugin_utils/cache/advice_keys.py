@@ -1,6 +1,12 @@
 """Derive recommendations from key statistics: TTLs, unknown keys, large values and types."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import count, plural, seconds, share, size
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import (
+    format_count,
+    format_duration,
+    format_percentage,
+    format_quantity,
+    format_size,
+)
 
 THRESHOLDS = {
     "without_ttl_ratio": 0.01,  # of the keys of a family
@@ -35,13 +41,21 @@ def _check_families(database, where, limits):
     for name, family in with_keys.items():
         keys = family["keys"]
         if family["without_ttl"] > limits["without_ttl_ratio"] * keys:
-            text = f"{count(family['without_ttl'])} of {count(keys)} ({share(family['without_ttl'], keys)})"
+            text = (
+                f"{format_count(family['without_ttl'])} of {format_count(keys)} "
+                f"({format_percentage(family['without_ttl'], keys)})"
+            )
             without.append(f"{name}: {text}{_format_example(family, 'without_ttl')}")
         if family["over_ttl"] > limits["over_ttl_ratio"] * keys:
-            text = f"{count(family['over_ttl'])} of {count(keys)} have a TTL above {seconds(family['ttl'])}"
+            text = (
+                f"{format_count(family['over_ttl'])} of {format_count(keys)} have a TTL above "
+                f"{format_duration(family['ttl'])}"
+            )
             over.append(f"{name}: {text}{_format_example(family, 'over_ttl')}")
         if family["wrong_type"]:
-            kinds = ", ".join(f"{count(n)} {kind}" for kind, n in family["types"].items() if kind != family["type"])
+            kinds = ", ".join(
+                f"{format_count(n)} {kind}" for kind, n in family["types"].items() if kind != family["type"]
+            )
             types.append(f"{name}: {kinds} instead of {family['type']}{_format_example(family, 'wrong_type')}")
     if without:
         do = [
@@ -65,9 +79,12 @@ def _check_unknown_keys(database, where, limits):
     unknown = database["unknown"]
     if not unknown["keys"] or unknown["keys"] <= limits["unknown_share"] * database["keys"]:
         return
-    keys = f"{plural(unknown['keys'], 'key')} ({share(unknown['keys'], database['keys'])}, {size(unknown['bytes'])})"
-    evidence = [f"{keys}, {count(unknown['without_ttl'])} of them without a TTL"]
-    evidence += [f"{count(each['keys'])} like {each['pattern']}" for each in unknown["patterns"][:3]]
+    keys = (
+        f"{format_quantity(unknown['keys'], 'key')} ({format_percentage(unknown['keys'], database['keys'])}, "
+        f"{format_size(unknown['bytes'])})"
+    )
+    evidence = [f"{keys}, {format_count(unknown['without_ttl'])} of them without a TTL"]
+    evidence += [f"{format_count(each['keys'])} like {each['pattern']}" for each in unknown["patterns"][:3]]
     do = [
         "Add the missing families to cache_families, with their TTLs.",
         "Delete keys left by old releases, and give other applications their own deployment.",
@@ -83,10 +100,14 @@ def _check_sizes(database, where, limits):
             continue
         mean, largest = part["bytes"] / part["keys"], part["biggest"][0]
         if largest["bytes"] >= limits["big_bytes"] or mean >= limits["mean_bytes"]:
-            values.append(f"{name}: {largest['key']} uses {size(largest['bytes'])}, and the mean is {size(mean)}")
+            values.append(
+                f"{name}: {largest['key']} uses {format_size(largest['bytes'])}, and the mean is {format_size(mean)}"
+            )
         kinds = set(part.get("types", {})) - {"string"}
         if kinds and largest["bytes"] >= limits["collection_bytes"] and part["without_ttl"]:
-            unbounded.append(f"{name}: {largest['key']} uses {size(largest['bytes'])} ({', '.join(sorted(kinds))})")
+            unbounded.append(
+                f"{name}: {largest['key']} uses {format_size(largest['bytes'])} ({', '.join(sorted(kinds))})"
+            )
     if values:
         do = [
             "Cache only the fields that are needed, use smaller pages, and prefer JSON to pickle.",

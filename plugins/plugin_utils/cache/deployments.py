@@ -1,7 +1,7 @@
 """Select the deployment and the instances for a cache operation."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed_families
 
 
 def select_deployment(name, policies):
@@ -30,7 +30,7 @@ def resolve_warm_request(policies, deployment, names):
 
     `deployment` is cistern_target, and `names` is the comma-separated cache_warm_families.
     """
-    known = {name: select_warmed(policy["families"]) for name, policy in policies.items()}
+    known = {name: select_warmed_families(policy["families"]) for name, policy in policies.items()}
     known = {name: families for name, families in known.items() if families}
     deployment = deployment or (next(iter(known)) if len(known) == 1 else "")
     if deployment not in known:
@@ -42,7 +42,7 @@ def resolve_warm_request(policies, deployment, names):
         elif deployment:
             text = (
                 f"[CACHE_DEPLOYMENT_NOT_WARMED] cistern_target: {deployment} has no family with "
-                f"`warm`{did_you_mean(deployment, known)}"
+                f"`warm`{format_spelling_hint(deployment, known)}"
             )
         else:
             text = f"[CACHE_DEPLOYMENT_REQUIRED] cistern_target: is required; set it to one of {', '.join(known)}"

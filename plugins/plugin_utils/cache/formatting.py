@@ -3,16 +3,16 @@
 from ansible_collections.cistern.core.plugins.module_utils.host import formatting
 
 
-def count(number):
+def format_count(number):
     return f"{number:,}"
 
 
-def size(number):
+def format_size(number):
     """Format bytes compactly, for table columns."""
     return formatting.format_size(number, narrow=True)
 
 
-def share(part, total):
+def format_percentage(part, total):
     """Format part/total as a percentage, without rounding to 0 or 100."""
     if not total:
         return "-"
@@ -22,7 +22,7 @@ def share(part, total):
     return f"{min(percent, 99.9) if part < total else percent:.{0 if percent in (0, 100) else 1}f} %"
 
 
-def seconds(number):
+def format_duration(number):
     """Format a duration in its two largest units."""
     number = int(number)
     parts = [(number // 86400, "d"), (number % 86400 // 3600, "h"), (number % 3600 // 60, "min"), (number % 60, "s")]
@@ -30,12 +30,12 @@ def seconds(number):
     return " ".join(words[:2]) or "0 s"
 
 
-def usec(number):
+def format_microseconds(number):
     """Format microseconds as µs, ms or s."""
     if number < 1000:
         return f"{number:.0f} µs"
     return f"{number / 1000:.1f} ms" if number < 1_000_000 else f"{number / 1_000_000:.1f} s"
 
 
-def plural(number, noun):
-    return f"{count(number)} {noun}{'' if number == 1 else 's'}"
+def format_quantity(number, noun):
+    return f"{format_count(number)} {noun}{'' if number == 1 else 's'}"

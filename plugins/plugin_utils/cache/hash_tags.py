@@ -9,7 +9,7 @@ def find_cross_slot_events(policy):
     for event in policy["events"]:
         rules = [text for family in policy["families"].values() for text in family["invalidated_by"].get(event) or ()]
         patterns = [Pattern(text) for text in rules]
-        tags = {tuple(pattern.tag()) for pattern in patterns}
+        tags = {tuple(pattern.get_hash_tag_parts()) for pattern in patterns}
         several = len(patterns) > 1 or any(kind == "any" for pattern in patterns for kind, _value in pattern.parts)
         if several and (len(tags) > 1 or ("any", "*") in next(iter(tags))):
             found.append(event)

@@ -3,7 +3,7 @@
 from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
 # Other roles may use these unprefixed names, so only an invalidation rejects them.
 REPLACED = {"event": "cache_event", "family": "cache_family", "flush": "cache_flush=true and cistern_confirm"}
@@ -23,7 +23,7 @@ def select_deployment(value, policies):
     if value in policies:
         return value, None
     if value:
-        code, problem = "[CACHE_DEPLOYMENT_UNKNOWN]", f"unknown cache {value}{did_you_mean(value, policies)}"
+        code, problem = "[CACHE_DEPLOYMENT_UNKNOWN]", f"unknown cache {value}{format_spelling_hint(value, policies)}"
     else:
         code, problem = "[CACHE_DEPLOYMENT_REQUIRED]" if policies else "[CACHE_NO_FAMILIES]", "is required"
     return None, f"{code} cistern_target: {problem}; specify a deployment with key families ({known})"
@@ -68,7 +68,7 @@ def resolve_request(variables, policies):
 def _resolve_family(variables, policy):
     family = variables["cache_family"]
     if family not in policy["families"]:
-        suggestion = did_you_mean(family, policy["families"])
+        suggestion = format_spelling_hint(family, policy["families"])
         return [], [
             f"[CACHE_FAMILY_UNKNOWN] cache_family: unknown family {family}{suggestion}; "
             f"use one of {', '.join(policy['families'])}"
@@ -80,7 +80,7 @@ def _resolve_event(variables, policy):
     event, events = variables["cache_event"], policy["events"]
     if event not in events:
         return [], [
-            f"[CACHE_EVENT_UNKNOWN] cache_event: unknown event {event}{did_you_mean(event, events)}; "
+            f"[CACHE_EVENT_UNKNOWN] cache_event: unknown event {event}{format_spelling_hint(event, events)}; "
             f"use one of {', '.join(events)}"
         ]
     values, errors = {}, []

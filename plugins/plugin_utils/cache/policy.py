@@ -9,8 +9,8 @@ import typing
 from pathlib import Path
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern, find_common_key
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -20,7 +20,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 # Variables that override the default policy. They must be identical on all hosts of a deployment.
 LAYERS = ("cache_families", "cache_ttls", "cache_events")
 # {layer: {name: default}}
-BASELINE = role_files.load(Path(__file__).with_name("data") / "baseline.yml")
+BASELINE = role_files.load_yaml_file(Path(__file__).with_name("data") / "baseline.yml")
 TYPES = ("string", "hash", "list", "set", "zset", "stream", "any")
 KEYS = {
     "description": "text",
@@ -45,7 +45,7 @@ class Host(typing.NamedTuple):
     broken: dict
 
 
-def check(hosts, options, baseline, cluster=None):
+def resolve_and_validate_policies(hosts, options, baseline, cluster=None):
     """Build and validate each deployment's cache policy, and return ({deployment: policy}, errors).
 
     A deployment whose cache_families is null has no policy.
@@ -92,13 +92,17 @@ def _get_deployment(host):
 
 def resolve_policy(deployment, values, baseline):
     """Return a deployment's cache policy: its cache variables merged with the defaults, without validation."""
-    merged = {name: {**baseline[name], **_as_mapping(values.get(name))} for name in LAYERS}
+    merged = {name: {**baseline[name], **_get_mapping_or_empty(values.get(name))} for name in LAYERS}
     ttls = _drop_nulls(merged["cache_ttls"])
     # Removing an event with null also removes its invalidation rules.
     removed_events = [name for name, arguments in merged["cache_events"].items() if arguments is None]
     families = {}
     for name, declared in _drop_nulls(merged["cache_families"]).items():
-        own = {**_as_mapping(baseline["cache_families"].get(name)), **declared} if isinstance(declared, dict) else {}
+        own = (
+            {**_get_mapping_or_empty(baseline["cache_families"].get(name)), **declared}
+            if isinstance(declared, dict)
+            else {}
+        )
         ttl = own.get("ttl")
         by_name = isinstance(ttl, str) and ttl in ttls
         families[name] = {
@@ -122,12 +126,12 @@ def resolve_families(declared):
     return resolve_policy("", {"cache_families": declared}, BASELINE)["families"]
 
 
-def select_warmed(families):
+def select_warmed_families(families):
     """Return the cache key families that have cache warming configured (`warm`)."""
     return {name: family for name, family in families.items() if family["warm"]}
 
 
-def _as_mapping(value):
+def _get_mapping_or_empty(value):
     return value if isinstance(value, dict) else {}
 
 
@@ -146,7 +150,7 @@ def validate_policy(host, policy):
     patterns: dict = {}
     for name, family in policy["families"].items():
         label = format_label(host, ("cache_families", name), f"{name} in cache_families")
-        declared = _as_mapping(host.values.get("cache_families")).get(name)
+        declared = _get_mapping_or_empty(host.values.get("cache_families")).get(name)
         if declared is not None and not isinstance(declared, dict):
             yield f"[VAR_WRONG_TYPE] {label}: must be a mapping with {', '.join(KEYS)}, or null"
             continue
@@ -155,8 +159,8 @@ def validate_policy(host, policy):
                 f"[CACHE_FAMILY_NAME_INVALID] {label}: "
                 "the name must consist of lowercase letters, digits and underscores"
             )
-        for text in _validate_family(name, family, _as_mapping(declared), policy, patterns):
-            yield with_context(label, text)
+        for text in _validate_family(name, family, _get_mapping_or_empty(declared), policy, patterns):
+            yield add_context(label, text)
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):
         key = find_common_key(one, other)
         if key is not None:
@@ -172,7 +176,7 @@ def _validate_ttls(host, policy):
         label = format_label(host, ("cache_ttls", name), f"{name} in cache_ttls")
         problem = env.validate_name(name) or _validate_seconds(value)
         if problem:
-            yield with_context(label, problem)
+            yield add_context(label, problem)
 
 
 def _validate_events(host, policy):
@@ -195,7 +199,7 @@ def _validate_seconds(value):
 def _validate_family(name, family, declared, policy, patterns):
     for key in declared:
         if key not in KEYS:
-            yield f"[VAR_UNKNOWN_KEY] has the unknown key {key!r}{did_you_mean(key, KEYS)}"
+            yield f"[VAR_UNKNOWN_KEY] has the unknown key {key!r}{format_spelling_hint(key, KEYS)}"
     if not isinstance(family.get("key"), str) or not family["key"]:
         yield "[CACHE_PATTERN_MISSING] key is required; set it to a pattern such as user_profile:{user_id}"
     else:
@@ -207,10 +211,10 @@ def _validate_family(name, family, declared, policy, patterns):
     elif isinstance(family["ttl"], str):
         yield (
             f"[CACHE_TTL_UNKNOWN] ttl: {family['ttl']} is not defined in "
-            f"cache_ttls{did_you_mean(family['ttl'], policy['ttls'])}"
+            f"cache_ttls{format_spelling_hint(family['ttl'], policy['ttls'])}"
         )
     elif not family["ttl_name"] and _validate_seconds(family["ttl"]):
-        yield with_context("ttl", _validate_seconds(family["ttl"]))
+        yield add_context("ttl", _validate_seconds(family["ttl"]))
     jitter = family["jitter"]
     if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= MAX_JITTER:
         yield f"[VAR_OUT_OF_RANGE] jitter must be {KEYS['jitter']}, not {jitter!r}"
@@ -222,7 +226,7 @@ def _validate_key(name, key, patterns):
     try:
         pattern = Pattern(key)
     except ValueError as error:
-        yield with_context("key", error)
+        yield add_context("key", error)
         return
     if any(kind == "any" for kind, _value in pattern.parts):
         yield "[CACHE_PATTERN_HAS_WILDCARD] key must not contain *; use a placeholder such as {user_id}"
@@ -240,7 +244,7 @@ def _validate_rules(name, rules, events, patterns):
         return
     for event, texts in rules.items():
         if event not in events:
-            yield f"[CACHE_EVENT_UNKNOWN] invalidated_by: unknown event {event}{did_you_mean(event, events)}"
+            yield f"[CACHE_EVENT_UNKNOWN] invalidated_by: unknown event {event}{format_spelling_hint(event, events)}"
             continue
         if texts is not None and not (isinstance(texts, list) and all(isinstance(each, str) for each in texts)):
             yield f"[VAR_WRONG_TYPE] invalidated_by {event}: must be a list of patterns"
@@ -248,7 +252,7 @@ def _validate_rules(name, rules, events, patterns):
         for text in texts or ():
             problem = _validate_rule(text, events[event], patterns.get(name))
             if problem:
-                yield with_context(f"invalidated_by {event}: {text}", problem)
+                yield add_context(f"invalidated_by {event}: {text}", problem)
 
 
 def _validate_rule(text, arguments, key):
@@ -258,7 +262,7 @@ def _validate_rule(text, arguments, key):
         return str(error)
     for name in pattern.names:
         if name not in arguments:
-            suggestion = did_you_mean(name, arguments)
+            suggestion = format_spelling_hint(name, arguments)
             return (
                 f"[CACHE_RULE_UNKNOWN_PLACEHOLDER] has the unknown placeholder {{{name}}}{suggestion}; "
                 f"the event's arguments are {', '.join(arguments)}"

@@ -2,16 +2,16 @@
 
 import datetime
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import shards as cache_shards
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import advise
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import build_recommendations
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import (
-    count,
-    plural,
-    seconds,
-    share,
-    size,
-    usec,
+    format_count,
+    format_duration,
+    format_microseconds,
+    format_percentage,
+    format_quantity,
+    format_size,
 )
 
 SCHEMA = 2
@@ -29,7 +29,7 @@ def build_report(deployment, policy, reported, now=None):
     """
     scanned = cache_shards.select_scanned_hosts(reported)
     if not scanned:
-        raise NothingScanned("; ".join(with_context(host, each["reason"]) for host, each in reported.items()))
+        raise NothingScanned("; ".join(add_context(host, each["reason"]) for host, each in reported.items()))
     databases = cache_shards.merge_databases([reported[host]["keyspace"] for host in scanned])
     data = {
         "schema": SCHEMA,
@@ -41,7 +41,7 @@ def build_report(deployment, policy, reported, now=None):
         "databases": databases,
         "instances": {host: {"reason": each["reason"], **each.get("facts", {})} for host, each in reported.items()},
     }
-    return {**data, "advice": advise(data)}
+    return {**data, "advice": build_recommendations(data)}
 
 
 def format_sparkline(tenths):
@@ -67,7 +67,10 @@ def format_report(data):
     """Yield the lines of the report for a terminal."""
     yield ""
     yield f"Cache {data['deployment']}, {data['time'].replace('T', ' ').replace('Z', ' UTC')}"
-    yield f"{count(data['total']['keys'])} keys, {size(data['total']['bytes'])}. {scan_text(data['scan'])}"
+    yield (
+        f"{format_count(data['total']['keys'])} keys, {format_size(data['total']['bytes'])}. "
+        f"{describe_scan(data['scan'])}"
+    )
     for database in data["databases"]:
         yield ""
         if len(data["databases"]) > 1:
@@ -80,13 +83,17 @@ def format_report(data):
     yield from _format_advice(data["advice"])
 
 
-def scan_text(scanned):
+def describe_scan(scanned):
     """Return a one-line summary of the key scan: host, duration and keys per second."""
     rate = scanned["keys"] / scanned["seconds"] if scanned["seconds"] else 0
-    each = f", {usec(scanned['page_seconds'] * 1e6)} of server time per page" if scanned["page_seconds"] else ""
+    each = (
+        f", {format_microseconds(scanned['page_seconds'] * 1e6)} of server time per page"
+        if scanned["page_seconds"]
+        else ""
+    )
     slower = " (a primary is scanned more slowly)" if scanned["role"] == "primary" else ""
-    where = with_context(f"Scanned {scanned['host']}", scanned["reason"] + slower)
-    return f"{where}; {scanned['seconds']:.1f} s, {count(round(rate))} keys/s{each}."
+    where = add_context(f"Scanned {scanned['host']}", scanned["reason"] + slower)
+    return f"{where}; {scanned['seconds']:.1f} s, {format_count(round(rate))} keys/s{each}."
 
 
 def _format_families(database):
@@ -96,22 +103,25 @@ def _format_families(database):
         rows.append(
             (
                 name,
-                count(keys),
-                size(family["bytes"]) if keys else "-",
-                share(family["bytes"], database["bytes"]) if keys else "-",
-                seconds(family["ttl"]),
+                format_count(keys),
+                format_size(family["bytes"]) if keys else "-",
+                format_percentage(family["bytes"], database["bytes"]) if keys else "-",
+                format_duration(family["ttl"]),
                 format_sparkline(family["ttl_histogram"]),
-                count(family["without_ttl"]),
-                count(family["over_ttl"]),
-                count(family["wrong_type"]),
-                size(family["biggest"][0]["bytes"]) if keys else "-",
+                format_count(family["without_ttl"]),
+                format_count(family["over_ttl"]),
+                format_count(family["wrong_type"]),
+                format_size(family["biggest"][0]["bytes"]) if keys else "-",
             )
         )
     unknown = database["unknown"]
     if unknown["keys"]:
-        part = share(unknown["bytes"], database["bytes"])
-        biggest = size(unknown["biggest"][0]["bytes"])
-        totals, without = (count(unknown["keys"]), size(unknown["bytes"]), part), count(unknown["without_ttl"])
+        part = format_percentage(unknown["bytes"], database["bytes"])
+        biggest = format_size(unknown["biggest"][0]["bytes"])
+        totals, without = (
+            (format_count(unknown["keys"]), format_size(unknown["bytes"]), part),
+            format_count(unknown["without_ttl"]),
+        )
         rows.append(("(no family)", *totals, "", "", without, "", "", biggest))
     head = ("family", "keys", "memory", "share", "max ttl", "ttl left", "no ttl", "over ttl", "bad type", "largest")
     yield from format_table(head, rows, left=(0, 5))
@@ -119,18 +129,20 @@ def _format_families(database):
     largest = sorted(largest + [(each["bytes"], each["key"]) for each in unknown["biggest"]], reverse=True)[:5]
     if largest:
         yield ""
-        yield "Largest keys: " + ", ".join(f"{key} ({size(number)})" for number, key in largest)
+        yield "Largest keys: " + ", ".join(f"{key} ({format_size(number)})" for number, key in largest)
 
 
 def _format_unknown_keys(unknown):
     if unknown["patterns"]:
         yield ""
         yield "Keys without a family"
-        rows = [(each["pattern"], count(each["keys"]), size(each["bytes"])) for each in unknown["patterns"]]
+        rows = [
+            (each["pattern"], format_count(each["keys"]), format_size(each["bytes"])) for each in unknown["patterns"]
+        ]
         yield from format_table(("pattern", "keys", "memory"), rows)
 
 
-def percent(value):
+def format_ratio(value):
     return "-" if value is None else f"{100 * value:.1f} %"
 
 
@@ -138,39 +150,40 @@ def _format_instances(instances):
     rows = []
     for host, reported in instances.items():
         if not reported.get("version"):
-            yield with_context(f"No data from {host}", reported["reason"])
+            yield add_context(f"No data from {host}", reported["reason"])
             continue
         interval = reported["interval"]
-        limit = f" of {size(reported['maxmemory'])}" if reported["maxmemory"] else ""
+        limit = f" of {format_size(reported['maxmemory'])}" if reported["maxmemory"] else ""
         rows.append(
             (
                 host,
                 reported["role"],
                 reported["version"],
-                size(reported["used_memory"]) + limit,
+                format_size(reported["used_memory"]) + limit,
                 f"{float(reported['fragmentation'] or 0):.2f}",
-                percent(reported["hit_rate"]),
-                percent(interval["hit_rate"]),
-                count(reported["evicted"]),
-                count(reported["expired"]),
-                f"{count(reported['clients'])}/{count(reported['maxclients']) if reported['maxclients'] else '?'}",
-                count(reported["rejected"]),
-                count(reported["slow_log"]["entries"]),
-                usec(reported["latency"]["ping_usec"]),
+                format_ratio(reported["hit_rate"]),
+                format_ratio(interval["hit_rate"]),
+                format_count(reported["evicted"]),
+                format_count(reported["expired"]),
+                f"{format_count(reported['clients'])}/"
+                f"{format_count(reported['maxclients']) if reported['maxclients'] else '?'}",
+                format_count(reported["rejected"]),
+                format_count(reported["slow_log"]["entries"]),
+                format_microseconds(reported["latency"]["ping_usec"]),
             )
         )
     head = ("instance", "role", "redis", "memory", "frag", "hits", "hits now", "evicted", "expired")
     yield from format_table((*head, "clients", "rejected", "slow", "ping"), rows, left=(0, 1, 2))
     for host, reported in instances.items():
         for each in reported.get("slow_log", {}).get("newest", [])[:3]:
-            yield f"{host}, slow: {each['command']}, {usec(each['usec'])}"
+            yield f"{host}, slow: {each['command']}, {format_microseconds(each['usec'])}"
 
 
 def _format_advice(advice):
     if not advice:
         yield "No recommendations."
         return
-    yield plural(len(advice), "finding") + ", most severe first"
+    yield format_quantity(len(advice), "finding") + ", most severe first"
     for number, each in enumerate(advice, 1):
         yield ""
         yield f"{number}. [{each['severity']}] {each['title']}"

@@ -15,13 +15,17 @@ def render_page(data, template):
     environment = jinja2.Environment(
         autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
-    formatters = {name: getattr(formatting, name) for name in ("count", "size", "share", "seconds", "usec", "plural")}
-    environment.filters.update({name: formatters[name] for name in ("count", "size", "seconds", "usec")})
+    environment.filters.update(
+        count=formatting.format_count,
+        size=formatting.format_size,
+        seconds=formatting.format_duration,
+        usec=formatting.format_microseconds,
+    )
     environment.globals.update(
-        share=formatters["share"],
-        plural=formatters["plural"],
-        percent=cache_pages.percent,
-        scan_text=cache_pages.scan_text,
+        share=formatting.format_percentage,
+        plural=formatting.format_quantity,
+        percent=cache_pages.format_ratio,
+        scan_text=cache_pages.describe_scan,
     )
     return environment.from_string(source).render(
         report=data, parts=[build_chart_segments(each) for each in data["databases"]]
@@ -58,7 +62,7 @@ def build_histogram(family):
 
     Each bar is {label, keys, height, kind}: one for each tenth of the TTL, then for excessive and missing TTLs.
     """
-    ttl, duration = family["ttl"], formatting.seconds
+    ttl, duration = family["ttl"], formatting.format_duration
     bars = [
         {
             "label": f"{duration(ttl * tenth / 10)} to {duration(ttl * (tenth + 1) / 10)} left",

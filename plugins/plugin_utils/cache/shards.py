@@ -49,7 +49,7 @@ def _describe_coverage(reported, hosts):
 def format_uncovered_slots(found):
     """Return the cluster slots that are missing from all range lists in `found`, as a string, or "" if none are."""
     seen = redis_slots.expand_ranges(text for texts in found for text in texts)
-    missing = redis_slots.to_ranges(set(range(redis_slots.COUNT)) - set(seen))
+    missing = redis_slots.convert_to_ranges(set(range(redis_slots.COUNT)) - set(seen))
     return redis_slots.format_ranges(missing) if missing else ""
 
 

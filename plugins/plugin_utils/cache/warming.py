@@ -4,8 +4,11 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.commands import TYPES
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import parse_parameters
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 
 KEYS = {
     "sql": "a query with a column for each placeholder in the key and a column named value",
@@ -33,7 +36,7 @@ def validate_warming(family, pattern):
         return
     for key in warm:
         if key not in KEYS:
-            yield f"[VAR_UNKNOWN_KEY] warm has the unknown key {key!r}{did_you_mean(key, KEYS)}"
+            yield f"[VAR_UNKNOWN_KEY] warm has the unknown key {key!r}{format_spelling_hint(key, KEYS)}"
     if ("sql" in warm) == ("file" in warm):
         yield "[CACHE_WARM_SOURCE_INVALID] warm needs either sql or file"
     if family["type"] not in TYPES:
@@ -61,7 +64,7 @@ def _validate_schedule(warm):
         yield f"[CACHE_WARM_TRIGGERS_NOT_LIST] warm after: must be {KEYS['after']}"
     for trigger in after if isinstance(after, list) else ():
         if trigger not in TRIGGERS:
-            suggestion = did_you_mean(trigger, TRIGGERS)
+            suggestion = format_spelling_hint(trigger, TRIGGERS)
             yield (
                 f"[VAR_INVALID_CHOICE] warm after: unknown trigger {trigger}{suggestion}; use {' or '.join(TRIGGERS)}"
             )
@@ -87,7 +90,7 @@ def _validate_sql(warm, pattern):
         if name not in given:
             yield (
                 f"[CACHE_WARM_PARAMETER_MISSING] warm parameters: {name} is used in the query "
-                f"but not defined{did_you_mean(name, given)}"
+                f"but not defined{format_spelling_hint(name, given)}"
             )
     for name in given:
         if name not in parameters:
@@ -119,7 +122,10 @@ def resolve_database(values, cluster):
 
 def validate_limits(host):
     """Yield the errors in a host's cache warming rate and memory limit, and in its metrics rate and interval."""
-    memory, rate = host.values.get("cache_warm_maxmemory_ratio", 0.9), to_integer(host.values.get("cache_warm_rate"), 0)
+    memory, rate = (
+        host.values.get("cache_warm_maxmemory_ratio", 0.9),
+        parse_integer_or_default(host.values.get("cache_warm_rate"), 0),
+    )
     if isinstance(memory, (int, float)) and not 0 < memory <= 1:
         yield (
             f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_warm_maxmemory_ratio')}: must be between 0 and 1, "
@@ -130,7 +136,10 @@ def validate_limits(host):
         yield (
             f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_warm_rate')}: is {rate}; specify keys/s, or 0 for no limit"
         )
-    rate, every = to_integer(host.values.get("cache_metrics_rate"), 1), host.values.get("cache_metrics_interval", "1s")
+    rate, every = (
+        parse_integer_or_default(host.values.get("cache_metrics_rate"), 1),
+        host.values.get("cache_metrics_interval", "1s"),
+    )
     if rate < 1:
         yield f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_metrics_rate')}: is {rate}, but must be at least 1 key/s"
     if not _is_time_span(every):

@@ -3,14 +3,14 @@
 import posixpath
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path, validate_backup_path
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     MIN_PASSWORD_LENGTH,
     format_label,
-    to_integer,
+    parse_integer_or_default,
 )
 
 NAME = "citus_backup"
@@ -124,7 +124,7 @@ def validate_backup(node, data_dir):
         *_validate_schedules(declared),
         *_validate_retention(declared),
     ]
-    yield from (with_context(where, text) for text in found)
+    yield from (add_context(where, text) for text in found)
 
 
 def _validate_repository(declared, data_dir):
@@ -146,7 +146,7 @@ def _validate_repository(declared, data_dir):
             yield f"[BACKUP_REPOSITORY_HOST_UNSUPPORTED] repository: {name} is not supported; {HOST}"
         elif name not in known:
             short = re.sub(r"^repo\d*-", "", str(name))
-            suggestion = f"; use {short}" if short in known else did_you_mean(name, known)
+            suggestion = f"; use {short}" if short in known else format_spelling_hint(name, known)
             yield f"[VAR_UNKNOWN_KEY] repository: pgBackRest has no option repo1-{name} for type {kind}{suggestion}"
         elif not _is_single_line_scalar(value):
             yield f"[BACKUP_OPTION_VALUE_INVALID] repository: {name} must be a plain value on one line"
@@ -160,7 +160,7 @@ def _validate_repository(declared, data_dir):
     if path is not None and not re.match("/(?!.*//)", str(path)):
         yield f"[VAR_INVALID_FORMAT] repository: path must start with / and must not contain //, not '{path}'"
     elif path is not None and kind == "posix":
-        yield from (with_context("repository", text) for text in validate_backup_path(path, data_dir))
+        yield from (add_context("repository", text) for text in validate_backup_path(path, data_dir))
         if normalize_path(path) in SYSTEM_DIRS:
             yield (
                 f"[BACKUP_PATH_IS_SYSTEM_DIR] repository: {path} is a shared system directory; use a dedicated one, "
@@ -183,7 +183,7 @@ def _validate_options(declared):
     options = declared.get("options")
     for name, value in options.items() if isinstance(options, dict) else ():
         if name not in OPTIONS:
-            yield f"[VAR_UNKNOWN_KEY] options: {name} is not supported{did_you_mean(name, OPTIONS)}"
+            yield f"[VAR_UNKNOWN_KEY] options: {name} is not supported{format_spelling_hint(name, OPTIONS)}"
         elif not _is_single_line_scalar(value):
             yield f"[BACKUP_OPTION_VALUE_INVALID] options: {name} must be a plain value on one line"
         elif name == "exclude" and re.match(REQUIRED_FILES, str(value)):
@@ -207,7 +207,7 @@ def _validate_schedules(declared):
 def _validate_retention(declared):
     keep = declared.get("keep")
     for name, count in keep.items() if isinstance(keep, dict) else ():
-        if to_integer(count, 1) < 1:
+        if parse_integer_or_default(count, 1) < 1:
             yield f"[VAR_OUT_OF_RANGE] keep: {name} is {count}, but must be at least 1"
     if isinstance(keep, dict) and "full" not in keep:
         yield "[VAR_MISSING_KEY] keep: full is required; set the number of full backups to keep, such as {full: 4}"

@@ -5,12 +5,17 @@ A reinstalled machine looks like a new one. Only the other nodes' metadata shows
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import membership
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard, Risk, guard
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
+    Effect,
+    Hazard,
+    Risk,
+    refuse_unconfirmed_risks,
+)
 
 
-def check(nodes, observed, operation, confirm):
+def check_for_lost_data(nodes, observed, operation, confirm):
     """Check the Citus nodes for lost data, and return (errors, hosts whose loss is confirmed and that need a restore).
 
     `nodes` are {host, address, port, state}, with the coordinator first. `observed` maps hosts to results of the
@@ -23,7 +28,9 @@ def check(nodes, observed, operation, confirm):
     errors = [text for host in present for text in reports.get(host, {}).get("refused", [])]
     coordinator, lost = nodes[0]["host"], []
     try:
-        confirmed = guard([{"do": operation}], STEP_HAZARDS, {"nodes": nodes, "confirm": confirm}, reports)
+        confirmed = refuse_unconfirmed_risks(
+            [{"do": operation}], STEP_HAZARDS, {"nodes": nodes, "confirm": confirm}, reports
+        )
         lost = [risk.target for risk in confirmed]
     except LosesData as refusal:
         errors += refusal.args
@@ -68,7 +75,7 @@ def _assess_converge(_step, want, reports):
 
     A missing shard fails the health check, but does not prevent changes to settings, certificates or passwords.
     """
-    return [risk for risk in _find_risks(want["nodes"], reports) if code_of(risk.loss) != "CITUS_SHARDS_MISSING"]
+    return [risk for risk in _find_risks(want["nodes"], reports) if extract_code(risk.loss) != "CITUS_SHARDS_MISSING"]
 
 
 def _assess_maintenance(_step, want, reports):

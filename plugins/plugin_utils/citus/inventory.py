@@ -7,20 +7,23 @@ import itertools
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables import validate as citus_tables
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import (
+    convert_to_connect_address,
     is_loopback,
     normalize_host_name,
-    to_connect_address,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup as citus_backup
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import variables as citus_variables
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 
 # {setting that Cistern manages: remedy}
 MANAGED_SETTINGS = {
@@ -57,7 +60,7 @@ SHARED = (
 )
 
 
-def check(nodes, options, known):
+def validate_inventory(nodes, options, known):
     """Validate the Citus inventory and return (errors, warnings). A message shared by several hosts appears once.
 
     `options` is the role's argument spec, and `known` is {Citus setting: {since, until}}.
@@ -108,7 +111,7 @@ def _append_host_names(found, node_count):
 def _validate_tables(node):
     tables = node.values.get("citus_tables")
     for text in citus_tables.validate_tables(tables) if isinstance(tables, dict) else ():
-        yield with_context(format_label(node, "citus_tables"), text)
+        yield add_context(format_label(node, "citus_tables"), text)
 
 
 def _validate_certificate(node):
@@ -158,7 +161,7 @@ def _validate_settings(node, options, known):
                     "one of the two"
                 )
             if problem:
-                yield with_context(format_label(node, (layer, key), f"{key} in {layer}"), problem)
+                yield add_context(format_label(node, (layer, key), f"{key} in {layer}"), problem)
 
 
 def _validate_setting(key, value, known, version):
@@ -172,7 +175,7 @@ def _validate_setting(key, value, known, version):
             f"name{f'; use {lowercase}' if lowercase != str(key) else ''}"
         )
     if key.startswith(("citus.", "columnar.")) and key not in known:
-        return f"[CITUS_SETTING_UNKNOWN] is not a Citus setting{did_you_mean(key, known)}"
+        return f"[CITUS_SETTING_UNKNOWN] is not a Citus setting{format_spelling_hint(key, known)}"
     rule = known.get(key, {})
     if isinstance(version, str) and re.match(r"\d+\.\d+", version):
         if "since" in rule and _parse_series(version) < _parse_series(rule["since"]):
@@ -226,7 +229,7 @@ def _validate_topology(nodes, options):
         if node.coordinates and node.get("citus_node_state", options) == "absent":
             problem = "the coordinator cannot be absent; to remove the whole cluster, run playbooks/citus_remove.yml"
             yield f"[CITUS_COORDINATOR_NOT_REMOVABLE] {format_label(node, 'citus_node_state')}: {problem}", [node.name]
-        if len(nodes) > 1 and is_loopback(to_connect_address(node.address())):
+        if len(nodes) > 1 and is_loopback(convert_to_connect_address(node.address())):
             problem = f"other nodes cannot reach {node.address()}; set the host's network address"
             yield f"[CITUS_ADDRESS_IS_LOOPBACK] {format_label(node, 'citus_address')}: {problem}", [node.name]
 
@@ -251,9 +254,9 @@ def _validate_shared_variables(nodes, options):
 
 def _find_duplicates(nodes, options):
     for one, other in itertools.combinations(nodes, 2):
-        names, port = [one.name, other.name], to_integer(one.get("citus_port", options), 0)
+        names, port = [one.name, other.name], parse_integer_or_default(one.get("citus_port", options), 0)
         is_same_machine = one.machine == other.machine
-        if port == to_integer(other.get("citus_port", options), 0):
+        if port == parse_integer_or_default(other.get("citus_port", options), 0):
             if normalize_host_name(one.address()) == normalize_host_name(other.address()):
                 yield (
                     f"[CITUS_ENDPOINT_DUPLICATE] citus_port: two nodes use {one.address()} {port}; change the port of "

@@ -4,17 +4,17 @@ import re
 import typing
 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.schema import format_package
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import default_ca_dir
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import get_default_ca_dir
 
 LAYERS = ("citus_config", "citus_group_config", "citus_host_config")
 PREFIXES = ("citus_", "postgresql_")
 
 
-def read(inventory, name):
+def read_node(inventory, name):
     """Return the Node for the inventory host `name`."""
     coordinates = name in inventory.groups["citus_coordinator"]
     own = inventory.read(name, "citus", PREFIXES, LAYERS)
-    default = default_ca_dir(inventory[name].get("inventory_dir") or inventory[name]["playbook_dir"], "citus")
+    default = get_default_ca_dir(inventory[name].get("inventory_dir") or inventory[name]["playbook_dir"], "citus")
     authority = str(own["values"].get("citus_ca_dir") or default)
     return Node(name, coordinates, inventory.machine(name), **own, authority=authority)
 

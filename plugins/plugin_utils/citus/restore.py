@@ -13,13 +13,13 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus.base_bac
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.timestamps import format_timestamp, parse_timestamp
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, is_open
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, is_admitting_clients
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
 LATEST = "latest"
 PREVIOUS = "previous"
@@ -36,7 +36,7 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
     if to == FORMER:
         return _make_refusal(f"[VAR_REPLACED] citus_restore_to: no longer accepts '{FORMER}'; use {PREVIOUS}")
     to = FORMER if to == PREVIOUS else to
-    unfinished = {each["point"] for each in journals.values() if not is_open(each)}
+    unfinished = {each["point"] for each in journals.values() if not is_admitting_clients(each)}
     if unfinished and to not in (LATEST, *unfinished) and not _is_unfinished_point(to, unfinished, found["points"]):
         name = PREVIOUS if min(unfinished) == FORMER else min(unfinished)
         return _make_refusal(
@@ -51,14 +51,14 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
         # The nodes already have the data, so this works even if the repository is unreachable.
         return {"errors": [], "point": to, "nodes": {node["host"]: {"point": to, **progress} for node in nodes}}
     if found.get("repository_error"):
-        return _make_refusal(with_context("citus_restore_to", found["repository_error"]))
+        return _make_refusal(add_context("citus_restore_to", found["repository_error"]))
     try:
         points = _select_cluster_points(found["points"], nodes, source)
         if to == LATEST:
-            points = filter_restorable({**found, "points": points}) or points
+            points = filter_restorable_points({**found, "points": points}) or points
         point = select_point(to, points)
     except BackupFailed as error:
-        return _make_refusal(with_context("citus_restore_to", error))
+        return _make_refusal(add_context("citus_restore_to", error))
     groups = assign_groups(point, nodes)
     if len(groups) != len(point["nodes"]) or len(groups) != len(nodes):
         stanzas = ", ".join(each[0] for each in point["nodes"].values())
@@ -99,9 +99,13 @@ def _find_refusals(plans, want, found, journals, cluster):
     Nodes that already have the restored data need no disk space.
     """
     steps = [{**each, "do": phase, "host": host} for phase in PHASES for host, each in plans.items()]
-    disks = {host: disk for host, disk in found.get("disks", {}).items() if is_open(journals.get(host, {}))}
+    disks = {
+        host: disk for host, disk in found.get("disks", {}).items() if is_admitting_clients(journals.get(host, {}))
+    }
     try:
-        safety.guard(steps, STEP_HAZARDS, want, {"disks": disks, "shrunk": _find_shrunk_restore_points(found, cluster)})
+        safety.refuse_unconfirmed_risks(
+            steps, STEP_HAZARDS, want, {"disks": disks, "shrunk": _find_shrunk_restore_points(found, cluster)}
+        )
     except LosesData as refusal:
         return list(refusal.args)
     return []
@@ -176,7 +180,7 @@ def select_point(to, points):
     if until is None:
         raise BackupFailed(
             f"[RESTORE_POINT_NOT_FOUND] restore point {to} does not "
-            f"exist{did_you_mean(to, [each['name'] for each in points])}"
+            f"exist{format_spelling_hint(to, [each['name'] for each in points])}"
         )
     before = [each for each in points if each["at"] <= until]
     if not before:
@@ -187,7 +191,7 @@ def select_point(to, points):
     return before[0]
 
 
-def filter_restorable(found):
+def filter_restorable_points(found):
     """Return the restore points for which every node has a base backup, newest first."""
     return [
         each
@@ -203,11 +207,11 @@ def format_points(found):
     shrunk = {
         cluster: _find_shrunk_restore_points(found, cluster) for cluster in {each["of"] for each in found["points"]}
     }
-    return [_format_point(each, shrunk[each["of"]].get(each["name"])) for each in filter_restorable(found)] or [
+    return [_format_point(each, shrunk[each["of"]].get(each["name"])) for each in filter_restorable_points(found)] or [
         "[RESTORE_NO_USABLE_POINTS] no restore point has a base backup for every node"
     ]
 
 
 def _format_point(point, drop):
     line = f"{point['name']}  {format_timestamp(point['at'])}  {', '.join(node[0] for node in point['nodes'].values())}"
-    return f"{line}  shrunk: {shrink.describe(drop)}" if drop else line
+    return f"{line}  shrunk: {shrink.describe_size_drop(drop)}" if drop else line

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 SUPPORTED_POSTGRESQL = {"12.1": range(14, 17), "12": range(14, 16), "13": range(15, 18), "14": range(16, 19)}
 
 
-def options():
+def load_options():
     """Return the argument specification of the citus role, {variable: option}."""
     return role_files.load_options("citus")
 
@@ -18,26 +18,26 @@ DATA = pathlib.Path(__file__).parent / "data/settings.yml"
 
 
 @functools.cache
-def settings():
+def load_known_settings():
     """Return the known Citus settings with the versions that added and removed them: {name: {since, until}}."""
-    return role_files.load(DATA)["__citus_settings"]
+    return role_files.load_yaml_file(DATA)["__citus_settings"]
 
 
-def series(version):
+def extract_series(version):
     """Return the series of a version, such as 13.2 for 13.2.1."""
     return ".".join(version.split(".")[:2])
 
 
 def format_package(pattern, postgresql, version):
     """Return the name of the Citus package. `pattern` is citus_package."""
-    return pattern.replace("{postgresql}", postgresql).replace("{citus}", series(str(version)))
+    return pattern.replace("{postgresql}", postgresql).replace("{citus}", extract_series(str(version)))
 
 
-def supported_postgresql_versions(version):
+def list_supported_postgresql_versions(version):
     """Return the PostgreSQL major versions that a Citus version supports, or None if unknown."""
-    found = SUPPORTED_POSTGRESQL.get(series(version)) or SUPPORTED_POSTGRESQL.get(version.split(".")[0])
+    found = SUPPORTED_POSTGRESQL.get(extract_series(version)) or SUPPORTED_POSTGRESQL.get(version.split(".")[0])
     return [str(major) for major in found] if found else None
 
 
 # Fill the caches before Ansible forks its workers.
-options(), settings()
+load_options(), load_known_settings()

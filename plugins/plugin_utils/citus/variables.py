@@ -3,11 +3,11 @@
 import ipaddress
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     format_label,
-    to_integer,
+    parse_integer_or_default,
     validate_certificate_names,
 )
 
@@ -73,7 +73,7 @@ def _validate_strings(node):
 
 def _validate_ranges(node):
     for name, low, high in RANGES:
-        number = to_integer(node.values.get(name), low)
+        number = parse_integer_or_default(node.values.get(name), low)
         if not low <= number <= high:
             yield f"[VAR_OUT_OF_RANGE] {format_label(node, name)}: must be from {low} to {high}, not {number}"
     if node.values.get("citus_bind") == []:
@@ -85,7 +85,7 @@ def _validate_clients(node):
     for network in networks if isinstance(networks, list) else ():
         problem = _validate_network(network)
         if problem:
-            yield with_context(format_label(node, "citus_client_networks"), problem)
+            yield add_context(format_label(node, "citus_client_networks"), problem)
 
 
 def _validate_network(text):
@@ -106,7 +106,7 @@ def _validate_hba(node):
     rules = node.values.get("citus_hba")
     for rule in rules if isinstance(rules, list) else ():
         for problem in _validate_hba_rule(rule) if isinstance(rule, dict) else ():
-            yield with_context(format_label(node, "citus_hba"), problem)
+            yield add_context(format_label(node, "citus_hba"), problem)
 
 
 def _validate_hba_rule(rule):
@@ -116,7 +116,7 @@ def _validate_hba_rule(rule):
     if kind != "local" and address is None and "user" in rule:
         yield (f"[CITUS_HBA_ADDRESS_MISSING] the rule for {rule['user']} has no address; add the client network")
     if kind != "local" and isinstance(address, str) and not re.fullmatch(HOST, address) and _validate_network(address):
-        yield with_context("address", _validate_network(address))
+        yield add_context("address", _validate_network(address))
     if kind != "local" and rule.get("method") == "peer":
         yield (
             "[CITUS_HBA_PEER_NOT_LOCAL] method peer works only for local connections; set type: local, or use "
@@ -149,12 +149,12 @@ def _validate_versions(node, options):
     citus, postgresql = (node.get(name, options) for name in ("citus_version", "postgresql_version"))
     if not (isinstance(citus, str) and isinstance(postgresql, str) and re.match(r"\d+\.\d+", citus)):
         return
-    supported = citus_schema.supported_postgresql_versions(citus)
+    supported = citus_schema.list_supported_postgresql_versions(citus)
     if supported and postgresql not in supported:
         others = [
             series
             for series in ("12.1", "13.2", "14.0")
-            if postgresql in citus_schema.supported_postgresql_versions(series)
+            if postgresql in citus_schema.list_supported_postgresql_versions(series)
         ]
         alternative = f", or use citus_version {' or '.join(others)}" if others else ""
         problem = f"Citus {citus} supports PostgreSQL {', '.join(supported)}, not {postgresql}"

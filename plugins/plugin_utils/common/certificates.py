@@ -13,7 +13,7 @@ import shlex
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CA_MISSING, OTHER_CA, UNTRUSTED
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_code
 
 # Runs warn this many days before a CA expires.
 CA_EXPIRY_WARNING_DAYS = 90
@@ -22,7 +22,7 @@ DEFAULT_PARENT, PREVIOUS_PARENT = ".cistern-pki", "pki"
 VAULT_HEADER = b"$ANSIBLE_VAULT"
 
 
-def default_ca_dir(inventory_dir, *names):
+def get_default_ca_dir(inventory_dir, *names):
     """Return the default CA directory under `inventory_dir`. `names` is ("citus",) or ("redis", deployment).
 
     The previous default remains in use while it contains files, so that an upgrade does not create a second CA.
@@ -139,12 +139,12 @@ def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
             read_text_file(own), "".join(read_text_file(path) for path in existing if path not in corrupt)
         )
         if text:
-            yield with_prefix(f"{variable}: {own}", text)
+            yield insert_after_code(f"{variable}: {own}", text)
         text = key_file.exists() and _check_key_file(
             own, key_file, str(passphrase), variable.replace("_dir", "_passphrase")
         )
         if text:
-            yield with_prefix(f"{variable}: {key_file}", text)
+            yield insert_after_code(f"{variable}: {key_file}", text)
 
 
 def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
@@ -168,7 +168,7 @@ def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
     # Hosts receive the variable instead of ca.crt, so ca.crt cannot complete the chain.
     trusted = [certificate, *(text for path, text in files.items() if path != own)]
     if error := _check_ca_can_sign(certificate, "\n".join(trusted)):
-        return with_prefix(f"{name}:", error)
+        return insert_after_code(f"{name}:", error)
     return _check_key_variable(prefix, first, key, passphrase) if key else ""
 
 

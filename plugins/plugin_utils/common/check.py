@@ -2,7 +2,7 @@
 
 from ansible.module_utils.common.validation import check_type_list
 from ansible.plugins.action import ActionBase
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars
@@ -67,7 +67,7 @@ class InventoryCheck(ActionBase):
         # Other roles only read the result. Their plays have other hosts, and may run in batches.
         caller = task_vars.get("role_name", self.ROLE)
         self.is_own_play = hostvars.ROLE_GROUPS.get(caller, caller) == hostvars.ROLE_GROUPS.get(self.ROLE, self.ROLE)
-        self.vars = hostvars.resolve(self._templar, task_vars, self.ROLE if self.is_own_play else caller)
+        self.vars = hostvars.resolve_host_variables(self._templar, task_vars, self.ROLE if self.is_own_play else caller)
         self.inventory = self.vars.inventory
         self.operation, self.target = task_vars.get("__cistern_operation", ""), self.vars.get("cistern_target") or ""
         if self.inventory.source.strategy.rpartition(".")[2] in ("free", "host_pinned"):
@@ -118,7 +118,7 @@ class InventoryCheck(ActionBase):
         results = (self.inventory.get_result(name, each) for each in (register, "__observed"))
         return next((result for result in results if result and not result.get("unreachable")), None)
 
-    def left_out(self):
+    def list_excluded_hosts(self):
         """Return the hosts that --limit excludes from this play and that site.yml has not observed."""
         others = {*self.vars["groups"]["all"]} - {*self.vars["ansible_play_hosts_all"]}
         limited = others if self.vars.get("ansible_limit") else ()
@@ -127,7 +127,7 @@ class InventoryCheck(ActionBase):
 
 def build_failure_result(errors):
     """Return the result of a check that found errors, with data-safety refusals under their own heading."""
-    risks = [text for text in errors if code_of(text) in DATA_SAFETY_CODES]
+    risks = [text for text in errors if extract_code(text) in DATA_SAFETY_CODES]
     mistakes = [text for text in errors if text not in risks]
     sections = {
         f"[INVENTORY_INVALID] The inventory has {format_count(len(mistakes), 'error')}.": mistakes,

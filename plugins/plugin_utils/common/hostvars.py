@@ -10,15 +10,15 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import split_by_type_validity
 from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import (
     REPLACED_VARIABLES,
-    describe_unknown,
+    describe_unknown_variable,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_yaml_misreadings
 
@@ -41,7 +41,7 @@ def _trust_templates(value):
 DEFAULTS = {name: _trust_templates(value) for name, value in role_files.load_all_defaults().items()}
 
 
-def resolve(templar, task_vars, role=""):
+def resolve_host_variables(templar, task_vars, role=""):
     """Return the HostVariables of the current host. `role` is the role whose configuration is read."""
     source = ansible_compat.TaskVariableSource(templar, task_vars)
     if role == "firewall":
@@ -77,7 +77,7 @@ class Inventory(Mapping):
         if name not in self._hosts:
             if name not in self:
                 raise KeyError(name)
-            self._hosts[name] = HostVariables(self, name, self._collect(name))
+            self._hosts[name] = HostVariables(self, name, self._collect_variables(name))
         return self._hosts[name]
 
     def __contains__(self, name):
@@ -150,7 +150,7 @@ class Inventory(Mapping):
         values: dict = {}
         origins, broken = {}, {}
         for variable, raw in host.select_defined(prefixes).items():
-            origins[variable] = ansible_compat.origin(raw)
+            origins[variable] = ansible_compat.format_source_location(raw)
             if variable not in options:
                 if host.describe_unknown(variable, options):
                     values[variable] = None
@@ -163,7 +163,9 @@ class Inventory(Mapping):
             if problems := list(find_yaml_misreadings(values[variable])):
                 broken[variable] = "; ".join(problems)
             if variable in layers and isinstance(raw, dict):
-                origins.update({(variable, key): ansible_compat.origin(value, key) for key, value in raw.items()})
+                origins.update(
+                    {(variable, key): ansible_compat.format_source_location(value, key) for key, value in raw.items()}
+                )
         if "redis_deployment".startswith(prefixes) and name in self._instances:
             values.setdefault("redis_deployment", DEFAULTS.get("redis_deployment"))
         values, wrong_types = split_by_type_validity(values, options)
@@ -194,11 +196,11 @@ class Inventory(Mapping):
                         "Remove it, and use --limit to restrict this run to some hosts"
                     )
                 if problem:
-                    origin = ansible_compat.origin(raw)
-                    errors.append(with_context(f"{variable} ({origin})" if origin else variable, problem))
+                    origin = ansible_compat.format_source_location(raw)
+                    errors.append(add_context(f"{variable} ({origin})" if origin else variable, problem))
         return list(dict.fromkeys(errors))
 
-    def _collect(self, name):
+    def _collect_variables(self, name):
         of_task = self.source.get_task_variables(name)
         if name in self.targets:
             return of_task
@@ -280,7 +282,7 @@ class HostVariables(Mapping):
 
     def describe_unknown(self, variable, known):
         """Return the error for a variable that is not in `known`, or None if it is to be ignored."""
-        problem = describe_unknown(variable, tuple(known))
+        problem = describe_unknown_variable(variable, tuple(known))
         ignored = self.get("cistern_ignore_variables") if problem else None
         if isinstance(ignored, str):  # From -e or an INI inventory.
             ignored = ignored.replace(",", " ").split()
@@ -314,7 +316,7 @@ def _check_group_names(names, groups):
         if not isinstance(name, str) or name not in groups:
             raise AnsibleError(
                 f"[INVENTORY_GROUP_MISSING] cistern_groups: {key} is '{name}', and the inventory has no such group"
-                f"{did_you_mean(name, groups)}"
+                f"{format_spelling_hint(name, groups)}"
             )
 
 

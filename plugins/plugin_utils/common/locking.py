@@ -29,7 +29,7 @@ def list_lock_candidates(members, product, targets):
 
 def identify_run(pid, playbook):
     """Return the record that identifies the ansible-playbook process `pid` as a lock holder."""
-    process = {"namespace": _pid_namespace(), "pid": pid, "started": _start_time(pid)}
+    process = {"namespace": _read_pid_namespace(), "pid": pid, "started": _read_process_start_time(pid)}
     try:
         user = getpass.getuser()
     except (KeyError, OSError):  # containers may run with a UID that has no name
@@ -44,16 +44,16 @@ def identify_run(pid, playbook):
     }
 
 
-def describe(holder):
+def describe_lock_holder(holder):
     return "{user}@{controller} ({playbook}, PID {pid}) since {since}".format(**holder)
 
 
 def is_running(holder):
     """Whether the ansible-playbook process of a lock holder on this controller is still running."""
-    return _start_time(holder["pid"]) == holder["started"]
+    return _read_process_start_time(holder["pid"]) == holder["started"]
 
 
-def contend(request, holder, on_wait):
+def acquire_deployment_lock(request, holder, on_wait):
     """Try to acquire a deployment lock, taking it over if the run that holds it has ended.
 
     Return the result of the last `request(replace)`. Its "lease" belongs to `holder` or to an active run.
@@ -84,7 +84,7 @@ def contend(request, holder, on_wait):
             time.sleep(POLL_SECONDS)
 
 
-def _pid_namespace():
+def _read_pid_namespace():
     """Return a string that is equal for processes that can see each other's PIDs."""
     parts = [socket.gethostname(), str(os.getuid())]
     with contextlib.suppress(OSError):
@@ -92,7 +92,7 @@ def _pid_namespace():
     return " ".join(parts)
 
 
-def _start_time(pid):
+def _read_process_start_time(pid):
     """Return a process's start time, to detect PID reuse: '' without /proc, or None if the process has exited."""
     try:
         if not os.path.exists("/proc/self/stat"):

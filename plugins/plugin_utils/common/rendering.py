@@ -11,7 +11,7 @@ OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}
 def render_files(action, task_vars, files, role=None):
     """Render the templates of file specifications on the controller, and return the specifications with `content`.
 
-    See model.base.managed_file(). `content` replaces `template`, `vars` and `source`.
+    See model.base.build_file_spec(). `content` replaces `template`, `vars` and `source`.
 
     `template` is relative to the templates/ of `role`, or else of the task's role, and may include files from there
     or from the collection's templates/. `vars` are additional variables for it. `source` is a file on the controller.

@@ -8,20 +8,24 @@ import yaml
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
 
-def load(path):
+def load_yaml_file(path):
     """Return the parsed content of a YAML file."""
     loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
     return yaml.load(pathlib.Path(path).read_text(encoding="utf-8"), Loader=loader)
 
 
-def read(role, path):
+def read_role_file(role, path):
     """Return the parsed content of a YAML file, given its path within a role."""
-    return load(ROLES / role / path)
+    return load_yaml_file(ROLES / role / path)
 
 
 def load_all_defaults():
     """Return the default variables of all roles, unevaluated."""
-    return {name: value for path in sorted(ROLES.glob("*/defaults/main.yml")) for name, value in load(path).items()}
+    return {
+        name: value
+        for path in sorted(ROLES.glob("*/defaults/main.yml"))
+        for name, value in load_yaml_file(path).items()
+    }
 
 
 def list_vars_files(role):
@@ -32,13 +36,13 @@ def list_vars_files(role):
 @functools.cache
 def load_vars(role):
     """Return a role's vars, unevaluated."""
-    return {name: value for path in list_vars_files(role) for name, value in load(path).items()}
+    return {name: value for path in list_vars_files(role) for name, value in load_yaml_file(path).items()}
 
 
 @functools.cache
 def load_options(role):
     """Return {variable: option} from meta/argument_specs.yml. Variables of other entry points become optional."""
-    specs = read(role, "meta/argument_specs.yml")["argument_specs"]
+    specs = read_role_file(role, "meta/argument_specs.yml")["argument_specs"]
     operations = [spec["options"] for name, spec in specs.items() if name != "main"]
     optional = {name: {**option, "required": False} for operation in operations for name, option in operation.items()}
     return {**optional, **specs.get("main", {}).get("options", {})}

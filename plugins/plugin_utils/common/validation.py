@@ -9,12 +9,12 @@ import ipaddress
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import (
     REPLACED_CHOICES,
     REPLACED_KEYS,
-    describe_unknown,
+    describe_unknown_variable,
 )
 
 MIN_PASSWORD_LENGTH = 16
@@ -32,7 +32,7 @@ def format_label(host, key, name=None):
     return f"{name or key} ({origin})" if origin else f"{name or key}"
 
 
-def to_integer(value, default):
+def parse_integer_or_default(value, default):
     try:
         return int(value)
     except (TypeError, ValueError):
@@ -45,15 +45,15 @@ def validate_variables(host, options, home):
     `home` is the inventory location to suggest for a missing variable.
     """
     for name, error in host.broken.items():
-        yield with_context(format_label(host, name), error)
+        yield add_context(format_label(host, name), error)
     for name in host.values:
-        if name not in options and (problem := describe_unknown(name, tuple(options))):
-            yield with_context(format_label(host, name), problem)
+        if name not in options and (problem := describe_unknown_variable(name, tuple(options))):
+            yield add_context(format_label(host, name), problem)
     for name, option in options.items():
         if name in host.values and name not in host.broken:
             problem = validate_value(host.values[name], option, _is_secret(name))
             if problem:
-                yield with_context(format_label(host, name), problem)
+                yield add_context(format_label(host, name), problem)
             elif _is_secret(name) and _has_published_password(name, host.values[name]):
                 yield (
                     f"[VAR_PASSWORD_PUBLISHED] {format_label(host, name)}: contains a public password from Cistern's "
@@ -143,7 +143,7 @@ def validate_thresholds(host, variable, known):
         if REPLACED_KEYS.get(name) in known:
             yield f"[VAR_REPLACED] {where}: no longer exists; use {REPLACED_KEYS[name]}"
         elif name not in known:
-            yield f"[VAR_UNKNOWN_KEY] {where}: there is no such threshold{did_you_mean(name, known)}"
+            yield f"[VAR_UNKNOWN_KEY] {where}: there is no such threshold{format_spelling_hint(name, known)}"
         elif isinstance(value, bool) or not isinstance(value, (int, float)):
             yield f"[VAR_WRONG_TYPE] {where}: must be a number, not {value!r}"
         elif name.endswith(("ratio", "hit_rate")) and name != "fragmentation_ratio" and not 0 < value < 1:
@@ -201,10 +201,10 @@ def validate_value(value, option, is_secret=False):
             if REPLACED_KEYS.get(key) in option["options"]:
                 return f"[VAR_REPLACED] no longer has the key '{key}'; use {REPLACED_KEYS[key]}"
             if key not in option["options"]:
-                return f"[VAR_UNKNOWN_KEY] has no key '{key}'{did_you_mean(key, option['options'])}"
+                return f"[VAR_UNKNOWN_KEY] has no key '{key}'{format_spelling_hint(key, option['options'])}"
             problem = validate_value(value[key], option["options"][key], is_secret)
             if problem:
-                return with_context(key, problem)
+                return add_context(key, problem)
     return None
 
 

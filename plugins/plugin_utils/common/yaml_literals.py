@@ -4,8 +4,8 @@ import datetime
 import functools
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import position
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import get_source_position
 
 # Numbers that YAML reads as they look.
 DECIMAL_NUMBER = re.compile(r"[-+]?(0|[1-9][0-9]*)(\.[0-9]+)?")
@@ -21,7 +21,7 @@ def find_yaml_misreadings(value):
                     "no and 12. Quote the key"
                 )
             for text in find_yaml_misreadings(each):
-                yield with_context(key, text)
+                yield add_context(key, text)
     elif isinstance(value, (list, tuple)):
         for each in value:
             yield from find_yaml_misreadings(each)
@@ -37,7 +37,7 @@ def find_yaml_misreadings(value):
 
 def get_source_text(value):
     """Return the source text of a number or date, or None if it is not a literal in a readable file."""
-    path, line, column = position(value)
+    path, line, column = get_source_position(value)
     if not path or not line or not column:
         return None
     lines = _read_lines(path)

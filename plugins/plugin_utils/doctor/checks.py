@@ -44,6 +44,6 @@ def collect_findings(want, evidence):
         if each.host in redundant and load_catalogue()[each.id].get("warning_on_replica")
         else each
         for module in CHECKS
-        for each in module.check(case)
+        for each in module.collect_findings(case)
     ]
     return sorted(findings, key=lambda each: (SEVERITIES.index(each.severity), order.index(each.host)))

@@ -41,7 +41,7 @@ def load_catalogue():
 
     `warning_on_replica` marks findings that are only warnings on a replica.
     """
-    return role_files.load(DATA)["__doctor_findings"]
+    return role_files.load_yaml_file(DATA)["__doctor_findings"]
 
 
 class Diagnosis:

@@ -1,7 +1,7 @@
 """Derive the options of doctor_probe from the inventory: units, paths, addresses and passwords."""
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.redis import trust
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
@@ -41,11 +41,11 @@ def _uses_tls(host, part, topology):
 
 
 def describe_redis(variables, uses_tls):
-    name = instance.service_name(variables["redis_instance"])
+    name = instance.format_service_name(variables["redis_instance"])
     directory = f"{trust.DIRECTORY}/{variables['redis_deployment']}"
     has_tls = variables["redis_tls"] not in (False, tls.OFF)
     return {
-        "unit": instance.unit_name(variables["redis_instance"]),
+        "unit": instance.format_unit_name(variables["redis_instance"]),
         "conf": f"/etc/redis/{name}.conf",
         "log": variables["redis_log_file"],
         "directory": variables["redis_data_dir"],
@@ -79,7 +79,7 @@ def build_cli_options(deployment, part, default_user):
 
 def list_connect_addresses(bind):
     """Return the distinct addresses to connect to for a bind setting. Wildcards become loopback addresses."""
-    return list(dict.fromkeys(map(to_connect_address, bind if isinstance(bind, list) else [bind])))
+    return list(dict.fromkeys(map(convert_to_connect_address, bind if isinstance(bind, list) else [bind])))
 
 
 def describe_application(host, inventory, topology):

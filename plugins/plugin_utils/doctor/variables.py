@@ -4,7 +4,10 @@ import os
 import typing
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 
 
 class Host(typing.NamedTuple):
@@ -16,7 +19,7 @@ class Host(typing.NamedTuple):
     broken: dict
 
 
-def check(hosts, options, thresholds):
+def validate_doctor_variables(hosts, options, thresholds):
     """Validate the doctor_* variables of all hosts, and return the errors without duplicates."""
     errors = [text for host in hosts for text in _validate_host(host, options, thresholds)]
     return list(dict.fromkeys(errors))
@@ -26,7 +29,7 @@ def _validate_host(host, options, thresholds):
     yield from variables.validate_variables(host, options, home="group_vars/all")
     yield from variables.validate_thresholds(host, "doctor_thresholds", thresholds)
     seconds = host.values.get("doctor_timeout", 1)
-    if to_integer(seconds, 1) < 1:
+    if parse_integer_or_default(seconds, 1) < 1:
         yield f"[VAR_OUT_OF_RANGE] {format_label(host, 'doctor_timeout')}: must be at least 1 second, not {seconds}"
     path = host.values.get("doctor_json")
     if not isinstance(path, str) or not path:

@@ -41,7 +41,7 @@ class Host(typing.NamedTuple):
 class Machine(list):
     """The inventory hosts of a machine."""
 
-    def addresses(self, options):
+    def list_source_addresses(self, options):
         """Return the source addresses of the machine's outgoing connections."""
         own = [normalize_ip(each) for host in self for each in host.addresses]
         return [*filter(None, own), *(each for host in self for each in host.get("firewall_source_addresses", options))]
@@ -54,7 +54,7 @@ def group_by_machine(hosts):
     return found
 
 
-def check(hosts, options):
+def validate_firewall_variables(hosts, options):
     """Validate the firewall variables of all hosts, and return the errors without duplicates."""
     machines = group_by_machine(hosts)
     found = [text for host in hosts for text in variables.validate_variables(host, options, home="group_vars/all")]
@@ -74,7 +74,7 @@ def check(hosts, options):
         for host in hosts
         for port in _list_protected_ports(host)
         for caller in _list_client_machines(host, port, machines)
-        if not caller.addresses(options)
+        if not caller.list_source_addresses(options)
     ]
     return list(dict.fromkeys(found))
 
@@ -158,7 +158,11 @@ def _list_client_machines(host, port, machines):
 
 def _list_allowed_sources(host, port, machines, options):
     """Return the addresses and networks that may connect to a host's port."""
-    found = [address for caller in _list_client_machines(host, port, machines) for address in caller.addresses(options)]
+    found = [
+        address
+        for caller in _list_client_machines(host, port, machines)
+        for address in caller.list_source_addresses(options)
+    ]
     allowed = [] if port["variable"] in PEER_ONLY_PORTS else host.get("firewall_allow", options)
     return [*found, *host.networks.get(port["variable"], []), *allowed]
 

@@ -5,7 +5,10 @@ These are the claims that module_utils/host/claims checks on the host.
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 
 EMPTY: dict = {"ports": [], "directories": [], "units": [], "binds": [], "clusters": None, "names": [], "needs": []}
 SENTINEL = "redis-sentinel.service"
@@ -84,14 +87,14 @@ def _add_instance_claims(claims, each, options):
     claims["ports"].append(_build_port_claim(each, "redis_port", each.get("redis_port", options), each.bind()))
     if each.tls() != "off":
         claims["ports"].append(_build_port_claim(each, "redis_tls_port", each.tls_port(options), each.bind()))
-    for layer, values in each.layers().items():
-        if each.tls() == "off" and to_integer(values.get("tls-port"), 0):
+    for layer, values in each.get_config_layers().items():
+        if each.tls() == "off" and parse_integer_or_default(values.get("tls-port"), 0):
             where = format_label(each, (layer, "tls-port"), f"tls-port in {layer}")
             claims["ports"].append(
                 {
                     "label": where,
                     "variable": "tls-port",
-                    "port": to_integer(values["tls-port"], 0),
+                    "port": parse_integer_or_default(values["tls-port"], 0),
                     "addresses": each.bind(),
                 }
             )
@@ -146,7 +149,7 @@ def _build_port_claim(host, variable, port, addresses):
     return {
         "label": format_label(host, variable),
         "variable": variable,
-        "port": to_integer(port, 0),
+        "port": parse_integer_or_default(port, 0),
         "addresses": list(addresses),
     }
 

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates i
     read_signing_ca,
     read_trusted_cas,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 
 CERTIFICATE_DAYS = 397
@@ -87,7 +87,7 @@ class Application(Client):
     def describe_files(self):
         """Return the file specifications of the .env file (first), the CA certificates and the cache policy."""
         env = self.env
-        describe = functools.partial(managed_file, owner=env["owner"], group=env["group"])
+        describe = functools.partial(build_file_spec, owner=env["owner"], group=env["group"])
         text = {"notes": env["notes"], "lines": dotenv.format_lines(env["values"])}
         files = [describe(env["path"], "0600", template="app.env.j2", vars=text, secret=True)]
         if env["ca"]:

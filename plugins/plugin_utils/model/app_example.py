@@ -7,7 +7,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.app_example import validation
 from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
 from ansible_collections.cistern.core.plugins.plugin_utils.model.app_env import Application
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file, program_release
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec, build_release_file_specs
 
 SOURCES = (
     "examples/chat/app",
@@ -29,7 +29,7 @@ class Example(Application):
 
     @functools.cached_property
     def release(self):
-        return program_release(self["__app_example_dir"], [ROLES.parent / source for source in SOURCES])
+        return build_release_file_specs(self["__app_example_dir"], [ROLES.parent / source for source in SOURCES])
 
     @property
     def port(self):
@@ -59,7 +59,7 @@ class Example(Application):
             "names": [],
             "clusters": None,
         }
-        user = managed_file("/etc/sysusers.d/chat.conf", template="etc/sysusers.d/chat.conf.j2")
+        user = build_file_spec("/etc/sysusers.d/chat.conf", template="etc/sysusers.d/chat.conf.j2")
         return {
             "files": [user, *self.release["files"]],
             "users": [self["app_env_owner"]],
@@ -85,7 +85,8 @@ class Example(Application):
         inputs = [service, f"{release}/venv/pyvenv.cfg", *(file["path"] for file in self.describe_files())]
         return {
             "files": [
-                managed_file(path, template=f"{path[1:]}.j2", vars={"release": release}) for path in (socket, service)
+                build_file_spec(path, template=f"{path[1:]}.j2", vars={"release": release})
+                for path in (socket, service)
             ],
             "units": [
                 {"name": "chat.socket", "files": [socket]},

@@ -83,7 +83,7 @@ class Model:
         return result
 
 
-def managed_file(path, mode="0644", owner="root", group=None, **options):
+def build_file_spec(path, mode="0644", owner="root", group=None, **options):
     """Return the specification of a file to manage on a host: path, ownership, mode and content source.
 
     rendering.render_files() takes these specifications. The group defaults to the owner.
@@ -108,16 +108,16 @@ def list_program_globs(directory):
 
 
 @functools.cache
-def program_files(directory, package):
+def build_program_file_specs(directory, package):
     """Return the file specifications that copy a module_utils package and its imports to a directory on the host.
 
     Do not put that directory on sys.path: its `redis` package would hide redis-py.
     """
     files = [*sorted(PROGRAMS.glob(f"{package}/**/*.py")), *(PROGRAMS / name for name in PROGRAM_IMPORTS[package])]
-    return [managed_file(f"{directory}/{file.relative_to(PROGRAMS)}", source=str(file)) for file in files]
+    return [build_file_spec(f"{directory}/{file.relative_to(PROGRAMS)}", source=str(file)) for file in files]
 
 
-def program_release(directory, sources):
+def build_release_file_specs(directory, sources):
     """Return the file specifications that install `sources` in a release directory named after their content hash.
 
     The result is {path: the release directory, files}. `sources` are files and directories on the controller.
@@ -128,4 +128,7 @@ def program_release(directory, sources):
         files.update({path.relative_to(source.parent): path for path in below or [source]})
     text = "".join(f"{name}\0{path.read_text(encoding='utf-8')}\0" for name, path in files.items())
     release = f"{directory}/{hashlib.sha256(text.encode()).hexdigest()[:12]}"
-    return {"path": release, "files": [managed_file(f"{release}/{name}", source=str(at)) for name, at in files.items()]}
+    return {
+        "path": release,
+        "files": [build_file_spec(f"{release}/{name}", source=str(at)) for name, at in files.items()],
+    }

@@ -7,19 +7,19 @@ import re
 from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, shards
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed_families
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
 from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_lock_candidates
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     Model,
+    build_file_spec,
+    build_program_file_specs,
     get_program_directory,
     list_program_globs,
-    managed_file,
-    program_files,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import service_name, unit_name
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import format_service_name, format_unit_name
 
 PROGRAM_DIRECTORY = get_program_directory("cache")
 UNIT_DIRECTORY = "/etc/systemd/system"
@@ -50,7 +50,7 @@ class Cache(Model):
 
     @property
     def name(self):
-        return service_name(self.instance.get("name"))
+        return format_service_name(self.instance.get("name"))
 
     @functools.cached_property
     def families(self):
@@ -63,10 +63,10 @@ class Cache(Model):
     @functools.cached_property
     def database(self):
         """The connection options for warming queries, without the password and the CA. {} if there is no query."""
-        if not any("sql" in family["warm"] for family in select_warmed(self.families).values()):
+        if not any("sql" in family["warm"] for family in select_warmed_families(self.families).values()):
             return {}
         options = {key: value for key, value in self.check["databases"][self.host].items() if key != "sslrootcert"}
-        return {**options, "seconds": to_integer(self["cache_warm_query_timeout"], 0)}
+        return {**options, "seconds": parse_integer_or_default(self["cache_warm_query_timeout"], 0)}
 
     @property
     def ca_path(self):
@@ -114,7 +114,7 @@ class Services(Cache):
         """The cache key families warmed by a timer or after a restart or failover, with their data file paths."""
         return {
             name: {**family, "warm": {**family["warm"], "path": f"{self.data_directory}/{name}.jsonl"}}
-            for name, family in select_warmed(self.families).items()
+            for name, family in select_warmed_families(self.families).items()
             if family["warm"].get("every") or family["warm"].get("after")
         }
 
@@ -133,14 +133,14 @@ class Services(Cache):
         if not find_data_files(self.families):
             sweep.append(f"{self.data_directory}/*.jsonl")
         if users:
-            files += program_files(PROGRAM_DIRECTORY, "cache")
+            files += build_program_file_specs(PROGRAM_DIRECTORY, "cache")
             sweep += list_program_globs(PROGRAM_DIRECTORY)
         # The instances of a machine share these files, so no instance removes them.
         shared = [USER_FILES[user] for user in users]
         shared += ["etc/tmpfiles.d/cistern-report.conf"] if self.is_monitored else []
-        files += [managed_file(f"/{path}", template=f"{path}.j2") for path in shared]
+        files += [build_file_spec(f"/{path}", template=f"{path}.j2") for path in shared]
         if not self.is_monitored:
-            files.append(managed_file(self._metrics_path, absent=True))
+            files.append(build_file_spec(self._metrics_path, absent=True))
         # The playbooks that warm, invalidate and report need redis-py even if no service is installed.
         packages = [*(["python3-redis"] if self.families else []), *(["python3-psycopg2"] if self.database else [])]
         packages += ["python3-prometheus-client"] if self.is_monitored else []
@@ -158,14 +158,14 @@ class Services(Cache):
             self._describe_job_config_file(
                 f"{conf}.json", "cache-warm.json", "0600", self._build_warming_job() if families else None
             ),
-            managed_file(
+            build_file_spec(
                 f"{conf}.database-password",
                 "0600",
                 content=f"{self['cache_warm_password']}\n",
                 secret=True,
                 absent=not (families and self.database),
             ),
-            managed_file(
+            build_file_spec(
                 f"{conf}.crt",
                 content=self.read_ca(ca_may_be_missing) if families else "",
                 absent=not (families and self.ca_path),
@@ -187,7 +187,7 @@ class Services(Cache):
             "/etc/cistern/cistern-warm.password",
             certificates.get_client_paths(self.deployment)["certificate"],
             f"{UNIT_DIRECTORY}/{watcher}",
-            *(file["path"] for file in program_files(PROGRAM_DIRECTORY, "cache")),
+            *(file["path"] for file in build_program_file_specs(PROGRAM_DIRECTORY, "cache")),
         ]
         units = [{"name": watcher, "files": watcher_files, "absent": not is_watched}]
         units += [{"name": os.path.basename(timer["path"]), "files": [timer["path"]]} for timer in timers]
@@ -200,9 +200,9 @@ class Services(Cache):
             "host": self.instance["addresses"][0],
             "port": self.instance["port"],
             "user": "cistern-warm",
-            "rate": to_integer(self["cache_warm_rate"], 0),
+            "rate": parse_integer_or_default(self["cache_warm_rate"], 0),
             "memory": float(self["cache_warm_maxmemory_ratio"]),
-            "seconds": to_integer(self["cache_warm_timeout"], 0),
+            "seconds": parse_integer_or_default(self["cache_warm_timeout"], 0),
             "families": self.automatic_families,
             "database": {**self.database, "ca": bool(self.ca_path)} if self.database else {},
         }
@@ -230,7 +230,7 @@ class Services(Cache):
             "port": self.instance["port"],
             "user": "cistern-report",
             "nodes": deployments.list_nodes(self.deployment, self.check["instances"]),
-            "rate": to_integer(self["cache_metrics_rate"], 0),
+            "rate": parse_integer_or_default(self["cache_metrics_rate"], 0),
             "file": self._metrics_path,
             "policy": {"deployment": self.deployment, "families": families},
         }
@@ -240,17 +240,17 @@ class Services(Cache):
         return f"{METRICS_DIRECTORY}/cistern-cache-{self.name}.prom"
 
     def _describe_job_config_file(self, path, template, mode, job):
-        return managed_file(path, mode, template=f"etc/cistern/{template}.j2", vars={"job": job}, absent=not job)
+        return build_file_spec(path, mode, template=f"etc/cistern/{template}.j2", vars={"job": job}, absent=not job)
 
     def _describe_unit(self, name, template, is_wanted, **own):
         uses_mtls = self["redis_tls_clients"] != "password" and self["redis_tls"] in ("both", "required")
         own.update(
             deployment=self.deployment,
-            server_unit=unit_name(self.instance["name"]),
+            server_unit=format_unit_name(self.instance["name"]),
             client_key=certificates.get_client_paths(self.deployment)["key"] if uses_mtls else "",
         )
         template = f"etc/systemd/system/{template}.j2"
-        return managed_file(f"{UNIT_DIRECTORY}/{name}", template=template, vars=own, absent=not is_wanted)
+        return build_file_spec(f"{UNIT_DIRECTORY}/{name}", template=template, vars=own, absent=not is_wanted)
 
     def describe_observation(self):
         """Return the observe module's options for inspecting the cache services, or {} without a Redis instance."""
@@ -322,7 +322,9 @@ class Operations(Cache):
 
 def find_data_files(families):
     """Return {name: data file path on the controller} for the cache key families that are warmed from a file."""
-    return {name: each["warm"]["file"] for name, each in select_warmed(families).items() if "file" in each["warm"]}
+    return {
+        name: each["warm"]["file"] for name, each in select_warmed_families(families).items() if "file" in each["warm"]
+    }
 
 
 def _describe_missing_primary(slots, action):

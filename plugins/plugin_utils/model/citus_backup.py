@@ -7,10 +7,10 @@ from functools import cached_property
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+    build_file_spec,
+    build_program_file_specs,
     get_program_directory,
     list_program_globs,
-    managed_file,
-    program_files,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import (
     SOCKET_DIR,
@@ -88,11 +88,11 @@ class BackupModel(ClusterModel):
             config = HEADER + backup.render_config(self.settings, self.paths)
             key, known_hosts = (self.settings[name] or "" for name in ("ssh_key", "known_hosts"))
         return [
-            managed_file(self.config_path, "0640", group="postgres", content=config, secret=True, absent=not config),
-            managed_file(
+            build_file_spec(self.config_path, "0640", group="postgres", content=config, secret=True, absent=not config),
+            build_file_spec(
                 self.paths["ssh_key"], "0600", "postgres", content=f"{key.strip()}\n", secret=True, absent=not key
             ),
-            managed_file(self.paths["known_hosts"], content=f"{known_hosts.strip()}\n", absent=not known_hosts),
+            build_file_spec(self.paths["known_hosts"], content=f"{known_hosts.strip()}\n", absent=not known_hosts),
         ]
 
     def build_units(self):
@@ -104,14 +104,14 @@ class BackupModel(ClusterModel):
             name, is_unused = f"{self.backup_unit}@{operation}.timer", is_absent or not calendar
             path, values = f"{UNIT_DIR}/{name}", {"description": description, "calendar": calendar}
             template = "etc/systemd/system/cistern-citus-backup@.timer.j2"
-            files.append(managed_file(path, template=template, vars=values, absent=is_unused))
+            files.append(build_file_spec(path, template=template, vars=values, absent=is_unused))
             units.append({"name": name, "files": [path], "absent": is_unused})
             if not is_unused:
                 checks.append({"command": ["systemd-analyze", "calendar", calendar], "files": [path]})
         if self.is_backed_up:
-            files += program_files(PROGRAM_DIR, "backup")
+            files += build_program_file_specs(PROGRAM_DIR, "backup")
             if directory := backup.describe_repository(self.settings)["directory"]:
-                files.append(managed_file(directory, "0750", "postgres"))
+                files.append(build_file_spec(directory, "0750", "postgres"))
         sweep = [] if is_absent else list_program_globs(PROGRAM_DIR)
         return {
             "files": [*files, *self._list_metrics_files()],
@@ -171,18 +171,18 @@ class BackupModel(ClusterModel):
             (f"{prefix}-stanza.service", "etc/systemd/system/cistern-citus-backup-stanza.service.j2", service),
         ]
         return [
-            managed_file(path, template=template, vars=values, absent=not self.is_backed_up)
+            build_file_spec(path, template=template, vars=values, absent=not self.is_backed_up)
             for path, template, values in files
         ]
 
     def _list_metrics_files(self):
         if not (self.is_backed_up and self.is_monitored):
-            return [managed_file(self._metrics_path, absent=True)]
+            return [build_file_spec(self._metrics_path, absent=True)]
         return [
-            managed_file(
+            build_file_spec(
                 "/etc/sysusers.d/cistern-citus-backup.conf", template="etc/sysusers.d/cistern-citus-backup.conf.j2"
             ),
-            managed_file("/etc/tmpfiles.d/cistern-report.conf", template="etc/tmpfiles.d/cistern-report.conf.j2"),
+            build_file_spec("/etc/tmpfiles.d/cistern-report.conf", template="etc/tmpfiles.d/cistern-report.conf.j2"),
         ]
 
     def _build_job(self):

@@ -2,7 +2,7 @@
 
 from functools import cached_property
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_delivery
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
@@ -74,7 +74,7 @@ class RestoreModel(ClusterModel):
         """Return the arguments that all phases of citus_restore share. They contain secrets."""
         server, plan = ServerModel(self.variables), {}
         if self.get_result(RESTORE_OBSERVED):
-            plan = {**self._plan()["nodes"].get(self.host, {}), "role": self._find_application_role()}
+            plan = {**self._plan_restore()["nodes"].get(self.host, {}), "role": self._find_application_role()}
         return {
             "node": {
                 "version": self["postgresql_version"],
@@ -102,18 +102,18 @@ class RestoreModel(ClusterModel):
         if not self.variables.get("citus_restore_to"):
             return {"points": restore.format_points(self.repository)}
         problems = [
-            with_context(host, problem)
+            add_context(host, problem)
             for register in RESTORE_PHASES
             for host in self.present_hosts
             if (problem := self.get_result(register, host).get("problem"))
         ]
         return {
-            "errors": self._plan()["errors"],
+            "errors": self._plan_restore()["errors"],
             "has_previous_data": self.journals[self.host].get("state") not in ("closed", "replaced"),
             "problems": problems,
         }
 
-    def _plan(self):
+    def _plan_restore(self):
         coordinator, *workers = BackupModel(self.variables).stanzas
         nodes = [*({**node, "is_coordinator": False} for node in workers), {**coordinator, "is_coordinator": True}]
         target, source = self["citus_restore_to"], self.variables.get("citus_restore_source", "")

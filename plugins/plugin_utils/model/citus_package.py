@@ -4,14 +4,14 @@ import re
 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
 
 SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
 CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"
 
 
-def attach_key(source):
+def attach_signing_key(source):
     """Return an APT repository with its signing key added: `key_url`, or `key_content` for a controller file."""
     if re.match("https?://", source["key"]):
         return {**source, "key_url": source["key"]}
@@ -100,7 +100,7 @@ class PackageModel(ClusterModel):
         """Return the apt_candidates module arguments that look up the available PostgreSQL and Citus versions."""
         postgresql, citus = self.server_packages
         return {
-            "sources": [attach_key(source) for source in self.list_sources()],
+            "sources": [attach_signing_key(source) for source in self.list_sources()],
             "packages": [
                 {"name": postgresql, "suggest_prefix": "postgresql-"},
                 {"name": citus, "version": self["citus_version"], "suggest_prefix": self.citus_prefix},
@@ -123,8 +123,8 @@ class PackageModel(ClusterModel):
             # Otherwise the candidates are not queried, because installing them would upgrade a running server.
             "is_server_missing": any(name in missing for name in apt["held"]),
             "files": [
-                managed_file(SOURCES_FILE, template="etc/apt/sources.list.d/repository.sources.j2", vars=sources),
-                managed_file(CREATECLUSTER_FILE, template="etc/postgresql-common/createcluster.d/cistern.conf.j2"),
+                build_file_spec(SOURCES_FILE, template="etc/apt/sources.list.d/repository.sources.j2", vars=sources),
+                build_file_spec(CREATECLUSTER_FILE, template="etc/postgresql-common/createcluster.d/cistern.conf.j2"),
                 *offered.get("key_files", []),
             ],
             "install": [*candidates, *(name for name in missing if not name.startswith("postgresql-"))],

@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_package as package_model
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import CHECK, COMMON_NAME, ClusterModel
 
@@ -34,7 +34,7 @@ def format_hba_rule(rule, roles):
     return "   ".join(str(value) for value in {**HBA_RULE, **rule, "user": user}.values() if value not in ("", None))
 
 
-def _deduplicate(names):
+def _deduplicate_names(names):
     """Return the names without case-insensitive duplicates, keeping the first of each."""
     spellings: dict = {}
     for name in names:
@@ -57,7 +57,7 @@ class ServerModel(ClusterModel):
         """The database roles that a node may log in as on other nodes with its certificate (pg_ident.conf)."""
         rules = sorted(self["citus_hba"] or [], key=lambda rule: "method" in rule)
         users = [rule["user"] for rule in rules if rule.get("method") != "reject"]
-        return _deduplicate(name for name in ("postgres", *self.check["roles"], *users) if name != "all")
+        return _deduplicate_names(name for name in ("postgres", *self.check["roles"], *users) if name != "all")
 
     @property
     def start_file(self):
@@ -82,20 +82,20 @@ class ServerModel(ClusterModel):
 
     def _describe_config_file(self, name, mode, **values):
         path = f"/etc/postgresql/{self['postgresql_version']}/{self['citus_cluster']}/{name}"
-        return managed_file(path, mode, "postgres", template=f"etc/postgresql/cluster/{name}.j2", vars=values)
+        return build_file_spec(path, mode, "postgres", template=f"etc/postgresql/cluster/{name}.j2", vars=values)
 
     def _list_files(self):
         quoted_names = [
             name if name == COMMON_NAME else '"' + str(name).replace('"', '""') + '"' for name in self.common_names
         ]
         return [
-            managed_file(HOST_CA, content=self.tls["ca_content"]),
+            build_file_spec(HOST_CA, content=self.tls["ca_content"]),
             self.start_file,
             self.describe_hba_file(),
             self._describe_config_file(
                 "pg_ident.conf", "0640", common_names=quoted_names, mapped_roles=self.mapped_roles
             ),
-            managed_file(
+            build_file_spec(
                 f"/etc/needrestart/conf.d/cistern-citus-{self['citus_cluster']}.conf",
                 template="etc/needrestart/conf.d/cistern-citus.conf.j2",
                 absent=not self.is_enabled("citus_package_hold"),
@@ -120,7 +120,7 @@ class ServerModel(ClusterModel):
             "key": f"{TLS_DIR}/node.key",
             "ca_content": authority + certificates.read_trusted_cas(directory),
             "authority": authority,
-            "names": _deduplicate([self["citus_address"], *self["citus_certificate_names"]]),
+            "names": _deduplicate_names([self["citus_address"], *self["citus_certificate_names"]]),
             "rotate": self.is_enabled("citus_rotate_certificates"),
             "days_left": RENEWAL_DAYS,
             "issued": bool(external),

@@ -5,7 +5,7 @@ import json
 
 from ansible_collections.cistern.core.plugins.module_utils.host.facts import FIREWALL as UNIT_FILE
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, build_file_spec
 
 PROGRAM = "/usr/local/lib/cistern/firewall.py"
 RULES = "/etc/cistern/firewall.nft"
@@ -33,11 +33,11 @@ class Firewall(Model):
             "program": PROGRAM,
         }
 
-    def refusal(self):
+    def find_refusal(self):
         """Return an error message if the firewall or the exporters are installed but their opt-in is unset, or ""."""
         return "\n".join(opt_in.find_refusals(self.inventory, [self.host], OBSERVATIONS))
 
-    def election(self):
+    def elect_host(self):
         """Elect one inventory host per machine to apply the firewall rules, and return {ticket, is_winner}.
 
         Each such host stores its ticket in the fact __firewall_ticket. The check's `is_owner` cannot decide this,
@@ -47,7 +47,7 @@ class Firewall(Model):
         holders = (name for name in self.machines if self.get_result("__firewall_ticket", name) == ticket)
         return {"ticket": ticket, "is_winner": next(holders, None) == self.host}
 
-    def units(self):
+    def describe_units(self):
         """Return the systemd_units options that install or remove the firewall service and its rules.
 
         The module changes nothing while nftables is missing (`requires_packages`).
@@ -61,12 +61,12 @@ class Firewall(Model):
             "absent": not self.ports,
         }
         if not self.ports:
-            files = [managed_file(path, absent=True) for path in (PROGRAM, UNIT_FILE, RULES, CONFIRMED_RULES)]
+            files = [build_file_spec(path, absent=True) for path in (PROGRAM, UNIT_FILE, RULES, CONFIRMED_RULES)]
             return {"files": files, "units": [unit], "checks": [], "packages": [], "requires_packages": True}
         files = [
-            *(managed_file(path, "0755") for path in ("/etc/cistern", "/usr/local/lib/cistern")),
-            *(managed_file(path, source=path[1:]) for path in (PROGRAM, UNIT_FILE)),
-            managed_file(RULES, template=f"{RULES[1:]}.j2", vars={"ports": self.ports}),
+            *(build_file_spec(path, "0755") for path in ("/etc/cistern", "/usr/local/lib/cistern")),
+            *(build_file_spec(path, source=path[1:]) for path in (PROGRAM, UNIT_FILE)),
+            build_file_spec(RULES, template=f"{RULES[1:]}.j2", vars={"ports": self.ports}),
         ]
         # Checks the syntax of the new rules, and that they admit the connected clients.
         command = ["python3", "{root}" + PROGRAM, "check", self["firewall_on_blocked_clients"], "{root}" + RULES]
@@ -80,7 +80,7 @@ def _build_observation(variables):
     if machine and not machine["protected_ports"]:
         return {"needs_changes": {"firewall_left": {}}}
     if machine and machine["is_owner"]:
-        return {"firewall": Firewall(variables).units(), "needs_changes": {"firewall": {}}}
+        return {"firewall": Firewall(variables).describe_units(), "needs_changes": {"firewall": {}}}
     return {}
 
 
@@ -96,8 +96,8 @@ def _is_enabled(variables):
 SPECS = {
     "is_enabled": _is_enabled,
     "state": lambda variables: Firewall(variables).state(),
-    "refusal": lambda variables: Firewall(variables).refusal(),
-    "election": lambda variables: Firewall(variables).election(),
-    "units": lambda variables: Firewall(variables).units(),
+    "refusal": lambda variables: Firewall(variables).find_refusal(),
+    "election": lambda variables: Firewall(variables).elect_host(),
+    "units": lambda variables: Firewall(variables).describe_units(),
     "observation": _build_observation,
 }

@@ -6,13 +6,13 @@ from pathlib import Path
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     Model,
+    build_file_spec,
+    build_program_file_specs,
     get_program_directory,
     list_program_globs,
-    managed_file,
-    program_files,
 )
 
-THRESHOLDS = role_files.load(Path(__file__).parents[1] / "monitoring/data/thresholds.yml")
+THRESHOLDS = role_files.load_yaml_file(Path(__file__).parents[1] / "monitoring/data/thresholds.yml")
 
 NODE_EXPORTER = "prometheus-node-exporter.service"
 REDIS_EXPORTER = "prometheus-redis-exporter.service"
@@ -51,15 +51,15 @@ def _format_drop_in_path(unit):
 
 def _describe_template(path, values=None, **options):
     """Return the specification of a file rendered from the role's template at the same path under templates/."""
-    return managed_file(path, template=f"{path[1:]}.j2", vars=values or {}, **options)
+    return build_file_spec(path, template=f"{path[1:]}.j2", vars=values or {}, **options)
 
 
 def _describe_static_file(path, mode="0644"):
-    return managed_file(path, mode, source=path[1:])
+    return build_file_spec(path, mode, source=path[1:])
 
 
 def _describe_copied_files(sources, directory):
-    return [managed_file(f"{directory}/{Path(path).name}", source=path) for path in sorted(map(str, sources))]
+    return [build_file_spec(f"{directory}/{Path(path).name}", source=path) for path in sorted(map(str, sources))]
 
 
 def _bracket_ipv6(address):
@@ -118,7 +118,7 @@ class Monitoring(Model):
         """Return {is_owner}: whether this inventory host configures monitoring for its machine."""
         return {"is_owner": self.machine.get("is_owner", False)}
 
-    def prerequisites(self):
+    def describe_prerequisites(self):
         """Return the systemd_units options that list the required packages, and the ports and units that must be free.
 
         With them, the module waits for missing packages and refuses conflicts.
@@ -140,15 +140,15 @@ class Monitoring(Model):
             "claims": claims,
         }
 
-    def units(self):
+    def describe_units(self):
         """Return the systemd_units options that install this machine's exporters, Prometheus and Alertmanager."""
         has_server, has_prometheus = self.has_redis or self.has_postgresql, self.machine["watches"]
         components = (
-            (self._node_exporter, True),
-            (self._certificate_metrics, has_server),
-            (self._redis_exporter, self.has_redis),
-            (self._postgres_exporter, self.has_postgresql),
-            (self._prometheus, has_prometheus),
+            (self._describe_node_exporter, True),
+            (self._describe_certificate_metrics, has_server),
+            (self._describe_redis_exporter, self.has_redis),
+            (self._describe_postgres_exporter, self.has_postgresql),
+            (self._describe_prometheus, has_prometheus),
         )
         present = [component() for component, wanted in components if wanted]
         return {
@@ -160,7 +160,7 @@ class Monitoring(Model):
             **({"ownership_marker": _format_drop_in_path(PROMETHEUS)} if has_prometheus else {}),
         }
 
-    def conflicts(self):
+    def describe_conflicts(self):
         """Return one error message that lists the resource conflicts on all machines of the play, or ""."""
         results = self.collect_results("__monitoring_configured").values()
         errors = [text for result in results for text in result.get("refused", [])]
@@ -170,7 +170,7 @@ class Monitoring(Model):
         )
         return "\n".join([summary, *(f"- {text}" for text in errors)]) if errors else ""
 
-    def removals(self):
+    def describe_removals(self):
         """Return the systemd_units options that uninstall each component, if cistern_target selects this host."""
         target = self["cistern_target"]
         return REMOVALS if target == self.host or (target == "all" and self.machine.get("is_owner")) else []
@@ -184,46 +184,46 @@ class Monitoring(Model):
         ready = f"http://{self.machine['listen'][kind]}/metrics"
         return drop_in, {"name": unit, "files": [*other_files, drop_in["path"]], "ready": ready}
 
-    def _node_exporter(self):
+    def _describe_node_exporter(self):
         drop_in, unit = self._describe_exporter(NODE_EXPORTER, "node")
         return [drop_in], [unit]
 
-    def _certificate_metrics(self):
+    def _describe_certificate_metrics(self):
         values = {"has_redis": self.has_redis, "advisories_path": ADVISORIES}
         files = [
             _describe_static_file(SYSUSERS),
             _describe_template("/etc/tmpfiles.d/cistern-report.conf"),
-            managed_file(LIBRARY, "0755"),
-            *program_files(PROGRAM_DIRECTORY, "monitoring"),
+            build_file_spec(LIBRARY, "0755"),
+            *build_program_file_specs(PROGRAM_DIRECTORY, "monitoring"),
             _describe_template(f"{UNITS}/cistern-certificates.service", values),
             _describe_template(f"{CERTIFICATES}.timer", values),
             # Earlier versions installed a shell script.
-            managed_file(f"{LIBRARY}/certificates", absent=True),
+            build_file_spec(f"{LIBRARY}/certificates", absent=True),
         ]
         # Restarting the timer reports new advisories immediately.
         return files, [{"name": "cistern-certificates.timer", "files": [f"{CERTIFICATES}.timer", ADVISORIES]}]
 
-    def _redis_exporter(self):
+    def _describe_redis_exporter(self):
         drop_in, unit = self._describe_exporter(REDIS_EXPORTER, "redis", [REDIS_WRAPPER], self.machine["redis_hosts"])
         # The exporter reads its credentials only at startup.
         unit["files"] += [REDIS_PASSWORD, "/etc/ssl/cistern-redis/*/ca.crt", "/etc/ssl/cistern-redis/*/client.crt"]
         known, is_bus_open = self.check["advisories"], self.host in self.check["open_buses"]
         relevant = [each for each in known["advisories"] if is_bus_open or each["needs"] != "peer"]
-        advisories = managed_file(ADVISORIES, content=json.dumps({**known, "advisories": relevant}))
+        advisories = build_file_spec(ADVISORIES, content=json.dumps({**known, "advisories": relevant}))
         return [_describe_static_file(REDIS_WRAPPER, "0755"), drop_in, advisories], [unit]
 
-    def _postgres_exporter(self):
+    def _describe_postgres_exporter(self):
         drop_in, unit = self._describe_exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])
-        return [managed_file("/etc/cistern", "0755"), _describe_static_file(CITUS_QUERIES), drop_in], [unit]
+        return [build_file_spec("/etc/cistern", "0755"), _describe_static_file(CITUS_QUERIES), drop_in], [unit]
 
-    def _prometheus(self):
+    def _describe_prometheus(self):
         bind, shipped = self["monitoring_bind"], role_files.ROLES / "monitoring/files"
         local = _bracket_ipv6({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(bind, bind))
         targets, deployments = self.check["targets"], self.check["deployments"]
         declared = {key: self.check[key] for key in ("deployments", "instances", "families", "backs_up_citus")}
         thresholds = {**THRESHOLDS, **self["monitoring_thresholds"]}
         files = [
-            *(managed_file(path, "0755") for path in (RULES, TARGETS, DASHBOARDS)),
+            *(build_file_spec(path, "0755") for path in (RULES, TARGETS, DASHBOARDS)),
             _describe_template(
                 PROMETHEUS_CONFIG, {"local_address": local, "jobs": list(targets), "deployments": deployments}
             ),
@@ -234,7 +234,7 @@ class Monitoring(Model):
                 for unit in (PROMETHEUS, ALERTMANAGER)
             ),
             *(
-                managed_file(f"{TARGETS}/{job}.json", content=json.dumps(targets[job], indent=2) + "\n")
+                build_file_spec(f"{TARGETS}/{job}.json", content=json.dumps(targets[job], indent=2) + "\n")
                 for job in sorted(targets)
             ),
             *_describe_copied_files(shipped.glob("rules/*.yml"), RULES),
@@ -265,15 +265,18 @@ def _build_observation(variables):
     model = Monitoring(variables)
     if not model.state()["is_owner"]:
         return {}
-    return {"exporters": {**model.units(), **model.prerequisites()}, "needs_changes": {"exporters": {}}}
+    return {
+        "exporters": {**model.describe_units(), **model.describe_prerequisites()},
+        "needs_changes": {"exporters": {}},
+    }
 
 
 SPECS = {
     "is_enabled": lambda variables: bool(variables["groups"]["monitoring"]),
     "state": lambda variables: Monitoring(variables).state(),
-    "prerequisites": lambda variables: Monitoring(variables).prerequisites(),
-    "units": lambda variables: Monitoring(variables).units(),
-    "conflicts": lambda variables: Monitoring(variables).conflicts(),
-    "removals": lambda variables: Monitoring(variables).removals(),
+    "prerequisites": lambda variables: Monitoring(variables).describe_prerequisites(),
+    "units": lambda variables: Monitoring(variables).describe_units(),
+    "conflicts": lambda variables: Monitoring(variables).describe_conflicts(),
+    "removals": lambda variables: Monitoring(variables).describe_removals(),
     "observation": _build_observation,
 }

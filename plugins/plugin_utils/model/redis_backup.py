@@ -10,14 +10,14 @@ import time
 from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+    build_file_spec,
+    build_program_file_specs,
     get_program_directory,
     list_program_globs,
-    managed_file,
-    program_files,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup
@@ -114,10 +114,10 @@ class Backup(RedisInstance):
             repository["cluster_password"] = self.backup_cluster_password
 
         def template(path, name, mode="0644", absent=absent, **more):
-            return managed_file(path, mode, template=f"etc/{name}.j2", vars={**values, **more}, absent=absent)
+            return build_file_spec(path, mode, template=f"etc/{name}.j2", vars={**values, **more}, absent=absent)
 
         def secret(suffix, content, absent=absent):
-            return managed_file(f"{conf}.{suffix}", "0600", content=content, secret=True, absent=absent)
+            return build_file_spec(f"{conf}.{suffix}", "0600", content=content, secret=True, absent=absent)
 
         def timer(operation, description, calendar, **more):
             name = "systemd/system/cistern-redis-backup@.timer"
@@ -150,11 +150,11 @@ class Backup(RedisInstance):
         # The instances of a machine share these files, so they are never removed.
         if not absent:
             files += [template("/etc/sysusers.d/cistern-backup.conf", "sysusers.d/cistern-backup.conf")]
-            files += program_files(PROGRAM_DIRECTORY, "backup")
+            files += build_program_file_specs(PROGRAM_DIRECTORY, "backup")
         if self.is_monitored and not absent:
             files += [template("/etc/tmpfiles.d/cistern-report.conf", "tmpfiles.d/cistern-report.conf")]
         else:
-            files += [managed_file(f"{METRICS_DIRECTORY}/{self.job_unit}.prom", absent=True)]
+            files += [build_file_spec(f"{METRICS_DIRECTORY}/{self.job_unit}.prom", absent=True)]
         # The first unit creates the repository. If it fails, no timer starts.
         services = [
             {"name": f"{self.job_unit}-repository.service", "files": [f["path"] for f in secrets], "absent": absent},
@@ -303,7 +303,9 @@ class Backup(RedisInstance):
     def describe_listing(self):
         """Return the lines that list the backups."""
         listings = self.variables.get("__redis_restore_listings")
-        return format_backups(listing.merge(listings) if listings else self.get_result("__redis_restored")["snapshots"])
+        return format_backups(
+            listing.merge_backup_listings(listings) if listings else self.get_result("__redis_restored")["snapshots"]
+        )
 
 
 def select_families(names, declared):
@@ -319,12 +321,12 @@ def select_families(names, declared):
         name = word.removeprefix("-")
         if name in known:
             selection["include_patterns" if name == word else "exclude_patterns"].append(
-                Pattern(known[name]["key"]).regex().decode()
+                Pattern(known[name]["key"]).build_regex().decode()
             )
         else:
             selection["errors"].append(
                 f"[RESTORE_UNKNOWN_FAMILY] redis_restore_families: there is no key family {name}"
-                f"{did_you_mean(name, known)}"
+                f"{format_spelling_hint(name, known)}"
             )
     return selection
 
@@ -355,7 +357,7 @@ def _format_backup(snapshot):
     details = pitr_window + (", verified" if snapshot.get("verified") else "")
     details += ", kept to roll back a restore" if snapshot.get("kept") else ""
     details += f", stored on {snapshot['stored_on']}" if "stored_on" in snapshot else ""
-    details += f", shrunk: {shrink.describe(snapshot['shrunk'])}" if snapshot.get("shrunk") else ""
+    details += f", shrunk: {shrink.describe_size_drop(snapshot['shrunk'])}" if snapshot.get("shrunk") else ""
     # Only cluster backups have these fields.
     if snapshot.get("spread", 0) > NOTABLE_SPREAD_SECONDS:
         details += f", shards copied up to {snapshot['spread'] / 60:.0f} minutes apart"

@@ -8,7 +8,11 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules as cache_rights
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_authority
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+    Model,
+    build_file_spec,
+    build_program_file_specs,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
     certificates,
     instance,
@@ -26,7 +30,7 @@ VENDOR_REPOSITORY = {
     "key": "https://packages.redis.io/gpg",
 }
 # CONFIG REWRITE, which every failover runs, creates a temporary file here. These are the package's permissions.
-CONFIG_DIRECTORY = managed_file("/etc/redis", "2770", "redis")
+CONFIG_DIRECTORY = build_file_spec("/etc/redis", "2770", "redis")
 DROP_IN_TEMPLATES = "etc/systemd/system/redis-server.service.d"
 TLS_PROTOCOLS = "TLSv1.2 TLSv1.3"
 WILDCARD_ADDRESSES = ("*", "::*", "0.0.0.0", "::")
@@ -36,7 +40,7 @@ def is_ip_address(address):
     return bool(re.match(r"[0-9.]+$|.*:", str(address)))
 
 
-def sha256(text):
+def compute_sha256(text):
     return hashlib.sha256(text.encode()).hexdigest()
 
 
@@ -187,12 +191,12 @@ class RedisHost(Model):
         """The file specifications of the APT version pin, the APT source, and a locally stored signing key."""
         source = {**self.repository, "key_path": APT_KEY}
         files = [
-            managed_file(
+            build_file_spec(
                 "/etc/apt/preferences.d/cistern-redis.pref",
                 template="etc/apt/preferences.d/redis.pref.j2",
                 absent=self["redis_version"] == "",
             ),
-            managed_file(
+            build_file_spec(
                 "/etc/apt/sources.list.d/cistern-redis.sources",
                 template="etc/apt/sources.list.d/redis.sources.j2",
                 vars={"repository": source, "release": self.observed.get("facts", {}).get("release", "")},
@@ -200,18 +204,18 @@ class RedisHost(Model):
             ),
         ]
         has_local_key = self.repository and not self.key_url
-        return files + ([managed_file(APT_KEY, source=self.repository["key"])] if has_local_key else [])
+        return files + ([build_file_spec(APT_KEY, source=self.repository["key"])] if has_local_key else [])
 
     @property
     def observed_files(self):
-        return self.apt_files + ([managed_file(APT_KEY)] if self.key_url else [])
+        return self.apt_files + ([build_file_spec(APT_KEY)] if self.key_url else [])
 
     @property
     def upgrade_files(self):
         """The file specifications that exclude Redis from unattended upgrades and from restarts by needrestart."""
         absent = self.is_enabled("redis_unattended_upgrades")
         return [
-            managed_file(f"/{path}", template=f"{path}.j2", absent=absent)
+            build_file_spec(f"/{path}", template=f"{path}.j2", absent=absent)
             for path in ("etc/apt/apt.conf.d/60cistern-redis", "etc/needrestart/conf.d/cistern-redis.conf")
         ]
 
@@ -270,11 +274,11 @@ class RedisInstance(RedisHost):
 
     @property
     def name(self):
-        return instance.service_name(self["redis_instance"])
+        return instance.format_service_name(self["redis_instance"])
 
     @property
     def unit(self):
-        return instance.unit_name(self["redis_instance"])
+        return instance.format_unit_name(self["redis_instance"])
 
     @property
     def conf_path(self):
@@ -309,17 +313,17 @@ class RedisInstance(RedisHost):
     @functools.cached_property
     def validated(self):
         """This host's Redis variables as an Instance, the form in which redis_check validates them."""
-        return instance.read(self.inventory, self.host)
+        return instance.read_instance(self.inventory, self.host)
 
     @functools.cached_property
     def settings(self):
         """All directives of redis.conf: the validated settings, then the ones that the role manages."""
-        return {**self._tls_baseline(), **self.validated.directives(), **self.managed_settings}
+        return {**self._build_tls_baseline(), **self.validated.directives(), **self.managed_settings}
 
     @property
     def baseline(self):
         """The default directives that no variable sets, which an included file or a custom template may override."""
-        configured = {name for layer in self.validated.layers().values() for name in layer}
+        configured = {name for layer in self.validated.get_config_layers().values() for name in layer}
         return {name: value for name, value in self.validated.directives().items() if name not in configured}
 
     @property
@@ -332,7 +336,7 @@ class RedisInstance(RedisHost):
             "dir": self["redis_data_dir"],
             "logfile": self["redis_log_file"],
             "pidfile": f"/run/{self.name}/redis-server.pid",
-            **self._tls_settings(),
+            **self._build_tls_settings(),
         }
         if not self.is_enabled("redis_default_user"):
             settings["masteruser"] = users.REPLICA
@@ -346,11 +350,11 @@ class RedisInstance(RedisHost):
             settings |= {"cluster-announce-port": announced_port} if announced_port else {}
         return settings
 
-    def _tls_baseline(self):
+    def _build_tls_baseline(self):
         bus = {"cluster-port": int(self["redis_port"]) + instance.BUS_PORT_OFFSET} if self.mode.has_slots else {}
         return {"tls-protocols": TLS_PROTOCOLS, **bus} if self.has_tls else {}
 
-    def _tls_settings(self):
+    def _build_tls_settings(self):
         if not self.has_tls:
             return {}
         is_linked_by_tls = tls.has_tls_links(self.deployment["tls"])
@@ -361,7 +365,7 @@ class RedisInstance(RedisHost):
         }
         return {
             "tls-port": self["redis_tls_port"],
-            **certificates.to_settings(self.certificate),
+            **certificates.build_tls_file_directives(self.certificate),
             "tls-auth-clients": self.deployment["clients"],
             **{name: value for name, value in optional.items() if value},
         }
@@ -405,7 +409,7 @@ class RedisInstance(RedisHost):
     def tls_files(self):
         if self.has_tls:
             return certificates.list_trust_files(self.deployment, self.authority)
-        return [managed_file(f"{trust.DIRECTORY}/{self.deployment_name}/{trust.ENDPOINTS}", absent=True)]
+        return [build_file_spec(f"{trust.DIRECTORY}/{self.deployment_name}/{trust.ENDPOINTS}", absent=True)]
 
     def describe_certificates(self):
         if not self.has_tls:
@@ -421,7 +425,9 @@ class RedisInstance(RedisHost):
     @property
     def backup_cluster_password(self):
         """The password that backup jobs use on the other cluster nodes. It is independent of redis_password."""
-        return sha256(f"cistern-backup {self.deployment_name} {(self['redis_backup'] or {}).get('password', '')}")
+        return compute_sha256(
+            f"cistern-backup {self.deployment_name} {(self['redis_backup'] or {}).get('password', '')}"
+        )
 
     @property
     def reports_on_keys(self):
@@ -446,9 +452,9 @@ class RedisInstance(RedisHost):
             rules["cistern-backup"] = (
                 "+ping +info +select +sync +replconf +randomkey +pttl +memory|usage +type +get +lrange +smembers "
                 "+zrange +hgetall +xrange ~*"
-            ) + (f" +cluster|nodes +readonly #{sha256(self.backup_cluster_password)}" if is_cluster else "")
+            ) + (f" +cluster|nodes +readonly #{compute_sha256(self.backup_cluster_password)}" if is_cluster else "")
         rules["cistern-warm"] = cache_rights.build_warming_rules(families, is_cluster)
-        uses_cache = any(map(users.has_cache, users.select_present(self["redis_users"])))
+        uses_cache = any(map(users.has_cache, users.select_present_users(self["redis_users"])))
         has_default_user = self.is_enabled("redis_default_user")
         return [
             *(describe_local_user(name, text) for name, text in rules.items() if text),
@@ -479,11 +485,11 @@ class RedisInstance(RedisHost):
 
     def _describe_drop_in(self, name, **options):
         path = f"/etc/systemd/system/{self.unit}.d/{name}"
-        return managed_file(path, template=f"{DROP_IN_TEMPLATES}/{name}.j2", **options)
+        return build_file_spec(path, template=f"{DROP_IN_TEMPLATES}/{name}.j2", **options)
 
     @property
     def start_guard_file(self):
-        return managed_file(
+        return build_file_spec(
             f"/var/lib/cistern-start-guard/{self.unit}.json",
             template="var/lib/cistern-start-guard/redis-server.service.json.j2",
             vars={"conf": self.conf_path, "nodes": self.deployments.get(self.deployment_name, {}).get("nodes", [])},
@@ -505,7 +511,7 @@ class RedisInstance(RedisHost):
             self._describe_drop_in("cistern-oom.conf", unit=True, unless_container=True),
             self.start_guard_file,
             self._describe_drop_in("cistern-start-guard.conf", manager=True, absent=not self.mode.linked),
-            managed_file(
+            build_file_spec(
                 f"/etc/logrotate.d/{self.name}-cistern",
                 template="etc/logrotate.d/redis.j2",
                 absent=not self.has_custom_log,
@@ -517,18 +523,20 @@ class RedisInstance(RedisHost):
         files = []
         if self.mode.linked:
             # The guard has its own copy of the shared modules, so another role cannot prevent Redis from starting.
-            files += [managed_file("/var/lib/cistern-start-guard", "0750", "redis")]
-            files += program_files("/usr/local/lib/cistern_start_guard", "redis/start_guard")
-        files += [CONFIG_DIRECTORY, managed_file(self["redis_data_dir"], "0750", "redis")]
+            files += [build_file_spec("/var/lib/cistern-start-guard", "0750", "redis")]
+            files += build_program_file_specs("/usr/local/lib/cistern_start_guard", "redis/start_guard")
+        files += [CONFIG_DIRECTORY, build_file_spec(self["redis_data_dir"], "0750", "redis")]
         files += self.list_service_files(int(self.settings.get("maxclients") or 10000), self.restart_seconds)
         files += self.tls_files
         if self.has_custom_log:
-            files += [managed_file(os.path.dirname(self["redis_log_file"]), "2750", "redis", "adm")]
+            files += [build_file_spec(os.path.dirname(self["redis_log_file"]), "2750", "redis", "adm")]
         if self.machine["is_owner"]:
             kernel = {"vars": {"kernel": self.kernel_settings}, "absent": not self.is_enabled("redis_tune_kernel")}
             files += [
-                managed_file("/etc/sysctl.d/60-redis.conf", template="etc/sysctl.d/60-redis.conf.j2", **kernel),
-                managed_file("/etc/tmpfiles.d/redis-hugepages.conf", template="etc/tmpfiles.d/redis.conf.j2", **kernel),
+                build_file_spec("/etc/sysctl.d/60-redis.conf", template="etc/sysctl.d/60-redis.conf.j2", **kernel),
+                build_file_spec(
+                    "/etc/tmpfiles.d/redis-hugepages.conf", template="etc/tmpfiles.d/redis.conf.j2", **kernel
+                ),
                 *self.upgrade_files,
             ]
         return files
@@ -556,7 +564,7 @@ class RedisInstance(RedisHost):
             "deployment_name": self.deployment_name,
             "confirm": self.confirmations,
             "unit": self.unit,
-            "conf": managed_file(self.conf_path, "0640", "redis", **conf),
+            "conf": build_file_spec(self.conf_path, "0640", "redis", **conf),
             "conf_template": self["redis_conf_template"],
             "baseline": self.baseline,
             "files": self.files,

@@ -5,7 +5,7 @@ import os.path
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import (
     CONFIG_DIRECTORY,
     DROP_IN_TEMPLATES,
@@ -109,7 +109,7 @@ class Sentinel(RedisHost):
             "tls-port": self["redis_sentinel_tls_port"],
             "tls-replication": True,
             "tls-auth-clients": self.client_authentication,
-            **certificates.to_settings(self.certificate),
+            **certificates.build_tls_file_directives(self.certificate),
             "tls-protocols": TLS_PROTOCOLS,
             **(ciphers if all(other == ciphers for other in others) else {}),
         }
@@ -173,9 +173,9 @@ class Sentinel(RedisHost):
         sandbox = f"{DROP_IN_TEMPLATES}/cistern-sandbox.conf.j2"
         logrotate = {"template": "etc/logrotate.d/redis-sentinel.j2", "absent": not self.has_custom_log}
         return [
-            managed_file(f"/{drop_ins}/cistern.conf", template=f"{drop_ins}/cistern.conf.j2", unit=True),
-            managed_file(f"/{drop_ins}/cistern-sandbox.conf", template=sandbox, manager=True),
-            managed_file("/etc/logrotate.d/redis-sentinel-cistern", **logrotate),
+            build_file_spec(f"/{drop_ins}/cistern.conf", template=f"{drop_ins}/cistern.conf.j2", unit=True),
+            build_file_spec(f"/{drop_ins}/cistern-sandbox.conf", template=sandbox, manager=True),
+            build_file_spec("/etc/logrotate.d/redis-sentinel-cistern", **logrotate),
             *([] if self.has_instance else self.upgrade_files),
         ]
 
@@ -183,10 +183,12 @@ class Sentinel(RedisHost):
     def files(self):
         files = self.service_files
         if any(self[variable] for variable, _path in HOOKS.values()):
-            files += [managed_file(HOOK_DIRECTORY, "0755")]
+            files += [build_file_spec(HOOK_DIRECTORY, "0755")]
         if self.has_custom_log:
-            files += [managed_file(os.path.dirname(self["redis_sentinel_log_file"]), "2750", "redis", "adm")]
-        files += [managed_file(path, "0755", source=self[name], absent=not self[name]) for name, path in HOOKS.values()]
+            files += [build_file_spec(os.path.dirname(self["redis_sentinel_log_file"]), "2750", "redis", "adm")]
+        files += [
+            build_file_spec(path, "0755", source=self[name], absent=not self[name]) for name, path in HOOKS.values()
+        ]
         for deployment in self.tls_deployments:
             files += certificates.list_trust_files(deployment, self.authority, self.uses_tls)
         return files + ([] if self.has_instance else [CONFIG_DIRECTORY])
@@ -210,7 +212,7 @@ class Sentinel(RedisHost):
         has_exporter = self.is_monitored and self.is_enabled("monitoring_scrape_sentinels")
         return {
             "unit": SENTINEL_UNIT,
-            "conf": managed_file(SENTINEL_CONF, "0640", "redis", template="etc/redis/sentinel.conf.j2", vars=values),
+            "conf": build_file_spec(SENTINEL_CONF, "0640", "redis", template="etc/redis/sentinel.conf.j2", vars=values),
             "files": self.files,
             "password": self["redis_sentinel_password"],
             "users": [describe_local_user("cistern-exporter", EXPORTER_RULES)] if has_exporter else [],

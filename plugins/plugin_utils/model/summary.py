@@ -2,12 +2,12 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust, users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
 
 
-def describe(inventory, problems):
+def format_run_summary(inventory, problems):
     """Return the end-of-run summary lines for each inspected deployment. `problems` are the health messages."""
     current = inventory.source.current
     check = current.get("__redis_check", {})
@@ -62,7 +62,7 @@ def _describe_redis(inventory, deployment, problems):
         "Connect": _format_redis_cli(inventory, deployment, [*roles["primary"], *hosts][0]),
     }
     health = _format_health(inventory, problems, [f"deployment {deployment['name']}", *hosts], results)
-    return _format(f"Redis deployment {deployment['name']} ({mode.name}): {health}", fields)
+    return _format_section(f"Redis deployment {deployment['name']} ({mode.name}): {health}", fields)
 
 
 def _format_redis_cli(inventory, deployment, host):
@@ -75,7 +75,7 @@ def _format_redis_cli(inventory, deployment, host):
     words = [
         "redis-cli",
         "-h",
-        node["address"] if is_reachable else to_connect_address(bound[-1]),
+        node["address"] if is_reachable else convert_to_connect_address(bound[-1]),
         "-p",
         str(node["port"]),
     ]
@@ -105,8 +105,8 @@ def _describe_citus(inventory, cluster, problems):
         "Connect": "psql -h {address} -p {port} -U {role} {database}".format(**cluster, **coordinator),
     }
     health = _format_health(inventory, problems, ["Citus", *(node["host"] for node in nodes)], results)
-    return _format(f"Citus database {cluster['database']}: {health}", fields)
+    return _format_section(f"Citus database {cluster['database']}: {health}", fields)
 
 
-def _format(heading, fields):
+def _format_section(heading, fields):
     return [heading, *(f"    {name:<14}{value}" for name, value in fields.items() if value)]

@@ -2,7 +2,7 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
 
 # Variables that must be identical for all inventory hosts on a machine.
 MACHINE_VARIABLES = (
@@ -44,5 +44,5 @@ class Host(typing.NamedTuple):
 
 def format_connect_host(addresses):
     """Return the host part of a URL for a server's first bind address."""
-    first = to_connect_address((addresses or ["127.0.0.1"])[0])
+    first = convert_to_connect_address((addresses or ["127.0.0.1"])[0])
     return f"[{first}]" if ":" in first else first

@@ -6,7 +6,10 @@ from urllib.parse import urlsplit
 
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import LOOPBACK, Endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import MACHINE_VARIABLES
 
 PORTS = (
@@ -21,7 +24,7 @@ TIME, SIZE = r"(\d+(y|w|d|h|m|s|ms))+", r"\d+(B|KB|MB|GB|TB)"
 EXPORTERS = ("node", "redis", "postgresql")
 
 
-def check(hosts, options, thresholds):
+def validate_monitoring_variables(hosts, options, thresholds):
     """Validate the monitoring variables, and return the errors, each with the affected hosts.
 
     `thresholds` contains the default thresholds.
@@ -65,7 +68,7 @@ def _find_port_conflicts(members, options):
         servers = [(host.instance or {}).get("uri"), host.sentinel]
         used.update({urlsplit(uri).port: f"Redis at {uri}" for uri in servers if uri})
         if host.node:
-            used[to_integer(host.node["port"], 0)] = "citus_port"
+            used[parse_integer_or_default(host.node["port"], 0)] = "citus_port"
     has_prometheus = any(host.watches for host in members)
     wanted = {
         "monitoring_node_exporter_port": True,
@@ -76,7 +79,7 @@ def _find_port_conflicts(members, options):
     wanted["monitoring_postgresql_exporter_port"] = any(host.node for host in members)
     for variable in [name for name, runs in wanted.items() if runs]:
         host = next((each for each in members if variable in each.values), members[0])
-        port = to_integer(host.get(variable, options), 0)
+        port = parse_integer_or_default(host.get(variable, options), 0)
         if port in used:
             yield (
                 f"[MONITORING_PORT_CONFLICT] {format_label(host, variable)}: "
@@ -99,7 +102,7 @@ def _validate_host(host, options, thresholds):
             "set an address that other machines can reach"
         )
     for variable in PORTS:
-        number = to_integer(host.get(variable, options), 1)
+        number = parse_integer_or_default(host.get(variable, options), 1)
         if not 1 <= number <= 65535:
             yield f"[VAR_OUT_OF_RANGE] {format_label(host, variable)}: must be from 1 to 65535, not {number}"
     for variable, pattern, example in (

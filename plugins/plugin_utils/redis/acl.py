@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_code
 from ansible_collections.cistern.core.plugins.module_utils.redis.conf import SPACES, split_arguments
 
 # Commands by the release series that introduced them. MODULE_COMMANDS come from built-in modules.
@@ -121,7 +121,7 @@ def validate_user_lines(lines: list[list[str]], series: Series, channels: bool, 
         seen.add(name)
         found = _RuleValidator(series, channels, modules).find_error(line[1:])
         if found:
-            return with_prefix(f"user {name!r}", found)
+            return insert_after_code(f"user {name!r}", found)
     return None
 
 
@@ -131,9 +131,9 @@ class _RuleValidator:
     def __init__(self, series: Series, channels: bool, modules: bool):
         self.series, self.modules, self.open_channels = series, modules, channels
         self.passwords: set[str] = set()
-        self._reset()
+        self._reset_permissions()
 
-    def _reset(self) -> None:
+    def _reset_permissions(self) -> None:
         self.all_keys, self.all_channels, self.granted = False, self.open_channels, False
         self.passwords.clear()
 
@@ -171,7 +171,7 @@ class _RuleValidator:
         if self.series >= (7, 0) and (mark == "(" or word == "clearselectors"):
             return None if word == "clearselectors" else self._check_selector(rule)
         if word == "reset":
-            self._reset()
+            self._reset_permissions()
             return None
         return self._check_rule(rule)
 

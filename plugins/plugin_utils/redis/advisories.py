@@ -20,18 +20,18 @@ PEER = "peer"
 
 
 @functools.cache
-def load():
+def load_advisories():
     """Return the list of known Redis vulnerabilities and its date, as {date, advisories}."""
-    return role_files.load(DATA)
+    return role_files.load_yaml_file(DATA)
 
 
-def find_unfixed(version, closed, bus=True):
+def find_unfixed_vulnerabilities(version, closed, bus=True):
     """Return the advisories that a package has not fixed. `closed` contains the CVE IDs in its changelog.
 
     If `bus` is false, the cluster bus is not exposed, and advisories that require it are omitted.
     """
-    known = [each for each in load()["advisories"] if bus or each["needs"] != PEER]
-    return vulnerabilities.find_unfixed(known, version, closed)
+    known = [each for each in load_advisories()["advisories"] if bus or each["needs"] != PEER]
+    return vulnerabilities.find_unfixed_vulnerabilities(known, version, closed)
 
 
 def list_exposed_bus_hosts(deployments):
@@ -60,12 +60,12 @@ def find_vulnerabilities(host, buses=()):
             f"[TLS_VULNERABLE_REDIS] {format_label(host, 'redis_tls')}: {tls_vulnerability}; {remedy}",
             [host.name],
         )
-    elif found := find_unfixed(version, facts.get("closed"), host.name in buses):
+    elif found := find_unfixed_vulnerabilities(version, facts.get("closed"), host.name in buses):
         details = "; ".join(f"{each['id']}: {each['what']}" for each in found)
         fix = BUS_REMEDY if all(each["needs"] == PEER for each in found) else upgrade
         text = (
-            f"[REDIS_KNOWN_VULNERABILITIES] {name} {version} has known vulnerabilities as of {load()['date']} "
-            f"({details}); {fix}"
+            f"[REDIS_KNOWN_VULNERABILITIES] {name} {version} has known vulnerabilities as of "
+            f"{load_advisories()['date']} ({details}); {fix}"
         )
         yield False, text, [host.name]
 
@@ -81,7 +81,7 @@ def needs_post_install_check(host):
 def describe_tls_vulnerability(facts):
     """Describe the vulnerability that TLS would expose in the installed or candidate package, or return ""."""
     package, template = _select_package(facts)
-    by_tls = [each for each in find_unfixed(package, facts.get("closed")) if each.get("tls")]
+    by_tls = [each for each in find_unfixed_vulnerabilities(package, facts.get("closed")) if each.get("tls")]
     return f"with {template.format(package)}, {by_tls[0]['what']} ({by_tls[0]['id']})" if by_tls else ""
 
 

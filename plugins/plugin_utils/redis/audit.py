@@ -88,7 +88,7 @@ def _merge_denials(results):
 
 def _find_shared_commands(calls, mode):
     """Return {command: sender} for the commands in `calls` that Redis, Sentinel or Cistern also send."""
-    others = {**redis_commands.list_required(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
+    others = {**redis_commands.list_required_commands(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
     # The only SCRIPT subcommand that Sentinel sends is KILL.
     parents = {name: name if name in ("script|load", "script|exists") else name.partition("|")[0] for name in calls}
     return {name: others[parents[name]] for name in calls if parents[name] in others}

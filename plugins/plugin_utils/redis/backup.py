@@ -3,14 +3,14 @@
 import posixpath
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import is_within, validate_backup_path
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     MIN_PASSWORD_LENGTH,
     format_label,
-    to_integer,
+    parse_integer_or_default,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import group_by_deployment
 
@@ -53,7 +53,7 @@ def validate_backup(instance):
         if not declared.get(key):
             yield f"[VAR_MISSING_KEY] {where}: has no {key}"
     if isinstance(declared.get("repository"), str) and declared["repository"]:
-        yield from (with_context(where, text) for text in _validate_repository(declared, instance))
+        yield from (add_context(where, text) for text in _validate_repository(declared, instance))
     password = declared.get("password")
     if isinstance(password, str) and 0 < len(password) < MIN_PASSWORD_LENGTH:
         yield (
@@ -63,7 +63,7 @@ def validate_backup(instance):
     if isinstance(password, str) and re.search(r"[\n\r\0]", password):
         yield f"[VAR_LINE_BREAK] {where}: password contains a line break. Remove it"
     yield from (
-        with_context(where, text)
+        add_context(where, text)
         for text in [*_validate_environment(declared), *_validate_schedules(declared), *_validate_retention(declared)]
     )
 
@@ -71,7 +71,7 @@ def validate_backup(instance):
 def _validate_repository(declared, instance):
     repository = declared["repository"]
     if repository.startswith("/"):
-        yield from (with_context("repository", text) for text in validate_backup_path(repository, instance.data_dir()))
+        yield from (add_context("repository", text) for text in validate_backup_path(repository, instance.data_dir()))
     elif not repository.startswith(BACKEND_PREFIXES):
         yield (
             "[BACKUP_REPOSITORY_UNSUPPORTED] repository: must be an absolute path or begin with "
@@ -120,7 +120,7 @@ def _validate_retention(declared):
     keep = declared.get("keep")
     if not isinstance(keep, dict):
         return
-    counts = {name: to_integer(count, 1) for name, count in keep.items()}
+    counts = {name: parse_integer_or_default(count, 1) for name, count in keep.items()}
     for name in [name for name, count in counts.items() if count < 0]:
         yield f"[VAR_OUT_OF_RANGE] keep: {name} must be 0 or more, not {counts[name]}"
     if not any(counts.values()):

@@ -36,7 +36,7 @@ def describe_server_certificate(authority, deployment, server, names, rotate=Fal
     }
 
 
-def to_settings(certificate):
+def build_tls_file_directives(certificate):
     """Return the tls-*-file directives for a result of describe_server_certificate()."""
     files = {"tls-cert-file": "certificate", "tls-key-file": "key", "tls-ca-cert-file": "ca"}
     return {directive: certificate[key] for directive, key in files.items()}
@@ -49,7 +49,7 @@ def find_certificate_errors(instance):
     yield from validate_certificate_names(instance, "redis_certificate_names")
     # The cluster bus always requires a client certificate (clusterAcceptHandler in src/cluster.c).
     is_client = modes.get_mode(instance.mode()).has_slots or (
-        instance.linked() and instance.get_client_authentication() != "password"
+        instance.is_linked() and instance.get_client_authentication() != "password"
     )
     address = str(instance.address())
     yield from external_certificates.find_certificate_errors(

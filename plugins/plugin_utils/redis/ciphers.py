@@ -3,7 +3,7 @@
 The server accepts any syntactically valid setting, even one that locks out all clients, including the next run.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.plugin_utils.common import external_certificates
 
 # The directives that a Sentinel inherits from the instances that it monitors.
@@ -24,22 +24,22 @@ def validate_ciphers(instance):
     enabled = [name for name in PROTOCOLS if name.lower() in (protocols or " ".join(PROTOCOLS)).lower().split()]
     if not enabled:
         yield (
-            f"[TLS_PROTOCOLS_UNUSABLE] {instance.where(DIRECTIVES[0])[0]}: Cistern supports none of these protocols. "
-            "Add TLSv1.2 or TLSv1.3"
+            f"[TLS_PROTOCOLS_UNUSABLE] {instance.locate_definition(DIRECTIVES[0])[0]}: "
+            "Cistern supports none of these protocols. Add TLSv1.2 or TLSv1.3"
         )
     named = suites.split(":") if suites else []
     unknown = [name for name in named if name not in SUITES]
     if unknown:
         yield (
-            f"[TLS_CIPHERSUITE_UNKNOWN] {instance.where(DIRECTIVES[2])[0]}: {unknown[0]} is not a TLS 1.3 "
+            f"[TLS_CIPHERSUITE_UNKNOWN] {instance.locate_definition(DIRECTIVES[2])[0]}: {unknown[0]} is not a TLS 1.3 "
             "cipher suite. "
             f"Use a colon-separated list from {', '.join(SUITES)}"
         )
     elif named and "TLSv1.3" in enabled and not {*named} & {*DEFAULT_SUITES}:
         # Allowing TLS 1.2 as well does not help, because the version is negotiated first.
         yield (
-            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.where(DIRECTIVES[2])[0]}: clients offer none of these by default. "
-            f"Add {DEFAULT_SUITES[0]}"
+            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.locate_definition(DIRECTIVES[2])[0]}: "
+            f"clients offer none of these by default. Add {DEFAULT_SUITES[0]}"
         )
     if ciphers:
         error = _validate_tls12_ciphers(
@@ -48,7 +48,7 @@ def validate_ciphers(instance):
             bool(external_certificates.read_certificate(instance.authority, instance.name)),
         )
         if error:
-            yield with_context(instance.where(DIRECTIVES[1])[0], error)
+            yield add_context(instance.locate_definition(DIRECTIVES[1])[0], error)
 
 
 def get_cipher_settings(instance):

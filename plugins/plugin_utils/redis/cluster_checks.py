@@ -5,11 +5,14 @@ from __future__ import annotations
 import collections
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import BUS_PORT_OFFSET
 
@@ -51,8 +54,10 @@ def validate_cluster(deployment, members, options):
             "A primary that restarts within cluster-node-timeout comes back empty, "
             "and its replicas then lose their data too. Keep a save point",
         )
-    for text in check_failure_timeout(to_integer(settings.get("cluster-node-timeout"), MIN_FAILURE_TIMEOUT_MS)):
-        yield False, with_context(members[0].where("cluster-node-timeout")[0], text)
+    for text in check_failure_timeout(
+        parse_integer_or_default(settings.get("cluster-node-timeout"), MIN_FAILURE_TIMEOUT_MS)
+    ):
+        yield False, add_context(members[0].locate_definition("cluster-node-timeout")[0], text)
     ports = sorted({str(node["bus_port"]) for node in nodes if not node["guarded"]})
     # With TLS, joining requires a certificate from the CA (clusterAcceptHandler in src/cluster.c).
     if ports and not redis_tls.has_tls_links(deployment["tls"]):
@@ -91,36 +96,37 @@ def _validate_instances(deployment, members, options):
         if normalize_host_name(node["address"]) != "localhost" and normalize_ip(node["address"]) is None:
             yield (
                 True,
-                f"[CLUSTER_ADDRESS_NOT_IP] {each.where('redis_address')[0]}: "
+                f"[CLUSTER_ADDRESS_NOT_IP] {each.locate_definition('redis_address')[0]}: "
                 f"{each.name} has the host name {node['address']}, but cluster nodes "
                 "identify each other by IP address. Use the IP address",
             )
         if node["bus_port"] > MAX_PORT:
             yield (
                 True,
-                f"[CLUSTER_BUS_PORT_INVALID] {each.where('redis_port')[0]}: "
+                f"[CLUSTER_BUS_PORT_INVALID] {each.locate_definition('redis_port')[0]}: "
                 f"the cluster bus port of {each.name} would be {node['bus_port']}, "
                 f"its port plus 10000. Use a port up to {MAX_PORT - BUS_PORT_OFFSET}, or set cluster-port "
                 "(Redis 7.0 or later)",
             )
-        if to_integer(settings.get("databases"), 1) != 1:
+        if parse_integer_or_default(settings.get("databases"), 1) != 1:
             yield (
                 True,
-                f"[CLUSTER_MULTIPLE_DATABASES] {each.where('databases')[0]}: Redis Cluster supports only database 0. "
-                "Remove this setting, and separate applications by key prefix or by deployment",
+                f"[CLUSTER_MULTIPLE_DATABASES] {each.locate_definition('databases')[0]}: "
+                "Redis Cluster supports only database 0. Remove this setting, "
+                "and separate applications by key prefix or by deployment",
             )
-        min_replicas = to_integer(settings.get("min-replicas-to-write"), 0)
+        min_replicas = parse_integer_or_default(settings.get("min-replicas-to-write"), 0)
         if min_replicas > deployment["replicas"]:
             yield (
                 True,
-                f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] {each.where('min-replicas-to-write')[0]}: "
+                f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] {each.locate_definition('min-replicas-to-write')[0]}: "
                 f"is {min_replicas}, but each primary has {_format_replica_count(deployment['replicas'])} "
                 "(redis_cluster_replicas), so all writes would be rejected",
             )
         if replaced and replaced not in deployment["gone"]:
             yield (
                 True,
-                f"[CLUSTER_REPLACED_HOST_UNKNOWN] {each.where('redis_cluster_replaces')[0]}: "
+                f"[CLUSTER_REPLACED_HOST_UNKNOWN] {each.locate_definition('redis_cluster_replaces')[0]}: "
                 f"{replaced} is not another host of this deployment. Set it to the host that "
                 f"{each.name} replaces, or remove it if the replacement is complete",
             )
@@ -169,8 +175,8 @@ def find_misplaced_variables(instances):
         if each.values.get("redis_cluster_replaces") and not modes.get_mode(each.mode()).has_slots:
             yield (
                 True,
-                f"[REDIS_REPLACE_NEEDS_CLUSTER] {each.where('redis_cluster_replaces')[0]}: requires redis_mode: "
-                "cluster. "
+                f"[REDIS_REPLACE_NEEDS_CLUSTER] {each.locate_definition('redis_cluster_replaces')[0]}: "
+                "requires redis_mode: cluster. "
                 "In other modes, add the new host and remove the old one with playbooks/redis_remove.yml",
                 [each.name],
             )

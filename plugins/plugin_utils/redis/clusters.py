@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_prefix
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, insert_after_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import find_unknown_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import predict_configured_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import NodesUnreachable, plan
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 
 
 def describe_cluster(members, nodes, options):
@@ -36,7 +36,7 @@ def describe_cluster(members, nodes, options):
             }
             for each, node in zip(members, nodes)
         ],
-        "replicas": to_integer(first.get("redis_cluster_replicas", options), 1),
+        "replicas": parse_integer_or_default(first.get("redis_cluster_replicas", options), 1),
         # Variable validation reports values that are not booleans.
         "rebalance": boolean(rebalance, strict=False),
         # The nodes to remove, and the names of all removed or replaced hosts.
@@ -62,7 +62,9 @@ def find_replaced_hosts(instances):
 
 def _get_announced_bus_port(instance, options):
     """Return the cluster bus port that other nodes connect to."""
-    return to_integer(instance.directives().get("cluster-announce-bus-port"), 0) or instance.bus_port(options)
+    return parse_integer_or_default(instance.directives().get("cluster-announce-bus-port"), 0) or instance.bus_port(
+        options
+    )
 
 
 def compare_clusters(deployments, observed):
@@ -84,10 +86,10 @@ def compare_clusters(deployments, observed):
         if not all(node["endpoint"] in views for node in deployment["nodes"]):
             continue
         warnings += [
-            with_context(f"deployment {name}", _describe_unknown_node(each))
+            add_context(f"deployment {name}", _describe_unknown_node(each))
             for each in find_unknown_nodes(deployment, {"nodes": views})
         ]
-        if libraries := functions.find_inconsistent({"nodes": views}):
+        if libraries := functions.find_inconsistent_libraries({"nodes": views}):
             warnings.append(
                 f"[CLUSTER_FUNCTIONS_DIFFER] deployment {name}: the function libraries {', '.join(libraries)} are "
                 "missing or different on some primaries. Load them on all primaries with FUNCTION LOAD REPLACE"
@@ -101,13 +103,13 @@ def compare_clusters(deployments, observed):
             if steps := plan(deployment, have):
                 # The first node's host runs the module, so its confirmations apply.
                 first = observed[deployment["nodes"][0]["host"]].get("instance") or {}
-                hazards.guard(steps, deployment, have, first.get("confirm", ()))
+                hazards.refuse_unconfirmed_risks(steps, deployment, have, first.get("confirm", ()))
                 changing.append(name)
         except NodesUnreachable:
             # The run may start the unresponsive nodes.
             changing.append(name)
         except Refused as error:
-            errors += [with_context(f"deployment {name}", reason) for reason in error.args]
+            errors += [add_context(f"deployment {name}", reason) for reason in error.args]
     return changing, errors, warnings
 
 
@@ -134,7 +136,7 @@ def _describe_unknown_node(node):
             f"[CLUSTER_UNKNOWN_NODE] {serves}. Add its host to the inventory, "
             "or see docs/redis-cluster.md if you do not recognize it"
         )
-    return with_prefix(f"the cluster node {where} is not in the inventory and", detail)
+    return insert_after_code(f"the cluster node {where} is not in the inventory and", detail)
 
 
 def _get_node_view(node, result):

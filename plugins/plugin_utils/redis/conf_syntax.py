@@ -23,7 +23,7 @@ MULTI_ARGUMENT_TYPES = (
 ARGUMENTS_PER_GROUP = {"save": 2, "output_limits": 4}
 
 
-def size_in_bytes(size: str | int) -> int:
+def parse_size(size: str | int) -> int:
     """Convert a size to bytes as Redis does: 1k is 1000 and 1kb is 1024. Raises ValueError if it is invalid."""
     found = re.fullmatch(r"([0-9]{1,20})([a-z]{0,2})", str(size).lower(), re.ASCII)
     if isinstance(size, bool) or not found or found[2] not in UNITS:
@@ -31,7 +31,7 @@ def size_in_bytes(size: str | int) -> int:
     return int(found[1]) * UNITS[found[2]]
 
 
-def quote(argument: str) -> str:
+def quote_argument(argument: str) -> str:
     """Return an argument for redis.conf, quoted and escaped only if necessary."""
     if UNQUOTED_ARGUMENT.fullmatch(argument):
         return argument

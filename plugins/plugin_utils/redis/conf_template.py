@@ -24,17 +24,17 @@ RESERVED = {
 }
 
 
-def build(action, name: str, template_vars: dict, baseline) -> tuple[str, list[str]]:
+def build_validated_conf(action, name: str, template_vars: dict, baseline) -> tuple[str, list[str]]:
     """Render and validate a custom redis.conf template, and return (text, error messages)."""
     try:
-        text = render(action, name, template_vars)
+        text = render_template(action, name, template_vars)
     except AnsibleError as error:
         return "", [f"[REDIS_TEMPLATE_FAILED] redis_conf_template: Cannot render {name}: {error}"]
     text = ("" if redis_conf.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
     return text, find_errors(text, template_vars["settings"], baseline)
 
 
-def render(action, name: str, template_vars: dict) -> str:
+def render_template(action, name: str, template_vars: dict) -> str:
     """Render a custom template, located as Ansible's template module would locate it. Raises AnsibleError.
 
     The role's own templates come last, so that a copy of the default template may keep its name.
@@ -53,16 +53,20 @@ def find_errors(text: str, settings: dict, baseline) -> list[str]:
 
     The template may change or omit the directives named in `baseline`, and add any that are not RESERVED.
     """
-    known = schema.load()
+    known = schema.load_directives()
     required = {name: value for name, value in settings.items() if name not in baseline}
-    expected, actual = _parse("\n".join(directives.to_lines(required, known))), _parse(text)
+    expected, actual = (
+        _group_lines_by_directive("\n".join(directives.format_config_lines(required, known))),
+        _group_lines_by_directive(text),
+    )
     names = {directives.get_canonical_name(name, known) for name in required}
     errors = []
     for name in sorted(names):
         if not _is_equal(name, expected.get(name, []), actual.get(name, [])):
             errors.append(
-                f"[REDIS_TEMPLATE_MISMATCH] redis_conf_template: {name} is {_format(name, actual)} in the rendered "
-                f"file, but must be {_format(name, expected)}. Write it from `settings` with cistern.core.redis_lines."
+                f"[REDIS_TEMPLATE_MISMATCH] redis_conf_template: {name} is {_format_directive(name, actual)} in the "
+                f"rendered file, but must be {_format_directive(name, expected)}. "
+                "Write it from `settings` with cistern.core.redis_lines."
             )
     for name in sorted(RESERVED & actual.keys() - names):
         default = directives.get_default(name, known, None) if name in known else None
@@ -74,20 +78,20 @@ def find_errors(text: str, settings: dict, baseline) -> list[str]:
     return errors + _find_order_errors(text, expected.keys() - {"include", "save"})
 
 
-def _parse(text):
+def _group_lines_by_directive(text):
     """Return {directive: the arguments of each of its lines}. A line with unbalanced quotes has no arguments."""
     found: dict = {}
     for name, arguments, _line in redis_conf.parse_directives(text):
-        found.setdefault(directives.get_canonical_name(name, schema.load()), []).append(arguments or [])
+        found.setdefault(directives.get_canonical_name(name, schema.load_directives()), []).append(arguments or [])
     return found
 
 
 def _is_equal(name, expected, actual):
-    is_repeatable = schema.load().get(name, {"many": True}).get("many")
+    is_repeatable = schema.load_directives().get(name, {"many": True}).get("many")
     return actual == expected if is_repeatable else {*map(tuple, actual)} == {*map(tuple, expected)}
 
 
-def _format(name, parsed):
+def _format_directive(name, parsed):
     if name not in parsed:
         return "absent"
     return secrets.mask_setting(name, ", ".join(f"'{' '.join(row)}'" for row in parsed[name]))
@@ -95,7 +99,7 @@ def _format(name, parsed):
 
 def _find_order_errors(text, protected):
     names = [
-        directives.get_canonical_name(name, schema.load())
+        directives.get_canonical_name(name, schema.load_directives())
         for name, _arguments, _line in redis_conf.parse_directives(text)
     ]
     includes = [index for index, name in enumerate(names) if name == "include"]

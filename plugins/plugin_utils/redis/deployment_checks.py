@@ -5,14 +5,20 @@ import itertools
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback, to_connect_address
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address, is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import cluster_checks as redis_cluster_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import replication_checks as redis_links
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import group_by_deployment, select_linked
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import (
+    group_by_deployment,
+    select_replicated_deployments,
+)
 
 # These variables must be equal on all hosts of a deployment.
 DEPLOYMENT_VARIABLES = (
@@ -35,27 +41,27 @@ def validate_deployments(instances, sentinel_hosts, deployments, options):
         mode = modes.get_deployment_mode(deployment)
         if not mode.linked:
             # An invalid redis_mode is reported separately.
-            if any(each.linked() for each in members) and not any("redis_mode" in each.broken for each in members):
-                yield True, with_context(f"deployment {name}", MISMATCH_MESSAGE.format("redis_mode")), hosts
+            if any(each.is_linked() for each in members) and not any("redis_mode" in each.broken for each in members):
+                yield True, add_context(f"deployment {name}", MISMATCH_MESSAGE.format("redis_mode")), hosts
             continue
         for text in [
             *_find_mismatched_variables(members, options),
             *_validate_members(deployment, members, options),
             *redis_links.validate_replication(members, deployment["mode"]),
         ]:
-            yield True, with_context(f"deployment {name}", text), hosts
+            yield True, add_context(f"deployment {name}", text), hosts
         if mode.has_slots:
             for is_error, text in redis_cluster_checks.validate_cluster(deployment, members, options):
-                yield is_error, with_context(f"deployment {name}", text), hosts
+                yield is_error, add_context(f"deployment {name}", text), hosts
             continue
         for text in [
             *_find_risks(deployment, members),
             *redis_links.find_replication_risks(members, deployment["mode"]),
         ]:
-            yield False, with_context(f"deployment {name}", text), hosts
+            yield False, add_context(f"deployment {name}", text), hosts
         if mode.has_sentinels:
             for is_error, text in _validate_sentinels(deployment, members, by_name):
-                yield is_error, with_context(f"deployment {name}", text), hosts
+                yield is_error, add_context(f"deployment {name}", text), hosts
     yield from redis_tls.validate_across_deployments(group_by_deployment(instances), deployments)
     yield from redis_cluster_checks.find_misplaced_variables(instances)
     yield from _find_duplicate_endpoints(deployments)
@@ -89,7 +95,7 @@ def _validate_members(deployment, members, options):
             "deployment. Use the inventory name of one of its hosts"
         )
     for each in members:
-        if is_loopback(to_connect_address(each.address())):
+        if is_loopback(convert_to_connect_address(each.address())):
             yield (
                 f"[REDIS_ADDRESS_LOOPBACK] {each.name} has the address {each.address()}, which other hosts cannot "
                 "reach. Set its redis_address"
@@ -115,7 +121,7 @@ def _validate_members(deployment, members, options):
                 f"{limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold all data. "
                 "Use the same value for both"
             )
-    min_replicas = max(to_integer(each.directives().get("min-replicas-to-write"), 0) for each in members)
+    min_replicas = max(parse_integer_or_default(each.directives().get("min-replicas-to-write"), 0) for each in members)
     if min_replicas > len(members) - 1 and not modes.get_deployment_mode(deployment).has_slots:
         yield (
             f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] min-replicas-to-write is {min_replicas}, "
@@ -126,7 +132,7 @@ def _validate_members(deployment, members, options):
 def _find_risks(deployment, members):
     if len(members) == 1:
         yield "[REDIS_SINGLE_INSTANCE] has only one instance, so no failover is possible. Add a host to its group"
-    if len(members) == 2 and to_integer(members[0].directives().get("min-replicas-to-write"), 0) == 1:
+    if len(members) == 2 and parse_integer_or_default(members[0].directives().get("min-replicas-to-write"), 0) == 1:
         yield (
             "[REDIS_MIN_REPLICAS_NO_SPARE] has one replica and min-replicas-to-write is 1, "
             "so writes are rejected whenever that replica is down. "
@@ -235,11 +241,11 @@ def _validate_sentinels(deployment, members, by_name):
                 f"[VAR_UNKNOWN_KEY] {origin}: {key} is not a supported monitor setting. "
                 f"Use {', '.join(SENTINEL_SETTINGS)}",
             )
-        elif to_integer(value, 0) < 1 or isinstance(value, bool):
+        elif parse_integer_or_default(value, 0) < 1 or isinstance(value, bool):
             yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be an integer of at least 1, not {value!r}"
         elif key == "down-after-milliseconds":
-            for text in redis_cluster_checks.check_failure_timeout(to_integer(value, 0)):
-                yield False, with_context(f"{origin}: {key}", text)
+            for text in redis_cluster_checks.check_failure_timeout(parse_integer_or_default(value, 0)):
+                yield False, add_context(f"{origin}: {key}", text)
 
 
 def _find_duplicate_monitors(deployments):
@@ -261,7 +267,7 @@ def _find_duplicate_monitors(deployments):
 
 def _find_duplicate_endpoints(deployments):
     by_endpoint: dict = {}
-    for deployment in select_linked(deployments).values():
+    for deployment in select_replicated_deployments(deployments).values():
         for node in deployment["nodes"]:
             by_endpoint.setdefault(node["endpoint"], []).append(node["host"])
     for where, hosts in by_endpoint.items():

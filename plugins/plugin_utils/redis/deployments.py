@@ -1,11 +1,14 @@
 """Group instances and Sentinels into deployments, and validate the targets of operations."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name, to_connect_address
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import (
+    convert_to_connect_address,
+    normalize_host_name,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.affected_hosts import select_affected_hosts
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers as redis_ciphers
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
@@ -62,7 +65,7 @@ def build_deployments(instances, sentinel_hosts, options):
             )
             for each in hosts
         ]
-        quorum = to_integer(members_of[name][0].values.get("redis_sentinel_quorum"), 0)
+        quorum = parse_integer_or_default(members_of[name][0].values.get("redis_sentinel_quorum"), 0)
         declared[name]["quorum"] = quorum or len(hosts) // 2 + 1
     for name, members in members_of.items():
         if levels[name] != redis_tls.OFF:
@@ -77,9 +80,9 @@ def _list_tls_endpoints(members, sentinel_hosts, options):
     listeners += [(each, each.sentinel_tls_port(options), each.sentinel_bind()) for each in sentinel_hosts]
     found = set()
     for each, port, addresses in listeners:
-        for address in {*map(to_connect_address, [each.address(), *addresses]), *LOOPBACK}:
+        for address in {*map(convert_to_connect_address, [each.address(), *addresses]), *LOOPBACK}:
             own = [str(each.address())] if address in LOOPBACK else []
-            found.add(" ".join([endpoint_key(address, port), *own]))
+            found.add(" ".join([normalize_endpoint(address, port), *own]))
     return sorted(found)
 
 
@@ -128,7 +131,7 @@ def list_members(instances, declared):
     }
 
 
-def select_linked(declared):
+def select_replicated_deployments(declared):
     """Return the deployments whose instances connect to each other: all except standalone ones."""
     return {name: each for name, each in declared.items() if modes.get_deployment_mode(each).linked}
 
@@ -194,7 +197,7 @@ def validate_target(value, declared, hosts=False, modes=None):
         expected = "a deployment or one of its hosts" if hosts else "a deployment"
         problem = f"[REDIS_TARGET_UNKNOWN] {value} is not a valid target" if value else "[VAR_MISSING] is required"
         example = f"-e cistern_target={next(iter(known), 'cache')}"
-        yield with_context("cistern_target", f"{problem}. Specify {expected} ({', '.join(known)}), such as {example}")
+        yield add_context("cistern_target", f"{problem}. Specify {expected} ({', '.join(known)}), such as {example}")
     elif known.count(value) > 1 and len(declared[value]["nodes"]) > 1:
         yield (
             f"[REDIS_TARGET_AMBIGUOUS] cistern_target: {value} is both a deployment and one of its hosts. "
@@ -226,7 +229,7 @@ def check_partial_rotation(value, declared, applications, playing):
 def find_split_by_serial(declared, batch, playing):
     """Yield an error for each non-standalone deployment whose members `serial` splits into different batches."""
     batch, playing = set(batch), set(playing)
-    for name, deployment in select_linked(declared).items():
+    for name, deployment in select_replicated_deployments(declared).items():
         members = {each["host"] for each in [*deployment["nodes"], *deployment["sentinels"]]} & playing
         if members & batch and members - batch:
             yield (
@@ -245,7 +248,7 @@ def group_by_deployment(instances):
 
 
 def _get_announced_port(instance, announced, port, options):
-    return to_integer(instance.values.get(announced), 0) or instance.get(port, options)
+    return parse_integer_or_default(instance.values.get(announced), 0) or instance.get(port, options)
 
 
 def _describe_endpoint(instance, level, plain, with_tls):
@@ -254,7 +257,10 @@ def _describe_endpoint(instance, level, plain, with_tls):
     With TLS, `other` is the endpoint of its other port, which peers may still use during a TLS transition.
     """
     # Normalize the name: Sentinel would treat two variants of it as two replicas.
-    address, ports = normalize_host_name(instance.address()), [to_integer(plain, 0), to_integer(with_tls, 0)]
+    address, ports = (
+        normalize_host_name(instance.address()),
+        [parse_integer_or_default(plain, 0), parse_integer_or_default(with_tls, 0)],
+    )
     port, other = reversed(ports) if redis_tls.has_tls_links(level) else ports
-    found = {"host": instance.name, "address": address, "port": port, "endpoint": endpoint_key(address, port)}
-    return found if level == redis_tls.OFF else {**found, "other": endpoint_key(address, other)}
+    found = {"host": instance.name, "address": address, "port": port, "endpoint": normalize_endpoint(address, port)}
+    return found if level == redis_tls.OFF else {**found, "other": normalize_endpoint(address, other)}

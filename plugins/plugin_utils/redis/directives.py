@@ -1,6 +1,6 @@
 """Validate Redis settings against the schema in data/directives.yml, and format them as redis.conf.
 
-`config` is {directive: value}, as in the inventory, and `schema` is the result of schema.load(). `version` is a Redis
+`config` is {directive: value}, as in the inventory, and `schema` is from schema.load_directives(). `version` is a Redis
 version ("7.0.15", "8.0", or a package's "5:7.0.15-1"), "valkey 8.0.1", or None if it is unknown. With None, a setting
 is valid if any covered version accepts it.
 """
@@ -9,11 +9,11 @@ import re
 from typing import NamedTuple
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
 from .acl import validate_renames, validate_user_lines
-from .conf_syntax import format_scalar, quote, size_in_bytes, split_into_lines
+from .conf_syntax import format_scalar, parse_size, quote_argument, split_into_lines
 from .rules import find_conflicts
 from .values import validate_arguments, validate_yaml_type
 
@@ -25,9 +25,9 @@ __all__ = [
     "is_live",
     "is_secret",
     "find_problems",
-    "quote",
-    "size_in_bytes",
-    "to_lines",
+    "quote_argument",
+    "parse_size",
+    "format_config_lines",
 ]
 
 SUPPORTED_VERSIONS = ("6.0", "6.2", "7.0", "7.2", "7.4", "valkey 8.0", "8.0")
@@ -52,7 +52,7 @@ class Version(NamedTuple):
     series: tuple[int, int]
 
     @classmethod
-    def of(cls, text: str) -> "Version":
+    def parse(cls, text: str) -> "Version":
         """Parse a version string, or raise ValueError. Valkey 8 counts as Redis 7.2, from which it was forked."""
         found = VERSION_PATTERN.search(text)
         if not found:
@@ -61,7 +61,7 @@ class Version(NamedTuple):
         return cls(valkey, (7, 2) if valkey else (int(found[1]), int(found[2])))
 
     @classmethod
-    def reads(cls, text: str) -> bool:
+    def is_parsable(cls, text: str) -> bool:
         """Whether a string contains a version. A pin such as "5:*" does not."""
         return bool(VERSION_PATTERN.search(text))
 
@@ -85,7 +85,7 @@ def _resolve_for_version(value: object, version: Version) -> object:
 
 
 def _parse_or_newest(version: str | None) -> Version:
-    return Version.of(version or SUPPORTED_VERSIONS[-1])
+    return Version.parse(version or SUPPORTED_VERSIONS[-1])
 
 
 def get_canonical_name(name: str, schema: dict) -> str:
@@ -161,7 +161,7 @@ def _check_unknown_name(name: str, config: dict, schema: dict) -> str | None:
         return "[REDIS_DIRECTIVE_SENTINEL_ONLY] is valid only in sentinel.conf"
     if "." in name and config.get("loadmodule") and re.fullmatch(r"[A-Za-z0-9_.-]+", name):
         return None
-    return "[REDIS_DIRECTIVE_UNKNOWN] is not a Redis directive" + did_you_mean(
+    return "[REDIS_DIRECTIVE_UNKNOWN] is not a Redis directive" + format_spelling_hint(
         name.lower().replace("_", "-"), schema, alike=0.7
     )
 
@@ -172,14 +172,14 @@ def _validate_directive(name: str, value: object, spec: dict) -> str | None:
     try:
         lines = split_into_lines(value, spec)
     except ValueError as error:
-        return with_default("[VAR_INVALID_FORMAT]", error)
+        return add_default_code("[VAR_INVALID_FORMAT]", error)
     found = [validate_yaml_type(item, spec) for item in items] + [validate_arguments(line, spec) for line in lines]
     return next((message for message in found if message), None)
 
 
 def _find_version_problems(config: dict, schema: dict, text: str, vendor: bool, together: bool) -> list[Problem]:
     """Return the invalid settings in `config` for one server version, `text`."""
-    version = Version.of(text)
+    version = Version.parse(text)
     found: list[tuple[str, str]] = []
     valid: dict[str, list[list[str]]] = {}
     for name, value in config.items():
@@ -235,14 +235,14 @@ def find_problems(
     `vendor` is true for packages from packages.redis.io, which support more than the distribution's. `together=False`
     skips the rules between directives, for a partial configuration.
     """
-    if version is not None and Version.reads(version):
+    if version is not None and Version.is_parsable(version):
         return _find_version_problems(config, schema, version, vendor, together)
     each = [_find_version_problems(config, schema, text, True, together) for text in SUPPORTED_VERSIONS]
     always = set.intersection(*({problem.key for problem in one} for one in each))
     return [problem for problem in each[-1] if problem.key in always]
 
 
-def to_lines(config: dict, schema: dict) -> list[str]:
+def format_config_lines(config: dict, schema: dict) -> list[str]:
     """Format settings as redis.conf lines, sorted by name after the includes, so that they override included files.
 
     Only save points precede the includes. After an include, Redis 7.0 keeps only the last save line:
@@ -255,5 +255,5 @@ def to_lines(config: dict, schema: dict) -> list[str]:
             continue
         # A module's directive is not in the schema, so its value is split into arguments without validation.
         spec = get_entry(name, schema, None) if name in schema else {"type": "module", "many": True}
-        out += [" ".join([name, *map(quote, line)]) for line in split_into_lines(config[name], spec)]
+        out += [" ".join([name, *map(quote_argument, line)]) for line in split_into_lines(config[name], spec)]
     return out

@@ -3,10 +3,13 @@
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import default_ca_dir
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import get_default_ca_dir
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.conf_syntax import size_in_bytes
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.conf_syntax import parse_size
 
 # The default offset of the cluster bus port from redis_port.
 BUS_PORT_OFFSET = 10000
@@ -16,16 +19,16 @@ LAYERS = ("redis_config", "redis_group_config", "redis_host_config")
 SENTINEL_UNIT, SENTINEL_CONF = "redis-sentinel.service", "/etc/redis/sentinel.conf"
 
 
-def service_name(instance):
+def format_service_name(instance):
     """Return the name that the package uses for an instance's configuration file and runtime directory."""
     return f"redis-{instance}" if instance else "redis"
 
 
-def unit_name(instance):
+def format_unit_name(instance):
     return f"redis-server@{instance}.service" if instance else "redis-server.service"
 
 
-def read(inventory, name, facts=None, observed=None):
+def read_instance(inventory, name, facts=None, observed=None):
     """Return the Instance of an inventory host. `inventory` is a common.hostvars.Inventory.
 
     `observed` is the host's result of the observe module.
@@ -34,7 +37,7 @@ def read(inventory, name, facts=None, observed=None):
     families = inventory.read(name, "cache", ("cache_families",), ())["values"]
     own = inventory.read(name, "redis", ("redis_",), LAYERS)
     inventory_dir = inventory[name].get("inventory_dir") or inventory[name]["playbook_dir"]
-    default = default_ca_dir(inventory_dir, "redis", own["values"].get("redis_deployment"))
+    default = get_default_ca_dir(inventory_dir, "redis", own["values"].get("redis_deployment"))
     return Instance(
         name=name,
         machine=inventory.machine(name),
@@ -108,7 +111,7 @@ class Instance(typing.NamedTuple):
         bind = self.values.get("redis_bind")
         if isinstance(bind, list):
             return [str(address) for address in bind]
-        return ["127.0.0.1"] + ([self.address()] if self.linked() else [])
+        return ["127.0.0.1"] + ([self.address()] if self.is_linked() else [])
 
     def sentinel_bind(self):
         """Return the addresses that the Sentinel of the host listens on."""
@@ -117,21 +120,21 @@ class Instance(typing.NamedTuple):
 
     def data_dir(self):
         """Return redis_data_dir, or its default."""
-        return self.values.get("redis_data_dir") or "/".join(["/var/lib/redis", *self._names()])
+        return self.values.get("redis_data_dir") or "/".join(["/var/lib/redis", *self._list_instance_names()])
 
     def log_file(self):
         """Return the path of the log file, or "" for the journal."""
-        default = "-".join(["/var/log/redis/redis-server", *self._names()]) + ".log"
+        default = "-".join(["/var/log/redis/redis-server", *self._list_instance_names()]) + ".log"
         return self.values.get("redis_log_file", default)
 
-    def _names(self):
+    def _list_instance_names(self):
         return [str(self.values["redis_instance"])] if self.values.get("redis_instance") else []
 
     def mode(self):
         """Return redis_mode, or its default."""
         return self.values.get("redis_mode", modes.STANDALONE.name)
 
-    def linked(self):
+    def is_linked(self):
         return modes.get_mode(self.mode()).linked
 
     def tls(self):
@@ -152,18 +155,23 @@ class Instance(typing.NamedTuple):
 
     def tls_port(self, options):
         """Return the TLS port, which applies only if TLS is enabled."""
-        return to_integer(
-            self.values.get("redis_tls_port"), to_integer(self.get("redis_port", options), 0) + TLS_PORT_OFFSET
+        return parse_integer_or_default(
+            self.values.get("redis_tls_port"),
+            parse_integer_or_default(self.get("redis_port", options), 0) + TLS_PORT_OFFSET,
         )
 
     def local_port(self, options):
         """Return the port that local services connect to."""
-        return self.tls_port(options) if self.tls() == "required" else to_integer(self.get("redis_port", options), 6379)
+        return (
+            self.tls_port(options)
+            if self.tls() == "required"
+            else parse_integer_or_default(self.get("redis_port", options), 6379)
+        )
 
     def sentinel_tls_port(self, options):
-        return to_integer(
+        return parse_integer_or_default(
             self.values.get("redis_sentinel_tls_port"),
-            to_integer(self.get("redis_sentinel_port", options), 0) + TLS_PORT_OFFSET,
+            parse_integer_or_default(self.get("redis_sentinel_port", options), 0) + TLS_PORT_OFFSET,
         )
 
     def bus_port(self, options):
@@ -171,36 +179,36 @@ class Instance(typing.NamedTuple):
         if not modes.get_mode(self.mode()).has_slots:
             return 0
         return (
-            to_integer(self.directives().get("cluster-port"), 0)
-            or to_integer(self.get("redis_port", options), 0) + BUS_PORT_OFFSET
+            parse_integer_or_default(self.directives().get("cluster-port"), 0)
+            or parse_integer_or_default(self.get("redis_port", options), 0) + BUS_PORT_OFFSET
         )
 
     def maxmemory(self):
         """Return maxmemory in bytes. An invalid value, which the validation of settings reports, counts as 0."""
         try:
-            return size_in_bytes(self.directives().get("maxmemory") or 0)
+            return parse_size(self.directives().get("maxmemory") or 0)
         except ValueError:
             return 0
 
     def sentinel_password(self):
         return self.values.get("redis_sentinel_password", self.values.get("redis_password"))
 
-    def layers(self):
+    def get_config_layers(self):
         """Return {variable: directives} for redis_config, redis_group_config and redis_host_config, if set."""
         return {name: self.values[name] for name in LAYERS if isinstance(self.values.get(name), dict)}
 
-    def where(self, name):
+    def locate_definition(self, name):
         """Return where a variable or directive is defined, as (label with file and line, whether it is set)."""
         if name in self.values:
             return format_label(self, name), True
         for layer in reversed(LAYERS):
-            if name in self.layers().get(layer, {}):
+            if name in self.get_config_layers().get(layer, {}):
                 return format_label(self, (layer, name), f"{name} in {layer}"), True
         return name, False
 
     def directives(self):
         """Return the default directives merged with the inventory's, excluding those that the role computes."""
         merged = {**self.baseline, **self.mode_baseline.get(self.mode(), {}), **self.baseline_overrides}
-        for values in self.layers().values():
+        for values in self.get_config_layers().values():
             merged.update(values)
         return merged

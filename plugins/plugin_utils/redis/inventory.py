@@ -2,7 +2,7 @@
 
 import itertools
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup as redis_backup
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
@@ -110,7 +110,7 @@ def describe_machines(instances, playing):
     """
     declared, playing = {}, set(playing)
     for group in _group_by_machine(instances).values():
-        backlog = max(to_integer(instance.directives().get("tcp-backlog"), 511) for instance in group)
+        backlog = max(parse_integer_or_default(instance.directives().get("tcp-backlog"), 511) for instance in group)
         unnamed = any("redis_deployment" in each.values and not each.values.get("redis_instance") for each in group)
         owner = next((instance.name for instance in group if instance.name in playing), None)
         firsts = {each.values.get("redis_deployment"): each.name for each in reversed(group) if each.name in playing}
@@ -175,7 +175,7 @@ def _check_memory(instances, options):
                 )
         need = sum(
             limits[instance.name]
-            * (100 + to_integer(instance.get("redis_memory_headroom_percent", options), 30))
+            * (100 + parse_integer_or_default(instance.get("redis_memory_headroom_percent", options), 30))
             // 100
             for instance in group
         )

@@ -13,14 +13,16 @@ def build_instance_args(action, task_vars, args):
     [conf] = render_files(action, task_vars, [{**args["conf"], "secret": True}], "redis")
     errors: list[str] = []
     if args["conf_template"]:
-        text, errors = conf_template.build(action, args["conf_template"], args["conf"]["vars"], args["baseline"])
+        text, errors = conf_template.build_validated_conf(
+            action, args["conf_template"], args["conf"]["vars"], args["baseline"]
+        )
         # The host is still inspected, with the default template, so that one refusal lists all errors of the run.
         conf["secret_content"] = conf["secret_content"] if errors else text
     return {
         **{name: value for name, value in args.items() if name != "conf_template"},
         "conf": conf,
         "template_errors": errors,
-        "baseline": directives.to_lines(args["baseline"], schema.load()),
+        "baseline": directives.format_config_lines(args["baseline"], schema.load_directives()),
         "files": render_files(action, task_vars, args["files"], "redis"),
         "immutable": schema.list_immutable_directives(),
         "aliases": schema.get_aliases(),

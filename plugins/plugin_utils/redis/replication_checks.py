@@ -5,7 +5,10 @@ Existing replication links keep working, so a run would otherwise succeed with t
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax as redis_text
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import LAYERS
 
@@ -15,7 +18,7 @@ YES = ("yes", "true")
 
 def check_renamed_commands(value, mode):
     """Return an error if rename-command renames a command that this mode requires, or ""."""
-    senders = redis_commands.list_required(mode)
+    senders = redis_commands.list_required_commands(mode)
     for line in redis_text.split_into_lines(value, {"type": "rename", "many": True}):
         name = line[0].lower() if line else ""
         if name in senders:
@@ -35,7 +38,7 @@ def validate_replication(members, mode):
                     "Remove this setting; clients can still use tls-port"
                 )
         ping, limit = (
-            to_integer(settings.get(name), usual)
+            parse_integer_or_default(settings.get(name), usual)
             for name, usual in (("repl-ping-replica-period", 10), ("repl-timeout", 60))
         )
         if limit <= ping:
@@ -54,7 +57,7 @@ def find_replication_risks(members, mode):
     promotable = [
         each
         for each in members
-        if to_integer(_get_first_set(each.directives(), "replica-priority", "slave-priority"), 100) != 0
+        if parse_integer_or_default(_get_first_set(each.directives(), "replica-priority", "slave-priority"), 100) != 0
         and str(each.directives().get("replica-announced", "yes")).lower() not in ("no", "false")
     ]
     if len(promotable) < 2:

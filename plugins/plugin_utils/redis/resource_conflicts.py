@@ -8,11 +8,11 @@ import itertools
 import posixpath
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import WILDCARD_TO_LOOPBACK
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 
 SENTINEL_LOG = "/var/log/redis/redis-sentinel.log"
 
@@ -58,7 +58,7 @@ def find_conflicts(members, sentinels, options):
         taken = f"is already used by {first.where.split(' (')[0]} of {first.host}"
         machine = members[0].machine[0]
         text = f"{what} {second.value} {taken} on the same machine ({machine}). Change one of them"
-        yield with_context(second.where, text), list(dict.fromkeys([one.host, other.host]))
+        yield add_context(second.where, text), list(dict.fromkeys([one.host, other.host]))
 
 
 def _has_common_address(one, other):
@@ -82,7 +82,7 @@ def _list_paths(instance):
 
 
 def _describe_path(instance, name, path):
-    where, written = instance.where(name)
+    where, written = instance.locate_definition(name)
     paths = (instance.facts or {}).get("paths", {})
     # An unset path gets a unique placeholder, so that it never conflicts.
     value = normalize_path(path, paths) if isinstance(path, str) and path else f"{name} of {instance.name}"
@@ -91,28 +91,34 @@ def _describe_path(instance, name, path):
 
 def _list_ports(instance, options):
     addresses = _normalize_bind(instance.bind())
-    where, written = instance.where("redis_port")
-    yield ResourceUse(instance.name, where, written, to_integer(instance.get("redis_port", options), 0), addresses)
+    where, written = instance.locate_definition("redis_port")
+    yield ResourceUse(
+        instance.name, where, written, parse_integer_or_default(instance.get("redis_port", options), 0), addresses
+    )
     own = instance.tls() == "off"
-    tls = to_integer(instance.directives().get("tls-port"), 0) if own else instance.tls_port(options)
+    tls = parse_integer_or_default(instance.directives().get("tls-port"), 0) if own else instance.tls_port(options)
     if tls:
-        where, written = instance.where("tls-port" if own else "redis_tls_port")
+        where, written = instance.locate_definition("tls-port" if own else "redis_tls_port")
         yield ResourceUse(instance.name, where, written, tls, addresses)
     bus = instance.bus_port(options)
     if bus:
-        where, written = instance.where("cluster-port")
+        where, written = instance.locate_definition("cluster-port")
         yield ResourceUse(instance.name, where, written, bus, addresses)
 
 
 def _list_sentinel_resources(instance, options, uses_tls):
     bind = instance.values.get("redis_sentinel_bind")
     addresses = _normalize_bind(bind if isinstance(bind, list) else ["127.0.0.1", instance.address()])
-    where, written = instance.where("redis_sentinel_port")
+    where, written = instance.locate_definition("redis_sentinel_port")
     yield ResourceUse(
-        instance.name, where, written, to_integer(instance.get("redis_sentinel_port", options), 0), addresses
+        instance.name,
+        where,
+        written,
+        parse_integer_or_default(instance.get("redis_sentinel_port", options), 0),
+        addresses,
     )
     if uses_tls:
-        where, written = instance.where("redis_sentinel_tls_port")
+        where, written = instance.locate_definition("redis_sentinel_tls_port")
         yield ResourceUse(instance.name, where, written, instance.sentinel_tls_port(options), addresses)
     yield _describe_path(
         instance, "redis_sentinel_log_file", instance.values.get("redis_sentinel_log_file", SENTINEL_LOG)

@@ -11,9 +11,9 @@ DATA = pathlib.Path(__file__).parent / "data/directives.yml"
 
 
 @functools.cache
-def load():
+def load_directives():
     """Return the schema of all redis.conf directives, as {directive: {type, default, live, since, until, ...}}."""
-    return role_files.load(DATA)["__redis_directives"]
+    return role_files.load_yaml_file(DATA)["__redis_directives"]
 
 
 def load_options():
@@ -35,7 +35,7 @@ def merge_monitor_settings(settings):
 @functools.cache
 def list_immutable_directives():
     """Return {Redis release series: the directives that CONFIG SET cannot change in that series}."""
-    schema = load()
+    schema = load_directives()
     return {
         series: [name for name in schema if not redis_directives.is_live(name, schema, series)] for series in SERIES
     }
@@ -49,12 +49,12 @@ def get_baseline_min_versions():
     """
     found = load_baselines()
     names = {*found["baseline"], *(name for each in found["mode_baseline"].values() for name in each)}
-    return {name: load()[name]["since"] for name in sorted(names) if "since" in load()[name]}
+    return {name: load_directives()[name]["since"] for name in sorted(names) if "since" in load_directives()[name]}
 
 
 def get_aliases():
     """Return {alias: canonical name}."""
-    return {name: rule["alias"] for name, rule in load().items() if "alias" in rule}
+    return {name: rule["alias"] for name, rule in load_directives().items() if "alias" in rule}
 
 
 # Fill the caches on import. Ansible imports an action before it forks, so the workers inherit them.

@@ -17,13 +17,13 @@ def find_refusals(deployments, observed) -> list[str]:
     for name, deployment in deployments.items():
         reports = {node["host"]: (observed.get(node["host"]) or {}).get("instance", {}) for node in deployment["nodes"]}
         stopped = {host: report["stopped"] for host, report in reports.items() if report.get("stopped")}
-        for risk in _assess(name, stopped):
+        for risk in _assess_stopped_deployment(name, stopped):
             if not risk.target or not stopped[risk.target]["confirmed"]:
                 refusals.append(str(risk))
     return refusals
 
 
-def _assess(name, stopped):
+def _assess_stopped_deployment(name, stopped):
     data = {host: DataSet(**member["data"]) for host, member in stopped.items()}
     primaries = [host for host, member in stopped.items() if member["primary"] == host]
     if len(primaries) > 1 and any(data[host].has_data for host in primaries):

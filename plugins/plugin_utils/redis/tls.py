@@ -8,11 +8,14 @@ required   TLS only
 Adjacent levels are compatible, so the servers of a deployment can change in any order.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import LEVELS, LINKED
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import TLS_PORT_OFFSET
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import HIGHEST_PORT
@@ -64,7 +67,7 @@ def _plan_group_level(names, members_of, sentinel_hosts):
     target = max((each.tls() for each in members), key=_get_level_index)
     # A standalone server has no peers, so it skips the level "linked".
     found = [
-        LINKED if (each.observed_tls, target, each.linked()) == (BOTH, REQUIRED, False) else each.observed_tls
+        LINKED if (each.observed_tls, target, each.is_linked()) == (BOTH, REQUIRED, False) else each.observed_tls
         for each in members
     ]
     present = {*filter(None, found)}
@@ -133,7 +136,7 @@ def describe_pending_steps(members_of, deployments):
         plain = sorted({address for each in members for address in each.plain}) if level == LINKED else []
         if level != target:
             yield (
-                with_prefix(f"deployment {name}: redis_tls is {target}; after this run", LEVEL_MESSAGES[level])
+                insert_after_code(f"deployment {name}: redis_tls is {target}; after this run", LEVEL_MESSAGES[level])
                 + ". Run again to continue"
                 + (
                     f" once these clients use TLS: {', '.join(plain[:MAX_LISTED_CLIENTS])}"
@@ -171,7 +174,7 @@ def validate_tls(instance, options, version=None):
     """Yield the errors in an instance's TLS variables. `version` is None if it is unknown."""
     if instance.tls() == OFF:
         return
-    for layer, values in instance.layers().items():
+    for layer, values in instance.get_config_layers().items():
         for name in MANAGED_DIRECTIVES:
             if name in values:
                 where = format_label(instance, (layer, name), f"{name} in {layer}")
@@ -181,13 +184,13 @@ def validate_tls(instance, options, version=None):
                 )
     yield from ciphers.validate_ciphers(instance)
     port = instance.tls_port(options)
-    if port == to_integer(instance.get("redis_port", options), 0):
+    if port == parse_integer_or_default(instance.get("redis_port", options), 0):
         yield (
-            f"[TLS_PORT_CONFLICT] {instance.where('redis_tls_port')[0]}: is {port}, which is also the plain port. "
-            "Use a different port"
+            f"[TLS_PORT_CONFLICT] {instance.locate_definition('redis_tls_port')[0]}: is {port}, "
+            "which is also the plain port. Use a different port"
         )
     yield from _check_default_ports(instance, options)
-    if instance.tls() == REQUIRED and to_integer(instance.values.get("redis_announce_port"), 0):
+    if instance.tls() == REQUIRED and parse_integer_or_default(instance.values.get("redis_announce_port"), 0):
         yield (
             f"[TLS_ANNOUNCE_PORT_CONFLICT] {format_label(instance, 'redis_announce_port')}: applies to the plain port, "
             "which redis_tls: required closes. Remove it, and set redis_tls_port to the port that other hosts use"

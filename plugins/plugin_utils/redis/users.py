@@ -4,7 +4,7 @@ import hashlib
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, with_prefix
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code, insert_after_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
@@ -50,7 +50,7 @@ def build_internal_users(password, mode):
     ]
 
 
-def select_present(declared):
+def select_present_users(declared):
     """Return the users whose state is present."""
     return [user for user in declared or [] if user.get("state", "present") == "present"]
 
@@ -81,7 +81,7 @@ def build_user_args(declared, of_cache=""):
                 if user.get(key)
             ],
         }
-        for user in select_present(declared)
+        for user in select_present_users(declared)
     ]
 
 
@@ -91,7 +91,7 @@ def validate_users(instance, schema):
     for name in ("aclfile", "masteruser") if is_default_disabled else ():
         if instance.directives().get(name):
             yield (
-                f"[REDIS_DIRECTIVE_CONFLICT] {instance.where(name)[0]}: cannot be combined with "
+                f"[REDIS_DIRECTIVE_CONFLICT] {instance.locate_definition(name)[0]}: cannot be combined with "
                 "redis_default_user: false. Remove one of them"
             )
     declared = instance.values.get(VARIABLE)
@@ -101,11 +101,11 @@ def validate_users(instance, schema):
     where, names = format_label(instance, VARIABLE), [each["name"] for each in declared]
     for user, name in zip(declared, names):
         text = _validate_name(name, names)
-        if not text and select_present([user]):
+        if not text and select_present_users([user]):
             text = _validate_user(instance, user) or _validate_rules(instance, user, schema)
         if text:
-            yield with_prefix(f"{where}: {name!r}", text)
-    yield from _find_removed_server_users(instance, select_present(declared), where)
+            yield insert_after_code(f"{where}: {name!r}", text)
+    yield from _find_removed_server_users(instance, select_present_users(declared), where)
 
 
 def _has_name(user):
@@ -122,7 +122,7 @@ def find_removed_application_users(members_of, applications):
     for deployment, members in members_of.items():
         declared, policy = (members[0].values.get(name) for name in (VARIABLE, "redis_users_policy"))
         users = [each for each in declared or () if _has_name(each)]
-        stay, gone = {user["name"] for user in select_present(users)}, list_users_to_remove(users, policy)
+        stay, gone = {user["name"] for user in select_present_users(users)}, list_users_to_remove(users, policy)
         for host, uses in applications().items() if gone else ():
             name = uses.get("app_env_redis_user")
             is_here = uses.get("app_env_deployment") in (None, "", deployment)
@@ -202,7 +202,7 @@ def _validate_rules(instance, user, schema):
     message = next((each.message for each in found if each.key == "user"), "")
     # The caller adds the user name, so keep only the text after it.
     detail = message.partition(f"{user['name']!r} ")[2]
-    return f"[{code_of(message)}] {detail}" if detail else message
+    return f"[{extract_code(message)}] {detail}" if detail else message
 
 
 def _find_removed_server_users(instance, users, where):

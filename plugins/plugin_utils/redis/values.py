@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable
 
 from ..common.yaml_literals import get_source_text
-from .conf_syntax import MULTI_ARGUMENT_TYPES, size_in_bytes
+from .conf_syntax import MULTI_ARGUMENT_TYPES, parse_size
 
 TITLE_WORDS = ("title", "listen-addr", "server-mode", "config-file", "port", "tls-port", "unixsocket")
 TITLE = re.compile(r"\{\{|\{(" + "|".join(TITLE_WORDS) + r")\}")
@@ -47,7 +47,7 @@ def _check_integer(text: str, spec: dict) -> str | None:
 def _check_size(text: str, spec: dict) -> str | None:
     low, high = spec.get("min", 0), spec.get("max") or 2**63 - 1
     try:
-        size = size_in_bytes(text)
+        size = parse_size(text)
     except ValueError as error:
         return str(error)
     return None if low <= size <= high else f"[VAR_OUT_OF_RANGE] must be from {low} to {high} bytes, not {text!r}"

@@ -5,9 +5,12 @@ Each error states the variable, its file and line, the problem and the remedy.
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label, to_integer
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    format_label,
+    parse_integer_or_default,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import replication_checks as redis_links
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import LAYERS
@@ -75,7 +78,7 @@ def _validate_formats(instance, options):
         ("redis_certificate_days", 31, 3650),
         ("redis_rotate_grace_seconds", 0, 7 * 86400),
     ):
-        number = to_integer(instance.values.get(name), low)
+        number = parse_integer_or_default(instance.values.get(name), low)
         if not low <= number <= high:
             yield f"[VAR_OUT_OF_RANGE] {format_label(instance, name)}: must be from {low} to {high}, not {number}"
     if instance.get("redis_package_source", options) == "repository":
@@ -93,7 +96,7 @@ def validate_settings(instance, schema):
     version = get_version(instance)
     # Builds from packages.redis.io support more features than those of the distributions.
     vendor = instance.values.get("redis_package_source", "distribution") != "distribution"
-    written = {name for layer in instance.layers().values() for name in layer}
+    written = {name for layer in instance.get_config_layers().values() for name in layer}
     merged = {
         name: value
         for name, value in instance.directives().items()
@@ -118,11 +121,13 @@ def validate_settings(instance, schema):
             if messages:
                 merged.pop(key, None)
             for text in messages:
-                yield with_context(format_label(instance, (layer, key), f"{key} in {layer}"), text)
+                yield add_context(format_label(instance, (layer, key), f"{key} in {layer}"), text)
     for problem in redis_directives.find_problems(merged, schema, version, vendor):
-        found = next((name for name, values in reversed(instance.layers().items()) if problem.key in values), None)
+        found = next(
+            (name for name, values in reversed(instance.get_config_layers().items()) if problem.key in values), None
+        )
         where = format_label(instance, (found, problem.key), f"{problem.key} in {found}") if found else problem.key
-        yield with_context(where, problem.message)
+        yield add_context(where, problem.message)
 
 
 def check_downgrade(instance):

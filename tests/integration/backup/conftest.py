@@ -1,14 +1,14 @@
 """A Sentinel deployment with backups, shared by the tests of one file."""
 
 import pytest
-from local_backups import backup_settings, install_backups
+from local_backups import build_backup_settings, install_backups
 from local_deployment import Deployment
 from waiting import wait_for
 
 
 @pytest.fixture(scope="module")
 def cache(module_network):
-    settings = backup_settings(module_network)
+    settings = build_backup_settings(module_network)
     deployment = Deployment(module_network, 3, redis_mode="sentinel", redis_backup=settings).converge()
     for sentinel in deployment.sentinels:
         # A restore waits for the Sentinels' next INFO, which by default takes up to ten seconds.

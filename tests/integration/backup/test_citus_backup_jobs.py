@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
-from local_citus import DATABASE, LocalCitus, node_template
+from local_citus import DATABASE, LocalCitus, create_node_template
 from local_postgres import OS_USER
 from messages import Message, raises
 
@@ -78,7 +78,7 @@ def enable_archiving(cluster, node):
     config.write_text(backup.render_config(declared, {"stanza": node.name, "port": node.port, **paths}))
     command = f"pgbackrest --config={config} --stanza={node.name} archive-push %p"
     node.configure({"archive_mode": "on", "archive_command": command})
-    # pgBackRest requires template0, which node_template() drops.
+    # pgBackRest requires template0, which create_node_template() drops.
     node.sql("CREATE DATABASE template0 TEMPLATE postgres STRATEGY file_copy", database="postgres")
     node.restart()
 
@@ -86,7 +86,7 @@ def enable_archiving(cluster, node):
 @pytest.fixture(scope="module")
 def cluster():
     """A coordinator and a worker, each with a full backup."""
-    with node_template() as template, LocalCitus(template) as created:
+    with create_node_template() as template, LocalCitus(template) as created:
         created.start_worker()
         for node in created.nodes:
             enable_archiving(created, node)
@@ -133,7 +133,7 @@ def test_retention_keeps_the_last_restore_point_before_a_table_was_emptied(clust
     emptied = create_point(cluster, name="emptied")
     run_job(cluster, worker, "differential")
     repository = run_job(cluster, coordinator, "list")
-    assert "good" in [each["name"] for each in restore.filter_restorable(repository)]
+    assert "good" in [each["name"] for each in restore.filter_restorable_points(repository)]
     assert [each["type"] for each in repository["backups"][worker.name]] == ["full", "full", "diff"]
     assert emptied["warning"] == Message("BACKUP_SHRUNK", "good", f"cistern_confirm={DATABASE}")
     assert not create_point(cluster, name="accepted", confirm=[DATABASE])["warning"]

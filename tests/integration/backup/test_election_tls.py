@@ -1,7 +1,7 @@
 """Backups and cache scans select exactly one instance of a deployment that uses TLS."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis.election import elect, make_sync_probe
+from ansible_collections.cistern.core.plugins.module_utils.redis.election import elect_instance_to_scan, make_sync_probe
 from certificates import Authority
 from local_redis import PASSWORD, start_replica, start_server
 
@@ -26,5 +26,8 @@ def test_backup_election_over_tls_selects_only_the_first_replica(network, tmp_pa
     (trusted / "endpoints").write_text("".join(f"{replica.address} {TLS_PORT}\n" for replica in replicas))
     probe = make_sync_probe(PASSWORD) if has_password else None
     with primary.host.activated():
-        selected = [elect(replica.call("INFO", "replication"), replica.name, nodes, probe).mine for replica in replicas]
+        selected = [
+            elect_instance_to_scan(replica.call("INFO", "replication"), replica.name, nodes, probe).mine
+            for replica in replicas
+        ]
     assert selected == [True, False]

@@ -4,13 +4,13 @@ import contextlib
 
 import pytest
 import redis
-from contents import fill_random
+from contents import write_random_keys
 from messages import Message
 
 
 def write_keys(primary, count):
     with primary.client() as client:
-        fill_random(client, count)
+        write_random_keys(client, count)
         assert client.wait(2, 20000) == 2
 
 

@@ -1,7 +1,7 @@
 """The last good backup survives a data loss, and a restore finds it on any member."""
 
 import pytest
-from local_backups import backup_settings, install_backups, restore_across_members
+from local_backups import build_backup_settings, install_backups, restore_across_members
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_keys import wait_for_keys, write_keys
@@ -12,9 +12,11 @@ LIBRARY = "#!lua name={0}\nredis.register_function('{0}', function() return 1 en
 
 
 def create(network, size=1, shared=True, **variables):
-    deployment = Deployment(network, size, redis_backup=backup_settings(network, keep={"last": 1}), **variables)
+    deployment = Deployment(network, size, redis_backup=build_backup_settings(network, keep={"last": 1}), **variables)
     for instance in [] if shared else deployment.instances:
-        instance.variables["redis_backup"] = backup_settings(network, instance.name) | {"password": "the same on all"}
+        instance.variables["redis_backup"] = build_backup_settings(network, instance.name) | {
+            "password": "the same on all"
+        }
     return deployment.converge(), install_backups(deployment)
 
 

@@ -8,10 +8,10 @@ import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Client
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.apply import Restore
-from contents import contents, fill
+from contents import dump_keys, write_mixed_keys
 from local_backups import kill_current_process, run_until_killed
 from local_host import ModuleFailed
-from messages import Message, codes_in, raises
+from messages import Message, extract_codes, raises
 
 DOWN_AFTER_MILLISECONDS = 5000
 # A restore adds these to down-after-milliseconds and min-replicas-to-write.
@@ -20,7 +20,7 @@ FAILOVER_SUSPENDED, WRITES_BLOCKED = 1_000_000_000, 1_000_000
 
 def refill(client):
     client.flushall()
-    fill(client, 100)
+    write_mixed_keys(client, 100)
     # More keys than one SCAN page.
     client.mset({f"user_profile:{number}": number for number in range(100, 1100)})
 
@@ -32,7 +32,7 @@ def backed_up(cache, jobs, find_primary):
         refill(client)
         assert client.wait(2, 20000) == 2
         assert any(jobs[each.name].run("take")["took"] for each in cache.instances if not each.is_primary())
-        return contents(client)
+        return dump_keys(client)
 
 
 @pytest.fixture
@@ -43,7 +43,7 @@ def data(backed_up, primary):
         client.unlink(*client.keys("user_profile:1*"))
         client.mset({"user_profile:2": "wrong", "stray": 1})
         assert client.wait(2, 20000) == 2
-        return types.SimpleNamespace(backed_up=backed_up, damaged=contents(client))
+        return types.SimpleNamespace(backed_up=backed_up, damaged=dump_keys(client))
 
 
 @pytest.fixture
@@ -64,7 +64,7 @@ def assert_serves(cache, find_primary):
         assert read_down_after(cache) == {DOWN_AFTER_MILLISECONDS}
         find_primary()
         for instance in cache.instances:
-            assert contents(instance.client()) == expected
+            assert dump_keys(instance.client()) == expected
 
     return check
 
@@ -165,7 +165,7 @@ def test_next_run_finishes_killed_restore(cache, job, primary, data, assert_serv
     result = job.restore()
     assert_serves(data.backed_up)
     # Partly restored data must not replace the rollback point.
-    assert ("RESTORE_ROLLBACK_POINT" in codes_in(result["steps"])) == (saved is None)
+    assert ("RESTORE_ROLLBACK_POINT" in extract_codes(result["steps"])) == (saved is None)
     assert saved in (None, result["rollback_backup"])
 
 

@@ -1,12 +1,12 @@
 """Fixtures for Citus on loopback. tests/support/citus_packages.py selects real Citus or the stand-in."""
 
 import pytest
-from local_citus import LocalCitus, node_template
+from local_citus import LocalCitus, create_node_template
 
 
 @pytest.fixture(scope="session")
 def template():
-    with node_template() as node:
+    with create_node_template() as node:
         yield node
 
 

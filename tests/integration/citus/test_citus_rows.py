@@ -6,7 +6,7 @@ import pytest
 
 @pytest.fixture(scope="module", autouse=True)
 def require_real_citus():
-    if not citus_packages.source().is_real:
+    if not citus_packages.get_source().is_real:
         pytest.skip("needs real row distribution; the Citus stand-in keeps all rows on the coordinator")
 
 

@@ -50,7 +50,7 @@ def cluster(template):
 
 def test_citus_version_distinguishes_the_test_stand_in_from_real_citus(cluster):
     for query in ("SELECT citus_version()", "SELECT comment FROM pg_available_extensions WHERE name = 'citus'"):
-        assert ("stand-in" in cluster.sql(query)) != citus_packages.source().is_real
+        assert ("stand-in" in cluster.sql(query)) != citus_packages.get_source().is_real
 
 
 def test_citus_add_node_is_idempotent_and_connects_all_nodes(cluster):

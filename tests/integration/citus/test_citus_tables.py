@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import detect_table_drift
 from local_citus import APPLICATION, DATABASE, TABLES
 from local_host import ModuleFailed
-from messages import Message, codes_in, raises
+from messages import Message, extract_codes, raises
 
 # This operator matches `name || 'literal'` better than the built-in one.
 MALICIOUS_OPERATOR = """
@@ -63,7 +63,7 @@ def test_sql_suggested_in_table_errors_works_with_quoted_identifiers(empty_clust
     statement = 'ALTER TABLE "App"."Message" REPLICA IDENTITY FULL'
     assert Message("CITUS_REPLICA_IDENTITY_MISSING", statement) in cluster.run("citus_table", tables=tables)["notes"]
     cluster.sql(statement)
-    assert "CITUS_REPLICA_IDENTITY_MISSING" not in codes_in(cluster.run("citus_table", tables=tables)["notes"])
+    assert "CITUS_REPLICA_IDENTITY_MISSING" not in extract_codes(cluster.run("citus_table", tables=tables)["notes"])
 
     tables = {"App.Message": {"type": "local"}}
     statement = """SELECT undistribute_table('"App"."Message"')"""

@@ -7,7 +7,7 @@ from unittest import mock
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
-from local_backups import backup_settings, install_backups, kill_current_process, run_until_killed
+from local_backups import build_backup_settings, install_backups, kill_current_process, run_until_killed
 from local_cluster import LocalCluster
 from local_host import ModuleFailed
 from messages import Message, raises
@@ -17,7 +17,7 @@ from waiting import wait_for
 @pytest.fixture(scope="module")
 def shared_cluster(module_network):
     # Jobs belong to one backup only if they start in the same schedule interval.
-    return LocalCluster(module_network, redis_backup=backup_settings(module_network, "feed", schedule="yearly"))
+    return LocalCluster(module_network, redis_backup=build_backup_settings(module_network, "feed", schedule="yearly"))
 
 
 @pytest.fixture(scope="module")

@@ -4,7 +4,7 @@ import json
 
 import pytest
 from local_cache import LocalCache
-from messages import Message, codes_in
+from messages import Message, extract_codes
 from redis.crc import key_slot
 
 TAGGED = [f"message:{{7}}{number}" for number in range(100)]
@@ -52,7 +52,7 @@ def test_cache_report_and_invalidation_cover_all_shards(cluster, migrated):
     scan = report["scan"]
     # A replica does not serve the keys of a slot that its primary is still importing.
     assert report["total"]["keys"] in {len(keys), len(keys) - migrated}, scan
-    assert len(scan["host"].split(", ")) == 3 and codes_in(scan["reason"]) == [] and scan["method"] == "script"
+    assert len(scan["host"].split(", ")) == 3 and extract_codes(scan["reason"]) == [] and scan["method"] == "script"
 
     planned = cache.invalidate(cache_family="message", check=True)
     assert all_keys(cluster) == keys

@@ -1,6 +1,6 @@
 """The doctor reports the faults of a Redis Cluster, and nothing else."""
 
-from local_doctor import diagnose
+from local_doctor import diagnose_deployment
 from messages import Message
 
 # These nodes have neither TLS nor a firewall.
@@ -8,7 +8,7 @@ EXPECTED = "cluster-bus-open"
 
 
 def cluster_findings(cluster):
-    findings = diagnose(cluster.deployment).document["findings"]
+    findings = diagnose_deployment(cluster.deployment).document["findings"]
     return {
         (item["id"], item["host"]) for item in findings if item["id"].startswith("cluster-") and item["id"] != EXPECTED
     }
@@ -35,7 +35,7 @@ def test_doctor_reports_a_primary_without_a_replica(cluster):
     replica.service.kill()
     try:
         assert cluster_findings(cluster) == {("cluster-replicas-missing", primary.name)}
-        assert not cluster.deployment.health().get("failed") and not diagnose(cluster.deployment).critical
+        assert not cluster.deployment.health().get("failed") and not diagnose_deployment(cluster.deployment).critical
     finally:
         replica.service.start()
 
@@ -46,7 +46,7 @@ def test_health_check_and_doctor_report_a_stopped_shard_as_critical(cluster):
     for node in shard:
         node.service.stop()
     try:
-        verdict, found = cluster.deployment.health(), diagnose(cluster.deployment)
+        verdict, found = cluster.deployment.health(), diagnose_deployment(cluster.deployment)
     finally:
         for node in shard:
             node.service.start()

@@ -4,7 +4,7 @@ from unittest import mock
 
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_cluster
-from messages import codes_in, raises
+from messages import extract_codes, raises
 
 
 def test_forced_failover_requires_name_of_lost_primary(network):
@@ -18,4 +18,4 @@ def test_forced_failover_requires_name_of_lost_primary(network):
                 replica.host.run("redis_failover", {**arguments, "confirm": replica.name}, check)
         assert not replica.is_primary()
         result = replica.host.run("redis_failover", {**arguments, "confirm": primary.name})
-    assert replica.is_primary() and "CLUSTER_FAILOVER_FORCED" in codes_in(result["notes"])
+    assert replica.is_primary() and "CLUSTER_FAILOVER_FORCED" in extract_codes(result["notes"])

@@ -4,7 +4,7 @@ import redis
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_cluster, start_cluster_node
-from messages import Message, codes_in, raises
+from messages import Message, extract_codes, raises
 
 LIBRARY = "#!lua name=shop\nredis.register_function('price', function() return %d end)"
 FAST = {"cluster-node-timeout": 1000, "cluster-require-full-coverage": "no"}
@@ -63,7 +63,7 @@ def test_resharding_refuses_to_exceed_maxmemory_of_the_target_node(network):
             configure(nodes, check)
     assert nodes[0].call("DBSIZE") == 200
     result = configure(nodes, confirm=small.name)
-    assert "CLUSTER_KEYS_EVICTED" in codes_in(result["notes"])
+    assert "CLUSTER_KEYS_EVICTED" in extract_codes(result["notes"])
 
 
 def test_reassigns_lost_slots_only_after_confirmation(network):
@@ -79,7 +79,7 @@ def test_reassigns_lost_slots_only_after_confirmation(network):
         node.service.start()
     with raises(ModuleFailed, "CLUSTER_SHARD_LOST", "cistern_confirm=feed"):
         configure(nodes)
-    assert "CLUSTER_SHARD_LOST" in codes_in(configure(nodes, confirm="feed")["notes"])
+    assert "CLUSTER_SHARD_LOST" in extract_codes(configure(nodes, confirm="feed")["notes"])
     with connect(nodes[0]) as client:
         assert sum(client.exists(f"key:{number}") for number in range(90)) == surviving
     assert emptied.call("FCALL", "price", 0) == 1

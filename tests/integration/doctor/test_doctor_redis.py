@@ -3,7 +3,7 @@
 import pytest
 import redis
 from local_deployment import Deployment
-from local_doctor import diagnose
+from local_doctor import diagnose_deployment
 from waiting import wait_for
 
 WRONG_PASSWORD = "an-incorrect-password"
@@ -48,7 +48,7 @@ def write_env_file(deployment, directory, **overrides):
 
 
 def test_doctor_finds_no_problems_in_a_healthy_deployment(deployment, tmp_path):
-    found = diagnose(deployment, write_env_file(deployment, tmp_path))
+    found = diagnose_deployment(deployment, write_env_file(deployment, tmp_path))
     assert found.critical == found.of("warning") == set(), found.output
 
 
@@ -61,7 +61,9 @@ def test_doctor_finds_no_problems_in_a_healthy_deployment(deployment, tmp_path):
     ],
 )
 def test_doctor_reports_wrong_value_in_env_file(deployment, tmp_path, variable, value, finding):
-    found = diagnose(deployment, write_env_file(deployment, tmp_path, **{variable: value}), hidden=[WRONG_PASSWORD])
+    found = diagnose_deployment(
+        deployment, write_env_file(deployment, tmp_path, **{variable: value}), hidden=[WRONG_PASSWORD]
+    )
     assert found.critical == {(finding, "cache1")}, found.output
     assert ("env-differs", "cache1") in found.of("warning")
 
@@ -72,7 +74,7 @@ def test_doctor_reports_changed_password_and_bind_address(deployment):
     unbound.call("CONFIG SET", "bind", addresses[0])
     locked.call("CONFIG SET", "requirepass", WRONG_PASSWORD)
     try:
-        found = diagnose(deployment, hidden=[WRONG_PASSWORD])
+        found = diagnose_deployment(deployment, hidden=[WRONG_PASSWORD])
     finally:
         unbound.client(host=addresses[0]).config_set("bind", " ".join(addresses))
         locked.client(password=WRONG_PASSWORD).config_set("requirepass", locked.password)
@@ -92,7 +94,7 @@ def test_doctor_reports_full_memory_with_noeviction_as_critical(deployment):
         client.config_set("maxmemory", "5mb")
         with pytest.raises(redis.ResponseError, match="maxmemory"):
             client.set("message:new", "x")
-        found = diagnose(deployment)
+        found = diagnose_deployment(deployment)
     finally:
         for name, value in previous.items():
             client.config_set(name, value)
@@ -107,7 +109,7 @@ def test_doctor_reports_lost_sentinel_quorum(deployment):
     try:
         survivor.call("SENTINEL", "SET", "cache", "down-after-milliseconds", 3000)
         wait_for(lambda: str(survivor.call("SENTINEL", "SENTINELS", "cache")).count("s_down") == 2, 60)
-        found = diagnose(deployment)
+        found = diagnose_deployment(deployment)
     finally:
         survivor.call("SENTINEL", "SET", "cache", "down-after-milliseconds", 60000)
         for sentinel in killed:

@@ -6,7 +6,7 @@ import shlex
 import pytest
 import redis
 from local_deployment import Deployment
-from local_doctor import diagnose, paste
+from local_doctor import diagnose_deployment, run_suggested_command
 from local_keys import wait_for_keys
 from waiting import wait_for
 
@@ -56,10 +56,12 @@ def test_maxmemory_suggested_by_the_doctor_exceeds_the_memory_in_use(network, li
     server.call("SETRANGE", "large", 260 << 20, "x")
     server.call("CONFIG SET", "maxmemory", limit)
 
-    paste(diagnose(deployment).get_fix(finding, server.name), server)
+    run_suggested_command(diagnose_deployment(deployment).get_fix(finding, server.name), server)
 
     assert server.call("SET", "new", 1) and server.call("DBSIZE") == 502
-    assert not [each for each in diagnose(deployment).document["findings"] if each["id"].startswith("memory-")]
+    assert not [
+        each for each in diagnose_deployment(deployment).document["findings"] if each["id"].startswith("memory-")
+    ]
     # The guard accepts the same value in the inventory.
     deployment.variables["redis_config"] |= server.call("CONFIG GET", "maxmemory*")
     deployment.validate()
@@ -72,34 +74,36 @@ def test_suggested_fix_for_a_failed_bgsave_unblocks_writes(network):
     obstacle.mkdir()
     server.call("BGSAVE")
     wait_for(lambda: server.call("INFO", "persistence")["rdb_last_bgsave_status"] == "err", 60)
-    command = diagnose(deployment).get_fix("save-failed", server.name)
+    command = diagnose_deployment(deployment).get_fix("save-failed", server.name)
     obstacle.rmdir()
     with pytest.raises(redis.ResponseError, match="MISCONF"):
         server.call("SET", "new", 1)
-    paste(command, server)
+    run_suggested_command(command, server)
     wait_for(lambda: server.call("SET", "new", 1), 10)
 
 
 def test_corrupt_aof_is_truncated_only_after_confirmation(network):
     deployment, server = create(network, config=AOF)
     original = corrupt(server, "appendonlydir/*.incr.aof")
-    found = diagnose(deployment)
+    found = diagnose_deployment(deployment)
     assert found.critical == {("redis-data-corrupt", server.name)}, found.output
     command = found.get_fix("redis-data-corrupt", server.name)
 
-    assert paste(command, server, answer="n", check=False).returncode != 0
+    assert run_suggested_command(command, server, answer="n", check=False).returncode != 0
     assert original in [path.read_bytes() for path in server.data_directory.glob("appendonlydir/*")]
 
-    paste(command, server, answer="y")
+    run_suggested_command(command, server, answer="y")
     assert 0 < server.call("DBSIZE") < 500 and original in read_kept_files(server)
     server.service.stop()
-    assert diagnose(deployment).critical == {("redis-stopped", server.name)}
+    assert diagnose_deployment(deployment).critical == {("redis-stopped", server.name)}
 
 
 def test_only_copy_of_a_corrupt_snapshot_is_left_in_place(network):
     deployment, server = create(network)
     original = corrupt(server, "dump.rdb")
-    result = paste(diagnose(deployment).get_fix("redis-data-corrupt", server.name), server, check=False)
+    result = run_suggested_command(
+        diagnose_deployment(deployment).get_fix("redis-data-corrupt", server.name), server, check=False
+    )
     assert "RDB ERROR DETECTED" in result.stdout
     assert (server.data_directory / "dump.rdb").read_bytes() == original
 
@@ -113,10 +117,10 @@ def test_server_with_corrupt_data_files_recovers_all_keys_from_its_peer(network,
     deployment, primary, replica = create(network, 2, config)
     server = deployment.instances[index]
     original = corrupt(server, pattern)
-    found = diagnose(deployment)
+    found = diagnose_deployment(deployment)
     assert ("redis-data-corrupt", server.name) in found.of(severity), found.output
 
-    paste(found.get_fix("redis-data-corrupt", server.name), server)
+    run_suggested_command(found.get_fix("redis-data-corrupt", server.name), server)
 
     wait_for(lambda: replica.is_replica_of(primary), 60)
     wait_for_keys(deployment.instances, 500)
@@ -130,15 +134,15 @@ def test_primary_without_data_files_starts_once_its_replica_is_running(network):
     (primary.data_directory / "dump.rdb").unlink()
     with pytest.raises(RuntimeError):
         primary.service.start()
-    found = diagnose(deployment)
+    found = diagnose_deployment(deployment)
     assert ("redis-start-blocked", primary.name) in found.critical, found.output
     assert "REDIS_START_BLOCKED" in found.output
 
     *ansible, command = shlex.split(found.get_fix("redis-start-blocked", primary.name))
     assert replica.name in ansible
-    paste(command, replica)
+    run_suggested_command(command, replica)
     primary.service.start()  # systemd retries automatically.
 
     wait_for_keys(deployment.instances, 500)
     primary.service.stop()
-    assert ("redis-stopped", primary.name) in diagnose(deployment).critical
+    assert ("redis-stopped", primary.name) in diagnose_deployment(deployment).critical

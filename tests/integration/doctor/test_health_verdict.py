@@ -4,11 +4,11 @@ import contextlib
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
 from local_deployment import Deployment
-from local_doctor import diagnose
+from local_doctor import diagnose_deployment
 from waiting import wait_for
 
 
@@ -76,16 +76,16 @@ def fill(server):
 
 
 def assert_critical(deployment, code):
-    verdict, found = deployment.health(), diagnose(deployment)
-    assert verdict.get("failed") and [code_of(text) for text in verdict["health"]] == [code], verdict
+    verdict, found = deployment.health(), diagnose_deployment(deployment)
+    assert verdict.get("failed") and [extract_code(text) for text in verdict["health"]] == [code], verdict
     assert found.critical and {name for name, _host in found.critical} <= set(PROBLEMS[code].findings), found.output
 
 
 def assert_warning(deployment, code, server):
     """The run's warnings come from the observation of each host."""
     observed = {each.name: {"__observed": {"instance": each.observe()}} for each in deployment.instances}
-    assert code in map(code_of, health.compute_verdict(observed, strict=False)["warnings"])
-    found = diagnose(deployment)
+    assert code in map(extract_code, health.compute_verdict(observed, strict=False)["warnings"])
+    found = diagnose_deployment(deployment)
     assert not deployment.health().get("failed") and not found.critical, found.output
     assert found.of("warning") & {(name, server.name) for name in PROBLEMS[code].findings}, found.output
 
@@ -100,7 +100,7 @@ def test_full_lru_cache_is_healthy(deployment):
     with configured(primary, {"maxmemory": "8mb", "maxmemory-policy": "allkeys-lru"}):
         fill(primary)
         assert primary.call("INFO", "stats")["evicted_keys"] > 0
-        assert deployment.health()["health"] == [] and not diagnose(deployment).critical
+        assert deployment.health()["health"] == [] and not diagnose_deployment(deployment).critical
 
 
 @pytest.mark.parametrize("policy", ["noeviction", "volatile-lru"])
@@ -119,7 +119,7 @@ def test_unmet_min_replicas_to_write_is_critical_unless_max_lag_is_zero(deployme
         assert_critical(deployment, "REDIS_TOO_FEW_REPLICAS")
         with configured(primary, {"min-replicas-max-lag": 0}):
             assert primary.call("SET", "new", 1)
-            assert deployment.health()["health"] == [] and not diagnose(deployment).critical
+            assert deployment.health()["health"] == [] and not diagnose_deployment(deployment).critical
 
 
 def test_failed_save_is_critical_only_if_it_blocks_writes(deployment, monkeypatch):
@@ -141,7 +141,7 @@ def test_lost_replica_is_a_warning(deployment):
 
 def test_lost_sentinel_quorum_is_critical_before_sentinel_detects_it(deployment):
     with stopped(deployment.sentinels[2]):
-        assert not deployment.health().get("failed") and not diagnose(deployment).critical
+        assert not deployment.health().get("failed") and not diagnose_deployment(deployment).critical
         with stopped(deployment.sentinels[1]):
             assert_critical(deployment, "SENTINEL_NO_QUORUM")
 

@@ -30,7 +30,7 @@ def test_safety_copy_of_data_files_is_unaffected_by_later_writes(network, direct
     for database in (0, 3):
         server.client(db=database).mset({"a": 1, "b": 2})
     server.service.restart()
-    message = data_files.keep_copy(settings)
+    message = data_files.make_safety_copy(settings)
     [copy] = server.data_directory.glob("cistern-kept-*")
     assert message == Message("REDIS_DATA_KEPT", copy)
     server.call("FLUSHALL")

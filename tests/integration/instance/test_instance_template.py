@@ -14,9 +14,11 @@ def use_template(monkeypatch):
 
     def select(instance, extra=""):
         def render(_action, _name, template_vars):
-            return "\n".join([*directives.to_lines(template_vars["settings"], schema.load()), extra])
+            return "\n".join(
+                [*directives.format_config_lines(template_vars["settings"], schema.load_directives()), extra]
+            )
 
-        monkeypatch.setattr(conf_template, "render", render)
+        monkeypatch.setattr(conf_template, "render_template", render)
         instance.variables["redis_conf_template"] = "custom.j2"
 
     return select

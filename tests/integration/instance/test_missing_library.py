@@ -7,7 +7,7 @@ from unittest import mock
 import local_start_guard
 import pytest
 from local_deployment import Deployment
-from local_doctor import diagnose
+from local_doctor import diagnose_deployment
 from local_host import ModuleFailed
 from local_keys import wait_for_keys, write_keys
 from messages import Message, raises
@@ -37,7 +37,7 @@ def test_modules_fail_without_redis_py_whether_the_server_runs_or_not(instance):
 
 def test_doctor_reports_only_that_redis_py_is_missing(deployment):
     with without_redis_py():
-        findings = diagnose(deployment).document["findings"]
+        findings = diagnose_deployment(deployment).document["findings"]
     assert [finding["id"] for finding in findings] == ["redis-py-missing"] * 3
 
 

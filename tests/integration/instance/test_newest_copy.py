@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import data_fil
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_keys import wait_for_keys, write_keys
-from messages import Message, codes_in, messages_in, raises
+from messages import Message, extract_codes, extract_messages, raises
 from waiting import wait_for
 
 RDB, AOF, NO_PERSISTENCE = {}, {"appendonly": True}, {"save": []}
@@ -91,7 +91,7 @@ def test_stopped_replica_is_not_overwritten_by_an_emptied_primary(network, confi
         replica.configure(check=True)
 
     deployment.variables["cistern_confirm"] = replica.name
-    assert Message("REDIS_DATA_KEPT") in messages_in(replica.configure())
+    assert Message("REDIS_DATA_KEPT") in extract_messages(replica.configure())
     assert list(replica.data_directory.glob("cistern-kept-confirmed-*/*"))
     assert_replicated(deployment, 0)
 
@@ -148,7 +148,7 @@ def test_stale_aof_with_more_keys_does_not_overwrite_a_stopped_replica(network, 
 
     deployment.variables["cistern_confirm"] = primary.name
     deployment.validate()
-    assert Message("REDIS_PRIMARY_STALE", replica.name) in messages_in(primary.configure(check=True))
+    assert Message("REDIS_PRIMARY_STALE", replica.name) in extract_messages(primary.configure(check=True))
     assert not primary.service.pid
     assert not count_kept_keys(primary, "confirmed")
     deployment.converge()
@@ -310,7 +310,7 @@ def test_empty_new_host_does_not_replace_the_stopped_member_with_the_data(networ
     if not obstacle:
         with pytest.raises(ModuleFailed) as refusal:
             deployment.converge()
-        assert codes_in(str(refusal.value).splitlines()) == ["REDIS_REPLICA_HAS_KEYS"]
+        assert extract_codes(str(refusal.value).splitlines()) == ["REDIS_REPLICA_HAS_KEYS"]
         assert str(refusal.value) == Message("REDIS_REPLICA_HAS_KEYS", [existing.name, 500])
         new.service.stop()
         existing.service.start()

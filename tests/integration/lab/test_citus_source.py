@@ -9,8 +9,8 @@ import threading
 
 import citus_packages
 import pytest
-from citus_packages import SourceError, Target, fetch, select_source
-from messages import codes_in, raises
+from citus_packages import SourceError, Target, fetch_releases, select_source
+from messages import extract_codes, raises
 
 TARGET = Target("ubuntu", "noble", "15")
 NEWEST = ["13.2.9", "13.2.10"]
@@ -75,18 +75,18 @@ def unreachable():
 @pytest.mark.parametrize("environment", [{}, {"CITUS_TEST_REQUIRE_REAL": "1"}])
 def test_citus_packages_come_from_the_vendor_repository_if_reachable(vendor, repository, environment):
     source = select_source(environment, vendor)
-    packages = fetch(source, TARGET)
-    assert source.is_real and codes_in(source.notice()) == []
+    packages = fetch_releases(source, TARGET)
+    assert source.is_real and extract_codes(source.notice()) == []
     assert list(packages) == NEWEST
     assert all(path.read_bytes() == (repository / "ubuntu/pool" / path.name).read_bytes() for path in packages.values())
-    assert fetch(source, TARGET) == packages
+    assert fetch_releases(source, TARGET) == packages
 
 
 @pytest.mark.parametrize("environment", [{}, {"CITUS_TEST_REQUIRE_REAL": "0"}])
 def test_lab_falls_back_to_the_citus_stand_in_if_the_vendor_is_unreachable(unreachable, environment):
     source = select_source(environment, unreachable)
     assert not source.is_real
-    assert codes_in(source.notice()) == ["CITUS_STAND_IN_USED"] and unreachable in source.notice()
+    assert extract_codes(source.notice()) == ["CITUS_STAND_IN_USED"] and unreachable in source.notice()
 
 
 def test_unreachable_vendor_is_an_error_if_real_citus_is_required(unreachable):
@@ -97,38 +97,38 @@ def test_unreachable_vendor_is_an_error_if_real_citus_is_required(unreachable):
 def test_rejects_vendor_index_signed_with_another_key(vendor, repository):
     shutil.copy(repository / "other-key", repository / "gpgkey")
     with raises(SourceError, "CITUS_SOURCE_UNUSABLE"):
-        fetch(select_source({}, vendor), TARGET)
+        fetch_releases(select_source({}, vendor), TARGET)
 
 
 def test_empty_vendor_key_does_not_disable_signature_verification(vendor, repository):
     (repository / "gpgkey").write_text("")
     with raises(SourceError, "CITUS_SOURCE_UNUSABLE"):
-        fetch(select_source({}, vendor), TARGET)
+        fetch_releases(select_source({}, vendor), TARGET)
 
 
 def test_apt_mirror_password_is_hidden_in_notices_and_errors(unreachable):
     source = select_source({"CITUS_TEST_APT_URI": unreachable.replace("://", "://user:secret@")})
     with pytest.raises(SourceError) as caught:
-        fetch(source, TARGET)
+        fetch_releases(source, TARGET)
     assert "secret" not in source.notice() + str(caught.value)
 
 
 def test_missing_citus_package_is_an_error_instead_of_a_fallback(vendor):
     with raises(SourceError, "CITUS_PACKAGE_MISSING", "postgresql-16-citus-13.2"):
-        fetch(select_source({}, vendor), TARGET._replace(postgresql="16"))
+        fetch_releases(select_source({}, vendor), TARGET._replace(postgresql="16"))
 
 
 @pytest.mark.parametrize("scheme", ["http", "file"])
 def test_citus_packages_come_from_the_configured_apt_uri(vendor, repository, unreachable, scheme):
     uri = f"{vendor}/ubuntu" if scheme == "http" else repository.as_uri()
-    assert list(fetch(select_source({"CITUS_TEST_APT_URI": uri}, unreachable), TARGET)) == NEWEST
+    assert list(fetch_releases(select_source({"CITUS_TEST_APT_URI": uri}, unreachable), TARGET)) == NEWEST
 
 
 @pytest.mark.parametrize("scheme", ["http", "https"])
 def test_unreachable_configured_apt_uri_is_an_error(vendor, unreachable, scheme):
     uri = unreachable.replace("http", scheme)
     with raises(SourceError, "CITUS_SOURCE_UNUSABLE", uri):
-        fetch(select_source({"CITUS_TEST_APT_URI": uri}, vendor), TARGET)
+        fetch_releases(select_source({"CITUS_TEST_APT_URI": uri}, vendor), TARGET)
 
 
 @pytest.mark.parametrize("uri", ["/srv/apt", "ftp://example.com", "file:///nonexistent", "file://.", "http://"])

@@ -8,7 +8,7 @@ import plays
 import pytest
 import yaml
 from instances import ROOT
-from messages import Message, messages_in
+from messages import Message, extract_messages
 from waiting import wait_for
 
 
@@ -37,7 +37,7 @@ def test_only_one_of_two_concurrent_runs_acquires_the_deployment_lock(start, tmp
     wait_for(lambda: any(run.poll() is not None for run in runs), 120)
     loser, winner = sorted(runs, key=lambda run: run.poll() is None)
     output = loser.communicate(60)[0]
-    assert Message("LOCK_HELD", "redis-cache", socket.gethostname(), "play.yml", winner.pid) in messages_in(output)
+    assert Message("LOCK_HELD", "redis-cache", socket.gethostname(), "play.yml", winner.pid) in extract_messages(output)
     wait_for(lambda: {*read_leases(tmp_path)} == {"h1", "h2"}, 60)
     renewed = read_leases(tmp_path)["h1"]["renewed"]
 
@@ -59,4 +59,4 @@ def test_lock_of_a_killed_run_does_not_block_the_next_run(start, tmp_path):
     faults.kill_run(run)
     (tmp_path / "finish").touch()
     output = start("--limit", "h1").communicate(120)[0]
-    assert "ok=2" in output and messages_in(output) == [], output
+    assert "ok=2" in output and extract_messages(output) == [], output

@@ -7,7 +7,7 @@ import plays
 import pytest
 import yaml
 from instances import ROOT
-from messages import Message, messages_in
+from messages import Message, extract_messages
 
 PASSWORD = "long-enough-for-the-check"
 VALID = {"redis_password": PASSWORD, "redis_mode": "sentinel"}
@@ -52,7 +52,7 @@ ROLE = "cistern.core.redis"
 )
 def test_role_validates_a_variable_set_at_any_precedence_level(run, play):
     output = run(play, groups={"caches": {"hosts": HOSTS, "vars": {"redis_password": PASSWORD}}}, fails=True)
-    assert Message("VAR_PASSWORD_TOO_SHORT", "redis_password") in messages_in(output)
+    assert Message("VAR_PASSWORD_TOO_SHORT", "redis_password") in extract_messages(output)
 
 
 def test_peers_outside_the_limit_get_play_variables_in_order_of_precedence(run):
@@ -69,7 +69,7 @@ def test_peers_outside_the_limit_get_play_variables_in_order_of_precedence(run):
 )
 def test_role_refuses_unsupported_play_keywords_before_contacting_a_host(run, keywords, code):
     output = run({**keywords, "vars": VALID, "roles": [ROLE]}, fails=True)
-    assert Message(code) in messages_in(output) and "UNREACHABLE" not in output
+    assert Message(code) in extract_messages(output) and "UNREACHABLE" not in output
 
 
 def test_start_at_task_inside_the_role_fails_with_an_explanation(run):

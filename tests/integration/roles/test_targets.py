@@ -7,7 +7,7 @@ import plays
 import pytest
 import yaml
 from instances import ROOT
-from messages import Message, messages_in
+from messages import Message, extract_messages
 
 PASSWORD = "long-enough-for-the-check"
 
@@ -52,7 +52,7 @@ def run(tmp_path):
 
 
 def assert_refused(output, *error):
-    assert Message(*error) in messages_in(output) and "UNREACHABLE" not in output, output
+    assert Message(*error) in extract_messages(output) and "UNREACHABLE" not in output, output
 
 
 def assert_accepted(output):

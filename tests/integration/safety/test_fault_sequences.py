@@ -19,7 +19,7 @@ from unittest import mock
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
 from hypothesis import HealthCheck, Phase, event, given, note, settings, stateful
 from hypothesis import strategies as st
 from local_deployment import Deployment
@@ -239,7 +239,7 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
         with self.preserving_keys():
             failure = self.run_role()
             note(f"# {failure or 'converged'}")
-        event(f"converge: {code_of(failure) if failure else 'success'}")
+        event(f"converge: {extract_code(failure) if failure else 'success'}")
         if not failure:
             self.accepted_config = self.deployment.variables["redis_config"]
             (primary,) = [member for member in self.members if member.is_primary()]
@@ -265,7 +265,10 @@ def test_random_sequences_of_faults_and_runs_lose_no_keys(mode):
 @SETTINGS
 @given(appendonly=st.booleans())
 def test_fault_sequence_test_detects_lost_keys_if_safety_checks_are_disabled(appendonly):
-    with contextlib.closing(LocalNetwork()) as network, mock.patch.object(safety, "guard", return_value=[]):
+    with (
+        contextlib.closing(LocalNetwork()) as network,
+        mock.patch.object(safety, "refuse_unconfirmed_risks", return_value=[]),
+    ):
         machine = DeploymentMachine(network, "standalone")
         machine.provision(appendonly=appendonly)
         with pytest.raises(KeysLost):

@@ -4,7 +4,7 @@ import pytest
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_sentinel import SentinelDeployment
-from messages import Message, codes_in, raises
+from messages import Message, extract_codes, raises
 from sentinel_health import read_monitors
 from waiting import wait_for
 
@@ -50,7 +50,7 @@ def test_replica_can_be_promoted_after_its_address_changes(cache):
     replica.address = sentinel.address = f"{cache.network.prefix}.99"
 
     cache.validate()
-    assert "REDIS_RECONNECT_REPLICA" in codes_in(replica.configure()["steps"])
+    assert "REDIS_RECONNECT_REPLICA" in extract_codes(replica.configure()["steps"])
     cache.configure()
     assert all("reset" in result["phases"] for result in cache.configure_sentinels())
     sentinel.configure("restart")

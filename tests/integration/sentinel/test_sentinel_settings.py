@@ -8,7 +8,7 @@ import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks
 from local_host import ModuleFailed
 from local_sentinel import SentinelDeployment
-from messages import Message, codes_in, raises
+from messages import Message, extract_codes, raises
 from sentinel_health import QuorumProbe, read_monitors
 
 UNIT = "redis-sentinel.service"
@@ -133,7 +133,7 @@ def test_rerun_completes_a_sentinel_restart_interrupted_after_the_stop(cache):
     ids, stopped = read_ids(cache), cache.sentinels[0]
     stopped.service.stop()
     cache.variables["redis_sentinel_port"] += 1
-    assert codes_in(stopped.configure()["steps"]) == ["SENTINEL_EDIT_CONFIG", "UNIT_START"]
+    assert extract_codes(stopped.configure()["steps"]) == ["SENTINEL_EDIT_CONFIG", "UNIT_START"]
     cache.configure_sentinels("restart")
     assert read_ids(cache) == ids
     cache.wait_until_healthy().assert_sentinels_unchanged()

@@ -8,7 +8,7 @@ import sys
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import switch_over
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import switch_over_to_replica
 from local_host import PLUGINS, ModuleFailed
 from local_sentinel import SentinelDeployment
 from messages import Message, raises
@@ -90,7 +90,7 @@ def test_switchover_rolls_back_when_the_target_replica_hangs(cache):
         load.wait_steady()
         try:
             with primary.host.activated(), raises(Failed, "SWITCHOVER_PRIMARY_UNCHANGED"):
-                switch_over(
+                switch_over_to_replica(
                     cache.describe(),
                     [primary.password],
                     cache.sentinels[0].password,

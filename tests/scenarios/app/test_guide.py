@@ -72,7 +72,7 @@ def test_app_install_refuses_to_replace_an_unrelated_systemd_unit(playbook, host
 
 
 def test_app_install_refuses_tables_owned_by_another_database_role(playbook, inventory):
-    coordinator = nodes.coordinator_of(nodes.read(inventory))
+    coordinator = nodes.get_coordinator(nodes.read_nodes(inventory))
     owner = coordinator.value("SELECT tableowner FROM pg_tables WHERE tablename = 'messages'")
     coordinator.execute("ALTER TABLE messages OWNER TO postgres")
     try:

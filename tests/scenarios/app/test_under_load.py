@@ -29,7 +29,7 @@ def test_app_stays_available_when_primary_is_killed(urls, all_instances, primary
         chat.wait_for_reads()
         wait_for(lambda: chat.status() == {"ok"}, TIMEOUT_SECONDS)
         before = {url: len(chat.states[url]) - 1 for url in urls}
-        faults.kill(primary, stays_down=True)
+        faults.kill_service(primary, stays_down=True)
         # Check the history: the degraded state may be over before a busy machine polls it.
         wait_for(
             lambda: all("degraded" in dict(chat.states[url][before[url] :]).values() for url in urls), TIMEOUT_SECONDS
@@ -37,7 +37,7 @@ def test_app_stays_available_when_primary_is_killed(urls, all_instances, primary
         chat.wait_for_reads()
         wait_for(lambda: chat.status() == {"ok"}, TIMEOUT_SECONDS)
         chat.wait_for_reads()
-        faults.revive(primary)
+        faults.restart_killed_service(primary)
         wait_for(lambda: primary.role() == "slave", TIMEOUT_SECONDS)
         chat.wait_for_reads()
     assert chat.seconds_in_status("down") == 0
@@ -48,7 +48,7 @@ def test_app_stays_available_when_all_redis_servers_stop_and_return_empty(urls, 
     with Chatting(urls, **LIGHT_LOAD) as chat:
         chat.wait_for_reads()
         # A failover between two stops would make the members diverge, and the start guard would block one of them.
-        [primary] = instances.primaries(all_instances)
+        [primary] = instances.list_primaries(all_instances)
         with ThreadPoolExecutor() as pool:
             list(pool.map(lambda each: each.run(f"systemctl stop {each.unit}"), all_instances.values()))
         wait_for(lambda: chat.status() == {"degraded"}, TIMEOUT_SECONDS)
@@ -56,14 +56,14 @@ def test_app_stays_available_when_all_redis_servers_stop_and_return_empty(urls, 
         for each in sorted(all_instances.values(), key=lambda each: each is not primary):
             each.run(f"systemctl start {each.unit}")
         wait_for(lambda: chat.status() == {"ok"}, TIMEOUT_SECONDS)
-        instances.primaries(all_instances)[0].redis().flushall()
+        instances.list_primaries(all_instances)[0].redis().flushall()
         chat.wait_for_reads()
     assert chat.seconds_in_status("down") == 0
 
 
 def test_app_returns_correct_data_or_503_during_database_restart(urls, inventory):
     """The database is the source of truth, so requests during its restart may have to be retried."""
-    coordinator = nodes.coordinator_of(nodes.read(inventory))
+    coordinator = nodes.get_coordinator(nodes.read_nodes(inventory))
     with Chatting(urls) as chat:
         chat.wait_for_reads()
     user = chat.pairs[0].users[0]

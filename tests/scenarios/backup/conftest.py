@@ -9,7 +9,7 @@ from restic_keys import weaken_key
 
 @pytest.fixture(scope="session")
 def store(inventory):
-    return instances.read(inventory, "store")["store1"]
+    return instances.read_instances(inventory, "store")["store1"]
 
 
 @pytest.fixture(scope="session")

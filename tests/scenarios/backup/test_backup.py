@@ -6,7 +6,7 @@ import json
 import faults
 import pytest
 from backups import parse_metrics
-from contents import fill_random
+from contents import write_random_keys
 from messages import Message
 from waiting import wait_for
 
@@ -39,7 +39,7 @@ def read_metrics(units, *names):
 
 
 def test_backup_playbook_creates_one_snapshot_and_updates_metrics(cache, playbook, monitored):
-    fill_random(cache.instance.redis(), 3000)
+    write_random_keys(cache.instance.redis(), 3000)
     snapshots = set(cache.snapshots())
     run = playbook.run({"cistern_target": "cache"}, monitored, name="redis_backup")
     assert run.steps("cache1") == [Message("BACKUP_CREATE", 3000, "cache1")]
@@ -71,7 +71,7 @@ def killable(cache):
 
 def test_cleanup_unit_runs_after_killed_backup(cache, killable):
     for program, pattern in STAGES:
-        fill_random(cache.instance.redis(), 500)
+        write_random_keys(cache.instance.redis(), 500)
         cache.start_and_kill(program, pattern)
         wait_for(lambda: cache.result("take") == "signal")
         wait_for(lambda: cache.leftovers() == [], 60)
@@ -81,7 +81,7 @@ def test_cleanup_unit_runs_after_killed_backup(cache, killable):
 def test_next_backup_cleans_up_after_power_loss(cache, store, killable):
     # Freezing the SFTP server as soon as a lock is complete prevents restic from releasing it.
     freeze = f"until ls {REPOSITORY}/locks | grep -qx '[0-9a-f]*'; do sleep .02; done; pkill -STOP -u vault sshd"
-    fill_random(cache.instance.redis(), 500)
+    write_random_keys(cache.instance.redis(), 500)
     with drop_in(cache, "-clean", "[Unit]\\nConditionPathExists=/nonexistent"):
         cache.begin("take")
         faults.run_on_host(store, f'timeout 120 sh -c "{freeze}"')
@@ -104,7 +104,7 @@ def ssh_stopped(store):
 
 @contextlib.contextmanager
 def disk_full(store):
-    with faults.small_disk(store, REPOSITORY, "64m"):
+    with faults.mount_small_disk(store, REPOSITORY, "64m"):
         # Leave 16 blocks free. The type check protects the real disk.
         size = "$(( ($(stat -f -c %a .) - 16) * $(stat -f -c %S .) ))"
         faults.run_on_host(store, f"cd {REPOSITORY}; test $(stat -f -c %T .) = tmpfs && fallocate -l {size} filler")
@@ -132,7 +132,7 @@ def test_backup_reports_a_storage_fault_and_succeeds_once_it_is_fixed(cache, sto
     if not cache.snapshots():
         cache.run("take")
     [keys] = read_metrics(cache, "keys")
-    fill_random(cache.instance.redis(), 600)
+    write_random_keys(cache.instance.redis(), 600)
     with fault(store):
         assert cache.run("take", fails=True)["text"] == error
         assert read_metrics(cache, "run_success", "repository_reachable", "keys") == [0, reachable, keys]
@@ -148,7 +148,7 @@ def test_backup_reports_a_storage_fault_and_succeeds_once_it_is_fixed(cache, sto
 def test_backup_is_refused_without_enough_local_disk_space(cache):
     client = cache.instance.redis()
     syncs = client.info("stats")["sync_full"]
-    with faults.small_disk(cache.instance, cache.state, "200m"):
+    with faults.mount_small_disk(cache.instance, cache.state, "200m"):
         assert cache.run("take", fails=True)["text"] == Message("BACKUP_NO_SPACE", f"{cache.state}/copy")
         assert client.info("stats")["sync_full"] == syncs
         cache.wait_until_idle()

@@ -4,7 +4,7 @@ import json
 import re
 
 import pytest
-from contents import fill_random
+from contents import write_random_keys
 from messages import Message
 
 RECORD_COMMAND_LINES = """
@@ -36,7 +36,7 @@ def list_secrets(units):
 @pytest.mark.parametrize("deployment", ["cache", "sessions"])
 def test_backup_secrets_are_absent_from_arguments_units_and_logs(request, deployment):
     units = request.getfixturevalue(deployment)
-    fill_random(units.instance.redis(), 500)
+    write_random_keys(units.instance.redis(), 500)
     units.sh(f"rm -f /run/seen*; cat > /run/record.py << 'END'\n{RECORD_COMMAND_LINES}\nEND")
     units.sh("systemd-run --quiet --unit=cistern-test-record python3 /run/record.py")
     for operation in ("take", "verify"):

@@ -3,7 +3,7 @@
 import time
 
 import faults
-from contents import contents, fill
+from contents import dump_keys, write_mixed_keys
 from messages import Message
 from waiting import wait_for
 
@@ -11,7 +11,7 @@ from waiting import wait_for
 def refill(units):
     client = units.instance.redis()
     client.flushall()
-    fill(client, 300)
+    write_mixed_keys(client, 300)
     return client
 
 
@@ -23,7 +23,7 @@ def test_point_in_time_recovery_survives_crash(sessions, playbook):
     rewritten_at = client.time()[0]
     wait_for(lambda: client.time()[0] > rewritten_at + 1)
     client.set("before", 1)
-    expected, target = contents(client), client.time()[0]
+    expected, target = dump_keys(client), client.time()[0]
     wait_for(lambda: client.time()[0] > target + 1)
     client.flushall()
     client.set("after", 1)
@@ -33,22 +33,22 @@ def test_point_in_time_recovery_survives_crash(sessions, playbook):
     request = {"cistern_target": "sessions", "redis_restore_to": str(target), "cistern_confirm": "sessions"}
     run = playbook.run(request, name="redis_restore")
     assert Message("RESTORE_LOAD", time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(target))) in run.messages
-    assert contents(client) == expected
-    faults.kill(sessions.instance)
+    assert dump_keys(client) == expected
+    faults.kill_service(sessions.instance)
     wait_for(lambda: not client.info("persistence")["loading"], 60)
-    assert contents(client) == expected
+    assert dump_keys(client) == expected
     assert client.info("persistence")["aof_enabled"]
 
 
 def test_restore_refuses_backup_from_newer_redis(cache, sessions, playbook):
     client = refill(cache)
-    before = contents(client)
+    before = dump_keys(client)
     if not sessions.snapshots():
         sessions.run("take")
     request = {"cistern_target": "cache", "redis_restore_to": "latest", "redis_restore_source": "sessions"}
     run = playbook.run({**request, "cistern_confirm": "cache"}, fails=True, name="redis_restore")
     assert Message("BACKUP_RDB_VERSION_UNSUPPORTED") in run.messages
-    assert contents(client) == before
+    assert dump_keys(client) == before
     assert client.set("writable", 1)
 
 
@@ -61,7 +61,7 @@ def test_restore_refuses_an_unknown_key_family(playbook):
 
 def test_restore_test_writes_only_to_the_designated_deployment(cache, sessions, playbook):
     client = refill(cache)
-    expected = contents(client)
+    expected = dump_keys(client)
     backup = cache.run("take")["snapshot"]["id"]
     request = {"cistern_target": "sessions", "redis_restore_test_source": "cache", "cistern_confirm": "sessions"}
     refused = playbook.run(request, name="redis_restore_test", fails=True)
@@ -69,5 +69,5 @@ def test_restore_test_writes_only_to_the_designated_deployment(cache, sessions, 
 
     run = playbook.run(request, ["--inventory", "tests/scenarios/backup/drill.yml"], name="redis_restore_test")
     assert Message("RESTORE_TEST_SUCCEEDED", backup, len(expected), "sessions") in run.messages
-    assert contents(sessions.instance.redis()) == contents(client) == expected
+    assert dump_keys(sessions.instance.redis()) == dump_keys(client) == expected
     assert client.set("writable", 1)

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 import instances
 import pytest
 import redis
-from messages import Message, messages_in
+from messages import Message, extract_messages
 from waiting import wait_for
 
 READER_PASSWORD = "read-only test password"
@@ -95,7 +95,7 @@ def test_cache_warming_timer_warms_the_primary_and_skips_the_replica(cache):
     primary.redis().flushall()
     wait_for_keys(primary, "unread_count", 10)
     journal = "journalctl -u 'cistern-cache-warm-redis@unread_count' -o cat"
-    wait_for(lambda: Message("CACHE_WARM_REPLICA_SKIPPED") in messages_in(replica.run(journal)), TIMEOUT_SECONDS)
+    wait_for(lambda: Message("CACHE_WARM_REPLICA_SKIPPED") in extract_messages(replica.run(journal)), TIMEOUT_SECONDS)
 
 
 def test_killed_warming_resumes_and_leaks_no_password(cache, playbook, variables):
@@ -118,7 +118,7 @@ def test_killed_warming_resumes_and_leaks_no_password(cache, playbook, variables
         job = primary.run(f"cat {STATE_DIRECTORY}/job-*.json")
         primary.run(f"kill -9 {json.loads(job)['pid']}")
         output = finished.result()[0]
-    assert process.returncode and Message("CACHE_WARM_KILLED") in messages_in(output)
+    assert process.returncode and Message("CACHE_WARM_KILLED") in extract_messages(output)
 
     position, written = read_checkpoint(), count_keys(primary, "message")
     assert 0 < position <= written < ROWS

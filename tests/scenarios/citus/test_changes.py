@@ -12,7 +12,7 @@ def test_settings_apply_live_and_manual_edits_are_reverted_or_reported(playbook,
     """The same run distributes the application's new tables. The next test reverts the setting."""
     nodes, worker = cluster.values(), cluster["worker1"]
     before = states.start_times(nodes)
-    chat_tables.migrate(coordinator)
+    chat_tables.create_tables(coordinator)
     coordinator.execute("ALTER SYSTEM SET random_page_cost = 2")
     worker.run(f"cd {worker.directory}; echo 'host all all 0.0.0.0/0 trust' >> pg_hba.conf; echo manual > start.conf")
     for node in nodes:

@@ -45,7 +45,7 @@ def test_citus_nodes_migrate_to_an_external_ca_and_back(playbook, cluster, coord
     bundle.write_bytes(application.file("/srv/app/citus-ca.crt").content)
     issuers = certificate_values(nodes, "issuer")
 
-    with citus_load.uninterrupted({**coordinator.place(), "sslrootcert": str(bundle)}):
+    with citus_load.assert_uninterrupted_writes({**coordinator.place(), "sslrootcert": str(bundle)}):
         partial = playbook.run({"citus_ca_dir": str(external)}, ["--limit", "!worker1"], fails=True)
         assert Message("TLS_CA_CHANGE_PARTIAL", "worker1") in partial.messages
         assert certificate_values(nodes, "issuer") == issuers
@@ -64,7 +64,7 @@ def test_citus_nodes_migrate_to_an_external_ca_and_back(playbook, cluster, coord
 def test_citus_node_certificates_rotate_without_restart(playbook, cluster, coordinator, tables):
     nodes = cluster.values()
     serials, before = certificate_values(nodes, "serial"), states.start_times(nodes)
-    with citus_load.uninterrupted(coordinator.place()):
+    with citus_load.assert_uninterrupted_writes(coordinator.place()):
         for _rotation in range(2):
             playbook.run({"citus_rotate_certificates": True})
             serials |= certificate_values(nodes, "serial")

@@ -82,7 +82,7 @@ def test_rerun_completes_an_interrupted_password_rotation(playbook, cluster, coo
         faults.kill_modules(nodes)
 
     waiting_for_clients = "SELECT pid FROM pg_stat_activity WHERE application_name = 'cistern' AND query ~ 'client_dn'"
-    with EnvReader(application, coordinator.place()) as env, citus_load.uninterrupted(env.options):
+    with EnvReader(application, coordinator.place()) as env, citus_load.assert_uninterrupted_writes(env.options):
         kill_when(lambda: SECOND_ROLE in roles_with_password([coordinator]))
         run = playbook.run(
             rotation(NEW_PASSWORD) | faults.make_unreachable_vars("repository"), fails=True, name="citus_rotate"
@@ -120,7 +120,7 @@ def rotated(request, playbook, coordinator):
 def test_password_rotation_keeps_clients_and_reports_old_sessions(playbook, cluster, coordinator, application, rotated):
     with (
         EnvReader(application, coordinator.place()) as env,
-        citus_load.uninterrupted(env.options),
+        citus_load.assert_uninterrupted_writes(env.options),
         coordinator.connect(user=SECOND_ROLE, password=NEW_PASSWORD, application_name="long_lived") as old_connection,
     ):
         run = playbook.run(rotation(coordinator.vars["citus_password"]), states.VERBOSE, name="citus_rotate")

@@ -27,7 +27,7 @@ def test_rejects_wrong_repository_before_changing_the_host(playbook, inventory, 
 
     run = playbook.run({"citus_apt_repository": {**repository, "key": str(wrong_key)}}, only_spare, fails=True)
     assert Message("APT_SIGNATURE_INVALID", repository["uri"]) in run.messages
-    available = next(iter(citus_archive.packages(archive)))
+    available = next(iter(citus_archive.fetch_packages(archive)))
     missing = f"{available.rpartition('.')[0]}.99"
     # The coordinator would refuse another version as an upgrade. Without it, an empty node needs a confirmation.
     run = playbook.run({"citus_version": missing, "cistern_confirm": SPARE}, [*JOINED, "--limit", SPARE], fails=True)
@@ -38,7 +38,7 @@ def test_rejects_wrong_repository_before_changing_the_host(playbook, inventory, 
 
 def test_worker_joins_after_killed_installation(playbook, coordinator, cluster, joined, spare, tables):
     before = states.start_times(cluster.values())
-    with citus_load.uninterrupted(coordinator.place()):
+    with citus_load.assert_uninterrupted_writes(coordinator.place()):
         playbook.kill_when(
             states.throttled(lambda: spare.host.run("grep -q postgresql /var/log/dpkg.log").succeeded), options=JOINED
         )
@@ -134,7 +134,7 @@ def test_rerun_removes_worker_after_a_killed_drain(playbook, coordinator, cluste
     absent.write_text("all: {hosts: {worker2: {citus_node_state: absent}}}", encoding="utf-8")
     leaving, before = [*JOINED, "--inventory", str(absent)], states.start_times(cluster.values())
     blocked = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'relation'"
-    with citus_load.uninterrupted(coordinator.place()):
+    with citus_load.assert_uninterrupted_writes(coordinator.place()):
         with states.locked(coordinator, "pg_dist_placement"):
             playbook.kill_when(states.throttled(lambda: coordinator.rows(blocked)), options=leaving)
             faults.kill_modules([coordinator])

@@ -15,11 +15,11 @@ UPGRADE = {"cistern_target": "chat"}
 def releases(inventory):
     """Publish the newer release and return the old and the new version."""
     [archive] = apt_archive.read_hosts(inventory, "archive")
-    releases = list(citus_archive.packages(archive))
+    releases = list(citus_archive.fetch_packages(archive))
     if len(releases) < 2:
         pytest.skip(f"an upgrade needs two releases of the series, but the source has only {releases[0]}")
     old, new = releases
-    citus_archive.offer(archive, new)
+    citus_archive.publish_release(archive, new)
     return old, new
 
 
@@ -34,7 +34,7 @@ def package_name(version):
 
 def test_citus_is_upgraded_only_on_explicit_request(playbook, cluster, coordinator, releases):
     (old, new), before = releases, states.start_times(cluster.values())
-    assert citus_packages.source().is_real != chat_tables.is_stand_in(coordinator), "the package source has changed"
+    assert citus_packages.get_source().is_real != chat_tables.is_stand_in(coordinator), "the package source has changed"
     refused = playbook.run({"citus_version": new}, fails=True)
     assert Message("CITUS_UPGRADE_REQUIRED", new, [package_name(old), old], "citus_upgrade.yml") in refused.messages
     refused = playbook.run(fails=True, name="citus_upgrade")

@@ -9,19 +9,19 @@ import pytest
 
 @pytest.fixture(scope="session")
 def cluster(inventory):
-    found = nodes.read(inventory)
+    found = nodes.read_nodes(inventory)
     assert all("lab_network" in node.vars for node in found.values()), "these tests are destructive: use lab hosts"
     return found
 
 
 @pytest.fixture(scope="session")
 def coordinator(cluster):
-    return nodes.coordinator_of(cluster)
+    return nodes.get_coordinator(cluster)
 
 
 @pytest.fixture(scope="session")
 def worker(cluster):
-    [found] = nodes.workers_of(cluster)
+    [found] = nodes.list_workers(cluster)
     return found
 
 
@@ -32,7 +32,7 @@ def backups(cluster):
 
 @pytest.fixture(scope="session")
 def store(inventory, coordinator):
-    machine = nodes.read(inventory, "store")["store1"]
+    machine = nodes.read_nodes(inventory, "store")["store1"]
     return citus_backups.Store(machine, coordinator.vars["citus_backup"]["repository"])
 
 
@@ -47,10 +47,10 @@ def restore_after_failure(request, playbook):
 @pytest.fixture(scope="session")
 def tables(playbook, coordinator):
     """Create and distribute the application's tables, and add the conversations that the workload needs."""
-    chat_tables.migrate(coordinator)
+    chat_tables.create_tables(coordinator)
     playbook.run(options=["--tags", "citus_tables"])
     with coordinator.connect() as connection:
-        citus_load.prepare(connection)
+        citus_load.create_conversations(connection)
 
 
 @pytest.fixture(scope="session")

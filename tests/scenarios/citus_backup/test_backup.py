@@ -17,12 +17,12 @@ def test_backup_verification_restores_each_node_to_latest_point(backups, cluster
 
 def test_wal_is_archived_after_storage_outage(backups, store, worker):
     pending = "SELECT count(*) AS n FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"
-    faults.freeze(store.instance)
+    faults.freeze_host(store.instance)
     try:
         worker.execute("SELECT pg_logical_emit_message(false, 'test', ''); SELECT pg_switch_wal()")
         wait_for(lambda: worker.value(pending) > 0)
     finally:
-        faults.thaw(store.instance)
+        faults.unfreeze_host(store.instance)
     wait_for(lambda: worker.value(pending) == 0, 120)
     assert backups[worker.name].run("check")["ok"]
 

@@ -139,9 +139,9 @@ def run_nft(node, *arguments, rules=""):
 
 
 def test_cluster_restored_in_another_environment_never_contacts_the_source(backed_up, playbook, cluster, coordinator):
-    scratch, scratch_playbook = nodes.read(SCRATCH_INVENTORY), type(playbook)(SCRATCH_INVENTORY)
+    scratch, scratch_playbook = nodes.read_nodes(SCRATCH_INVENTORY), type(playbook)(SCRATCH_INVENTORY)
     scratch_playbook.run(name="citus")
-    copy, addresses = nodes.coordinator_of(scratch), ", ".join(node.address for node in scratch.values())
+    copy, addresses = nodes.get_coordinator(scratch), ", ".join(node.address for node in scratch.values())
     with contextlib.ExitStack() as cleanup:
         for node in cluster.values():
             run_nft(node, "-f", "-", rules=PACKET_COUNTER.format(addresses=addresses, port=node.vars["citus_port"]))

@@ -12,13 +12,13 @@ import instances
 import monitoring
 import nodes
 import pytest
-from inventory import host_vars_of
+from inventory import read_host_vars
 from waiting import wait_for
 
 
 @pytest.fixture(scope="session")
 def machines(inventory, all_instances):
-    return monitoring.read(inventory)
+    return monitoring.read_machines(inventory)
 
 
 @pytest.fixture(scope="session")
@@ -44,7 +44,7 @@ def secrets(machines, prometheus_host):
 
 @pytest.fixture(scope="session")
 def coordinator(inventory):
-    return nodes.coordinator_of(nodes.read(inventory))
+    return nodes.get_coordinator(nodes.read_nodes(inventory))
 
 
 @pytest.fixture
@@ -53,7 +53,7 @@ def primary(all_instances):
 
     def find_primary():
         links = [each.redis().info("replication").get("master_link_status") for each in all_instances.values()]
-        return links.count("up") == len(links) - 1 and instances.primaries(all_instances)
+        return links.count("up") == len(links) - 1 and instances.list_primaries(all_instances)
 
     [found] = wait_for(find_primary, 120)
     return found
@@ -90,7 +90,7 @@ def wait_for_targets(machines, prometheus_host):
 @pytest.fixture(scope="session", autouse=True)
 def country_count(inventory, coordinator):
     """Create the table that warms the cache after every failover, and return its number of rows."""
-    password = host_vars_of(inventory, "redis", "cache", ("cache_warm_password",))["redis1"]["cache_warm_password"]
+    password = read_host_vars(inventory, "redis", "cache", ("cache_warm_password",))["redis1"]["cache_warm_password"]
     if not coordinator.value("SELECT count(*) FROM pg_roles WHERE rolname = 'cache_reader'"):
         coordinator.execute("CREATE TABLE countries (code text PRIMARY KEY, name text)")
         coordinator.execute("SELECT create_distributed_table('countries', 'code')")

@@ -48,14 +48,14 @@ def test_primary_failure_sends_alerts_and_warms_new_primary(
     try:
         with load:
             load.wait_steady()
-            faults.kill(primary, stays_down=True)
+            faults.kill_service(primary, stays_down=True)
             receiver.wait("firing", 120, since=began, alertname="RedisFailover", environment="monitoring")
             load.wait_steady()
-        [promoted] = wait_for(lambda: instances.primaries(replicas), 90)
+        [promoted] = wait_for(lambda: instances.list_primaries(replicas), 90)
         wait_for(lambda: count_countries(promoted) == country_count, 90)
         down = receiver.wait("firing", 180, since=began, alertname="RedisInstanceDown", instance=primary.name)
     finally:
-        faults.revive(primary)
+        faults.restart_killed_service(primary)
     receiver.wait("resolved", 120, since=began, alertname="RedisInstanceDown", instance=primary.name)
     assert down["environment"] == "monitoring" and down["severity"] == "warning"
     wait_for(lambda: count_countries(primary) == country_count, 90)

@@ -136,7 +136,7 @@ def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     failed, full = replicas
     full.run("systemctl stop redis-server")
     cleanup.callback(full.run, "systemctl start redis-server")
-    cleanup.enter_context(faults.small_disk(full, "/var/lib/redis", "8m"))
+    cleanup.enter_context(faults.mount_small_disk(full, "/var/lib/redis", "8m"))
     # Redis refuses to shut down while it cannot save.
     cleanup.callback(full.run, "rm -f /var/lib/redis/filler; systemctl stop redis-server")
     full.run("systemctl start redis-server")
@@ -145,9 +145,9 @@ def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     full.redis().bgsave()
     wait_for(lambda: full.redis().info("persistence")["rdb_last_bgsave_status"] == "err", 60)
 
-    cleanup.callback(faults.revive, failed)
+    cleanup.callback(faults.restart_killed_service, failed)
     break_config_file(cleanup, failed)
-    faults.kill(failed, stays_down=True)
+    faults.kill_service(failed, stays_down=True)
     failed.run("systemctl restart redis-server || true")
 
     found = diagnose()
@@ -160,14 +160,14 @@ def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
 def test_doctor_reports_partitioned_replica_and_frozen_host(diagnose, primary, replicas, machines, cleanup):
     isolated, other = replicas
     frozen = machines["worker1"]
-    faults.partition(isolated, [primary, other])
-    cleanup.callback(faults.heal, isolated)
+    faults.partition_host(isolated, [primary, other])
+    cleanup.callback(faults.heal_partition, isolated)
     # Otherwise the replica notices only after repl-timeout.
     isolated.redis().execute_command("CLIENT", "KILL", "TYPE", "master")
     sentinel = isolated.sentinel()
     wait_for(lambda: str(sentinel.execute_command("SENTINEL", "SENTINELS", "cache")).count("s_down") >= 2, 60)
-    faults.freeze(frozen)
-    cleanup.callback(faults.thaw, frozen)
+    faults.freeze_host(frozen)
+    cleanup.callback(faults.unfreeze_host, frozen)
     found = diagnose(doctor_timeout=20)
     finding = {"unreachable": "host-unreachable", "failed": "host-not-inspected"}[found.document["hosts"][frozen.name]]
     assert found.code == 2 and ("replication-link-down", isolated.name) in found.of("warning")

@@ -38,7 +38,7 @@ HOST_COMMANDS = [command for command in RUNBOOKS_BY_COMMAND if command not in PL
 @pytest.fixture(scope="module", autouse=True)
 def sample_data(app_env, all_instances, ensure_redis_backups):
     """Provide keys, backups and the application's .env for the commands to inspect."""
-    [primary] = instances.primaries(all_instances)
+    [primary] = instances.list_primaries(all_instances)
     primary.redis().mset({f"user_profile:{number}": "x" for number in range(20)})
     ensure_redis_backups()
     yield

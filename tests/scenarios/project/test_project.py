@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import redis
 import yaml
-from messages import Message, messages_in
+from messages import Message, extract_messages
 from redis.sentinel import Sentinel
 
 pytestmark = pytest.mark.smoke
@@ -111,7 +111,7 @@ def test_second_play_adds_a_redis_instance_with_a_custom_template(project):
 
     (project.directory / "templates/own.j2").write_text("port 6380\n")
     output = project.run([queue], fails=True)
-    assert Message("REDIS_TEMPLATE_MISMATCH", "requirepass") in messages_in(output) and count_changes(output) == 0
+    assert Message("REDIS_TEMPLATE_MISMATCH", "requirepass") in extract_messages(output) and count_changes(output) == 0
 
 
 def test_health_check_runs_when_the_role_is_selected_by_a_custom_tag(project):
@@ -127,7 +127,7 @@ def test_role_fails_if_a_when_condition_skips_a_deployment_member(project):
     [role] = play.pop("roles")
     task = {"include_role": {"name": role["role"]}, "vars": role["vars"], "when": "inventory_hostname != 'h3'"}
     output = project.run([{**play, "tasks": [task]}], fails=True)
-    assert Message("ROLE_SKIPPED_ON_MEMBERS", "h3") in messages_in(output) and count_changes(output) == 0
+    assert Message("ROLE_SKIPPED_ON_MEMBERS", "h3") in extract_messages(output) and count_changes(output) == 0
 
 
 def test_redis_password_is_not_in_the_systemd_journal(project):

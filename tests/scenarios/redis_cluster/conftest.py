@@ -18,4 +18,4 @@ def cluster(all_instances):
 @pytest.fixture(scope="session")
 def spare(inventory):
     """The machine outside the cluster."""
-    return instances.read(inventory, "spare")["feed7"]
+    return instances.read_instances(inventory, "spare")["feed7"]

@@ -63,7 +63,7 @@ def test_cache_invalidation_fails_if_a_primary_is_excluded(playbook, cluster):
 
 
 def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluster):
-    joined = instances.read([inventory, JOINED[1]])
+    joined = instances.read_instances([inventory, JOINED[1]])
     for primary in cluster.primaries():
         cluster.call(primary, "FUNCTION", "LOAD", "REPLACE", LIBRARY)
     with cluster.load() as load:

@@ -78,6 +78,6 @@ def test_doctor_reports_a_blocked_cluster_bus(diagnose, cluster):
         wait_for(lambda: has_overdue_ping(peers[0]), 60)
         report = diagnose()
     finally:
-        faults.heal(blocked)
+        faults.heal_partition(blocked)
     wait_for(lambda: not any(map(has_overdue_ping, peers)), 120)
     assert cluster_findings(report) == {("cluster-bus-blocked", peers[0].name)}, report.output

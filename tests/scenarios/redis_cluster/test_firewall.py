@@ -24,7 +24,7 @@ for port in {ports}:
 def spread_primaries(playbook, all_instances):
     """A slow reboot causes a failover, which leaves two primaries on one machine until the next run."""
     yield
-    if len({primary.address for primary in instances.primaries(all_instances)}) < 3:
+    if len({primary.address for primary in instances.list_primaries(all_instances)}) < 3:
         playbook.run()
 
 
@@ -109,7 +109,7 @@ def test_firewall_rules_survive_nftables_restarts_and_a_reboot(node, spare):
     faults.run_on_host(
         node, f"mkdir {drop_ins}; printf '[Service]\\nExecStartPre=/bin/sleep 1\\n' > {drop_ins}/slow.conf"
     )
-    faults.reboot(node)
+    faults.reboot_host(node)
     wait_for(lambda: unit_timestamp(node, UNIT, "ActiveEnter") and node.role(), 120)
     faults.run_on_host(node, f"rm -r {drop_ins} && systemctl daemon-reload")
     assert unit_timestamp(node, UNIT, "ActiveEnter") < unit_timestamp(node, node.unit, "InactiveExit")
@@ -119,7 +119,7 @@ def test_firewall_rules_survive_nftables_restarts_and_a_reboot(node, spare):
 
 def test_unconfirmed_firewall_rules_are_reverted_after_a_reboot(playbook, node, spare):
     allow_without_confirming(spare, node)
-    faults.reboot(node)
+    faults.reboot_host(node)
     wait_for(lambda: unit_timestamp(node, UNIT, "ActiveEnter") and node.role(), 120)
     assert open_ports(spare, node) == node.ports()
     assert "1min" in faults.run_on_host(node, f"systemctl show --property TimersMonotonic {ROLLBACK_UNIT}.timer")

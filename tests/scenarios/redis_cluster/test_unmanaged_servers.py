@@ -41,7 +41,7 @@ def install_newest_redis(machine, directory):
         pytest.skip("micromamba is required to install the newest Redis")
     create = [micromamba, "create", "--yes", "--quiet", "--prefix", directory / "redis", "--channel", "conda-forge"]
     subprocess.run([*create, "redis-server>=8.4"], stdout=subprocess.DEVNULL, check=True)
-    faults.podman("cp", directory / "redis", f"{machine.vars['lab_container']}:/opt/redis")
+    faults.run_podman("cp", directory / "redis", f"{machine.vars['lab_container']}:/opt/redis")
     return "/opt/redis/bin/redis-server"
 
 

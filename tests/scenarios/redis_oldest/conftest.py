@@ -10,7 +10,7 @@ def primary(all_instances):
     """A function that returns the only primary."""
 
     def find():
-        [found] = instances.primaries(all_instances)
+        [found] = instances.list_primaries(all_instances)
         return found
 
     return find

@@ -13,7 +13,7 @@ import instances
 import pytest
 import yaml
 from ansible.release import __version__ as locked
-from messages import Message, messages_in
+from messages import Message, extract_messages
 from waiting import wait_for
 
 HOST = "newest1"
@@ -56,7 +56,7 @@ class Controller:
 
     def run(self, command, **variables):
         options = [word for pair in variables.items() for word in ("--env", "=".join(pair))]
-        return faults.podman("exec", *options, self.container, "sh", "-ec", command)
+        return faults.run_podman("exec", *options, self.container, "sh", "-ec", command)
 
     def copy(self, paths):
         packed = subprocess.run(["tar", "--create", *paths], cwd=instances.ROOT, capture_output=True, check=True).stdout
@@ -84,7 +84,7 @@ def controller(inventory):
     host.run("apt-get update -q && apt-get install -qy --no-install-recommends python3-venv openssh-client git")
     pip_config = read_pip_config()
     if "cert" in pip_config:
-        faults.podman("cp", pip_config["cert"], f"{host.container}:/opt/pip-ca.pem")
+        faults.run_podman("cp", pip_config["cert"], f"{host.container}:/opt/pip-ca.pem")
     host.run("python3 -m venv /opt/controller/venv")
     host.pip_environment = build_pip_environment(pip_config)
     host.run(f"/opt/controller/venv/bin/pip install --quiet {NEWEST}", **host.pip_environment)
@@ -103,18 +103,18 @@ def test_newest_ansible_core_corrects_config_drift(controller, all_instances):
     client.config_set("slowlog-max-len", 77)
     client.config_rewrite()
     output = controller.play("redis", "--limit", "redis1")
-    assert Message("REDIS_SET_CONFIG", "slowlog-max-len") in messages_in(output) and "changed=1" in output, output
+    assert Message("REDIS_SET_CONFIG", "slowlog-max-len") in extract_messages(output) and "changed=1" in output, output
     assert client.config_get("slowlog-max-len") == declared
 
 
 def test_newest_ansible_core_is_idempotent_without_warnings_after_a_failover(controller, all_instances, primary):
     old = primary()
-    faults.kill(old, stays_down=True)
+    faults.kill_service(old, stays_down=True)
     try:
         others = {name: each for name, each in all_instances.items() if each is not old}
-        [promoted] = wait_for(lambda: instances.primaries(others), 90)
+        [promoted] = wait_for(lambda: instances.list_primaries(others), 90)
     finally:
-        faults.revive(old)
+        faults.restart_killed_service(old)
     wait_for(lambda: old.redis().info("replication").get("master_link_status") == "up", 90)
     output = controller.play("site")
     assert "changed=0" in output and not re.findall("(?:changed|failed|unreachable)=[1-9]", output), output
@@ -126,7 +126,7 @@ def test_validation_error_reports_file_and_line(controller):
     """The origin of a value comes from ansible-core internals, which can change between releases."""
     path = f"{Path(controller.inventory).parent}/wrong.yml"
     controller.run(f"cd /opt/controller && echo 'all: {{vars: {{redis_prot: 1}}}}' > {path}")
-    assert Message("VAR_UNKNOWN", "redis_prot", f"{path}:1") in messages_in(controller.play("redis", "-i", path))
+    assert Message("VAR_UNKNOWN", "redis_prot", f"{path}:1") in extract_messages(controller.play("redis", "-i", path))
     controller.run(f"rm /opt/controller/{path}")
 
 
@@ -140,7 +140,7 @@ def test_unit_tests_pass_with_the_newest_ansible_core(controller):
     community = "/opt/controller/collections/ansible_collections/community"
     controller.run(f"mkdir -p {community}")
     crypto = Path(sysconfig.get_path("purelib"), "ansible_collections/community/crypto").resolve()
-    faults.podman("cp", str(crypto), f"{controller.container}:{community}/")
+    faults.run_podman("cp", str(crypto), f"{controller.container}:{community}/")
     command = shlex.join(["pytest", "-q", "-p", "no:cacheprovider", *(f"tests/unit/{name}" for name in UNIT_TESTS)])
     output = controller.run(f"cd /opt/controller && . venv/bin/activate && {command} || true")
     summary = output.splitlines()[-1]

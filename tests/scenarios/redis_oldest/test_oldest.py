@@ -17,7 +17,7 @@ def test_hosts_run_the_oldest_supported_versions(all_instances):
 def test_systemd_exposure_score_matches_the_documentation(all_instances):
     """tests/testinfra relies on the documented score, because this systemd cannot analyze units offline."""
     instance, unit = next(iter(all_instances.values())), "redis-server.service"
-    scores = (exposure.measure_packaged_copy(instance.run, unit), exposure.measure(instance.run, unit))
+    scores = (exposure.measure_packaged_copy(instance.run, unit), exposure.measure_exposure(instance.run, unit))
     assert exposure.read_documented_scores()[exposure.read_release(instance.run)] == scores and scores[1] < scores[0]
 
 
@@ -46,7 +46,7 @@ def test_changes_passwords_and_settings_without_restart(inventory, all_instances
             rotation = {"cistern_target": "cache", "redis_rotate_grace_seconds": 5}
             playbook.run({**changed, **rotation}, name="redis_rotate")
         assert application.errors == [] and application.connections > 20
-        found = sentinels.read(inventory)
+        found = sentinels.read_sentinels(inventory)
         for sentinel in found.values():
             wait_for(lambda each=sentinel: each.has_quorum("cache", password=changed["redis_sentinel_password"]))
         for name, instance in all_instances.items():

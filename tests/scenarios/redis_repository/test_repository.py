@@ -58,7 +58,7 @@ def restore_pin(playbook):
 def machine(all_instances):
     """The host of both instances, whose repository now offers a newer version."""
     host = all_instances["pinned"]
-    redis_archive.publish(host, "7.0.16")
+    redis_archive.publish_version(host, "7.0.16")
     host.run("apt-get update -q")
     return host
 

@@ -25,9 +25,9 @@ def sessions(all_instances):
 
 @pytest.fixture(scope="session")
 def sentinels(inventory):
-    found = inventory_sentinels.read(inventory)
+    found = inventory_sentinels.read_sentinels(inventory)
     yield found
-    inventory_sentinels.close(found)
+    inventory_sentinels.close_tunnels(found)
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def wait_until_healthy(cache, sessions):
 
     def are_both_healthy():
         return all(
-            all(is_healthy(client, name) for client in clients) and len(instances.primaries(members)) == 1
+            all(is_healthy(client, name) for client in clients) and len(instances.list_primaries(members)) == 1
             for name, members in (("cache", cache), ("Sessions.Prod", sessions))
         )
 

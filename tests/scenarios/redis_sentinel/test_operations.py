@@ -7,8 +7,8 @@ import faults
 import instances
 import pytest
 import redis
-from contents import contents, fill
-from messages import Message, codes_in
+from contents import dump_keys, write_mixed_keys
+from messages import Message, extract_codes
 from sentinel_health import QuorumProbe, has_quorum, is_healthy, read_monitors
 from sentinels import UNIT
 from waiting import wait_for
@@ -24,7 +24,7 @@ table inet fault {{
 
 
 def find_primary(members):
-    [primary] = instances.primaries(members)
+    [primary] = instances.list_primaries(members)
     return primary
 
 
@@ -55,16 +55,16 @@ def test_restores_backup_without_failover(playbook, cache):
     primary = find_primary(cache)
     client = primary.redis()
     client.flushall()
-    fill(client, 200)
+    write_mixed_keys(client, 200)
     assert client.wait(2, 30000) == 2
-    saved = contents(client)
+    saved = dump_keys(client)
     playbook.run({"cistern_target": "cache", "cistern_confirm": "cache"}, name="redis_backup")
     client.flushall()
     client.set("written-after-backup", 1)
 
     playbook.run({"cistern_target": "cache", "redis_restore_to": "latest"}, name="redis_restore")
 
-    wait_for(lambda: all(contents(instance.redis()) == saved for instance in cache.values()), 60)
+    wait_for(lambda: all(dump_keys(instance.redis()) == saved for instance in cache.values()), 60)
     assert find_primary(cache) is primary
     for instance in cache.values():
         assert read_monitors(instance.sentinel())["cache"]["down-after-milliseconds"] == "5000"
@@ -100,7 +100,7 @@ def test_changes_settings_and_sentinel_password_live(playbook, cache, sentinels)
 
 
 def test_adding_and_removing_a_replica_host_loses_no_writes(playbook, cache, load):
-    primary, added = find_primary(cache), instances.read([playbook.inventory, JOINED[1]])["redis4"]
+    primary, added = find_primary(cache), instances.read_instances([playbook.inventory, JOINED[1]])["redis4"]
     clients = [instance.sentinel(seconds=10) for instance in cache.values()]
 
     def is_known():
@@ -139,7 +139,7 @@ def test_failed_sentinel_restart_prevents_restarts_of_the_other_sentinels(playbo
         sentinel.run(f'echo "{fail_once}" > {directory}/fault.conf; touch /run/fail-once {directory}/cistern.conf')
     try:
         run = playbook.run(fails=True, name="redis")
-        assert "SENTINEL_ROLLED_BACK" in codes_in(run.output)
+        assert "SENTINEL_ROLLED_BACK" in extract_codes(run.output)
         [new_pid] = [pid for name, pid in read_pids(sentinels).items() if pid != pids[name]]
         assert new_pid
     finally:
@@ -153,7 +153,7 @@ def test_every_member_can_start_after_a_failed_restart(playbook, cache):
     pids = read_pids(cache)
     try:
         run = playbook.run(override_cache_config({"unixsocket": "/nonexistent/redis.sock"}), fails=True, name="redis")
-        assert "REDIS_CONFIG_ROLLED_BACK" in codes_in(run.output) and "Unix socket" in run.output, run.output
+        assert "REDIS_CONFIG_ROLLED_BACK" in extract_codes(run.output) and "Unix socket" in run.output, run.output
         waiting = [instance for name, instance in cache.items() if instance.pid() == pids[name]]
         assert len(waiting) == 2
         for instance in cache.values():
@@ -199,7 +199,7 @@ class TestChangeThatNeedsRestarts:
             load.wait_steady()
         assert load.verify() == []
         assert all(instance.pid() != pids[name] for name, instance in cache.items())
-        assert "REDIS_SWITCH_OVER" in codes_in(run.output)
+        assert "REDIS_SWITCH_OVER" in extract_codes(run.output)
         for name in sentinels:
             assert run.steps(name)[-1] == Message("UNIT_RESTART", UNIT, "notification-script")
         downtimes = sorted(map(read_downtime, sentinels.values()))
@@ -211,12 +211,12 @@ class TestChangeThatNeedsRestarts:
         old = find_primary(cache)
         with load:
             load.wait_steady()
-            faults.kill(old, stays_down=True)
+            faults.kill_service(old, stays_down=True)
             try:
                 run = playbook.run(hooks | self.DATABASES)
                 assert old.role() == "slave", run.output
             finally:
-                faults.revive(old)
+                faults.restart_killed_service(old)
             load.wait_steady()
         new = find_primary(cache)
         assert run.steps(new.name) == []
@@ -284,7 +284,7 @@ def test_broken_deployment_does_not_block_another(playbook, cache, sessions):
 
 def test_reboot_causes_no_change_and_lost_quorum_is_reported(playbook, cache, sentinels, wait_until_healthy):
     for instance in cache.values():
-        faults.reboot(instance)
+        faults.reboot_host(instance)
         wait_for(instance.role, 60)
     wait_until_healthy()
     isolated, deployments = cache["redis1"], ("cache", "sessions")
@@ -294,7 +294,7 @@ def test_reboot_causes_no_change_and_lost_quorum_is_reported(playbook, cache, se
         wait_for(lambda: not any(has_quorum(client, name) for name in MONITORS), 60)
         run = playbook.run()
     finally:
-        faults.heal(isolated)
+        faults.heal_partition(isolated)
     assert run.changed == 0, run.output
     for name in deployments:
         assert Message("SENTINEL_ISOLATED", name, isolated.name) in run.messages

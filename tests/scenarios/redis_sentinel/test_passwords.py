@@ -20,7 +20,10 @@ NEW = {
 @pytest.fixture(scope="module")
 def app_hosts(playbook):
     """The applications' hosts by name, with newly written .env files."""
-    hosts = {name: app.host for name, app in instances.read([playbook.inventory, WITH_SESSIONS_APP[1]], "app").items()}
+    hosts = {
+        name: app.host
+        for name, app in instances.read_instances([playbook.inventory, WITH_SESSIONS_APP[1]], "app").items()
+    }
     for host in hosts.values():
         host.check_output("mkdir -p /srv/app; rm -f /srv/app/.env")
     assert playbook.run(options=WITH_SESSIONS_APP, name="app_env").changed >= len(hosts)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import instances
 import pytest
-from messages import Message, messages_in
+from messages import Message, extract_messages
 
 BIN = Path(sys.executable).parent
 SITE = "- name: Everything\n  ansible.builtin.import_playbook: cistern.core.site\n"
@@ -93,8 +93,8 @@ def test_installed_role_applies_a_config_change_from_a_custom_play(installed, al
     client = all_instances["debian13"].redis()
     change = ("--extra-vars", '{"redis_host_config": {"maxmemory": "77mb"}}')
     output = installed.play(ROLE, *change)
-    assert Message("REDIS_SET_CONFIG", "maxmemory") in messages_in(output)
+    assert Message("REDIS_SET_CONFIG", "maxmemory") in extract_messages(output)
     assert client.config_get("maxmemory")["maxmemory"] == str(77 << 20)
     assert all_instances["debian12"].redis().config_get("maxmemory")["maxmemory"] != str(77 << 20)
     assert "changed=0" in installed.play(ROLE, *change)
-    assert Message("REDIS_SET_CONFIG", "maxmemory") in messages_in(installed.play(ROLE))
+    assert Message("REDIS_SET_CONFIG", "maxmemory") in extract_messages(installed.play(ROLE))

@@ -6,7 +6,7 @@ import subprocess
 import faults
 import instances
 import pytest
-from keys import count_keys, expected_counts, fill, read_config_values, save
+from keys import build_expected_counts, count_keys, read_config_values, save_snapshot, write_test_keys
 from messages import Message
 from waiting import wait_for
 
@@ -59,20 +59,22 @@ def test_stops_a_server_that_fails_to_start_and_reports_its_log(instance, playbo
 
 def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook):
     selected = {instance.name: instance}
-    fill(selected)
+    write_test_keys(selected)
     unit = instance.run(f"systemctl cat {instance.unit}")
     change = {"unixsocket": "/var/lib/redis/missing/{{ inventory_hostname }}.sock", "maxclients": 70000}
     run = playbook.run({"redis_host_config": change}, ["--limit", instance.name], fails=True)
     assert Message("REDIS_CONFIG_ROLLED_BACK", instance.conf) in run.messages and "Unix socket" in run.output
-    assert count_keys(selected) == expected_counts(selected) and read_config_values(selected, "maxclients") == {"10000"}
+    assert count_keys(selected) == build_expected_counts(selected) and read_config_values(selected, "maxclients") == {
+        "10000"
+    }
     assert instance.run(f"systemctl cat {instance.unit}") == unit
 
 
 def test_keys_survive_a_reboot(all_instances, standalone):
-    fill(standalone)
+    write_test_keys(standalone)
     for instance in standalone.values():
-        save(instance)
-    instances.close(all_instances)
+        save_snapshot(instance)
+    instances.close_tunnels(all_instances)
     for container in {instance.vars["lab_container"] for instance in standalone.values()}:
         command = [instances.ROOT / "lab/podman", "restart", "--time", "30", container]
         subprocess.run(command, check=True, capture_output=True)
@@ -84,7 +86,7 @@ def test_keys_survive_a_reboot(all_instances, standalone):
             return False
 
     wait_for(is_up, 120)
-    assert count_keys(standalone) == expected_counts(standalone)
+    assert count_keys(standalone) == build_expected_counts(standalone)
 
 
 def test_rerun_completes_a_config_change_killed_in_any_phase(all_instances, playbook):
@@ -92,7 +94,7 @@ def test_rerun_completes_a_config_change_killed_in_any_phase(all_instances, play
     instance = all_instances["debian13"]
     selected, limit = {instance.name: instance}, ["--limit", instance.name]
     change = {"redis_host_config": {"maxmemory": "80mb", "databases": 24, "appendonly": True, "maxclients": 12000}}
-    fill(selected)
+    write_test_keys(selected)
     pid = instance.pid()
     for has_reached_phase in (
         lambda: read_config_values(selected, "maxclients") == {"12000"},
@@ -103,10 +105,12 @@ def test_rerun_completes_a_config_change_killed_in_any_phase(all_instances, play
         leftovers = instance.host.run("pgrep --list-full --full '[c]istern-shadow'; cat /tmp/cistern-shadow-*/*.conf")
         assert "requirepass" not in leftovers.stdout and "redis-server" not in leftovers.stdout
     playbook.run(change, limit)
-    assert count_keys(selected) == expected_counts(selected)
+    assert count_keys(selected) == build_expected_counts(selected)
     assert read_config_values(selected, "databases") == {"24"} and read_config_values(selected, "appendonly") == {"yes"}
     assert Message("REDIS_DATA_KEPT") in playbook.run({"cistern_confirm": "cache"}, limit).messages
-    assert count_keys(selected) == expected_counts(selected) and read_config_values(selected, "appendonly") == {"no"}
+    assert count_keys(selected) == build_expected_counts(selected) and read_config_values(selected, "appendonly") == {
+        "no"
+    }
 
 
 def test_rerun_completes_an_interrupted_package_installation(all_instances, playbook):

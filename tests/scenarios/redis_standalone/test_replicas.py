@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import instances
 import pytest
 import redis
-from keys import count_keys, expected_counts, fill
+from keys import build_expected_counts, count_keys, write_test_keys
 from leaks import LEAK_SOURCES, count_occurrences
 from messages import Message
 from waiting import wait_for
@@ -68,12 +68,12 @@ def test_broken_replication_login_fails_the_run_and_remains_a_health_problem(all
 @pytest.fixture(scope="module")
 def joined(inventory, playbook):
     """The `members` of the deployment after a verbose `run` that added feed3 and a second password for a user."""
-    members = instances.read([inventory, JOINED], "feed")
+    members = instances.read_instances([inventory, JOINED], "feed")
     chat, cart = members["feed1"].vars["redis_users"]
     change = {"redis_users": [chat, {**cart, "password": NEW_PASSWORD, "previous_password": OLD_PASSWORD}]}
     run = playbook.run(change, [*WITH_NEW_REPLICA, "-vvv", "--diff"])
     yield SimpleNamespace(members=members, change=change, run=run)
-    instances.close(members)
+    instances.close_tunnels(members)
     playbook.run({}, LIMIT)
 
 
@@ -91,8 +91,8 @@ def test_user_passwords_do_not_leak(joined):
 def test_rolling_restart_stops_at_the_first_failure(joined, playbook):
     members, restart = joined.members, {**joined.change, "cistern_target": "feed"}
     broken, primary = members["feed1"], members["feed2"]
-    fill({primary.name: primary})
-    wait_for(lambda: count_keys(members) == expected_counts(members), 60)
+    write_test_keys({primary.name: primary})
+    wait_for(lambda: count_keys(members) == build_expected_counts(members), 60)
     pids = {name: member.pid() for name, member in members.items()}
     drop_in = f"/etc/systemd/system/{broken.unit}.d/broken.conf"
     broken.run(f"printf '[Service]\\nExecStartPre=/bin/false\\n' > {drop_in}; systemctl daemon-reload")
@@ -105,8 +105,8 @@ def test_rolling_restart_stops_at_the_first_failure(joined, playbook):
     pids[broken.name] = broken.pid()
     playbook.run(restart, WITH_NEW_REPLICA, name="redis_restart")
     assert all(member.pid() != pids[name] for name, member in members.items())
-    assert instances.primaries(members) == [primary]
-    wait_for(lambda: count_keys(members) == expected_counts(members), 60)
+    assert instances.list_primaries(members) == [primary]
+    wait_for(lambda: count_keys(members) == build_expected_counts(members), 60)
 
 
 def test_removes_a_replica_but_not_the_primary(joined, playbook):
@@ -115,7 +115,7 @@ def test_removes_a_replica_but_not_the_primary(joined, playbook):
 
     replica, remaining = joined.members["feed3"], {name: joined.members[name] for name in ("feed1", "feed2")}
     snapshot = replica.host.file(f"{replica.vars['redis_data_dir']}/dump.rdb")
-    fill({"feed2": remaining["feed2"]})
+    write_test_keys({"feed2": remaining["feed2"]})
     assert Message("REDIS_REMOVAL_IS_PRIMARY", "feed") in remove("feed2", fails=True).messages
     assert remove("feed3", "--check").changed == len(joined.members)
     remove("feed3")
@@ -126,4 +126,4 @@ def test_removes_a_replica_but_not_the_primary(joined, playbook):
     remove("feed3", redis_remove_data=True)
     assert not snapshot.exists
     assert playbook.run(joined.change, LIMIT).changed == 0
-    assert count_keys(remaining) == expected_counts(remaining)
+    assert count_keys(remaining) == build_expected_counts(remaining)

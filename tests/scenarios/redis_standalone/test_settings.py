@@ -6,7 +6,14 @@ import hashlib
 import exposure
 import pytest
 import redis
-from keys import count_keys, expected_counts, fill, read_config_values, restart, save
+from keys import (
+    build_expected_counts,
+    count_keys,
+    read_config_values,
+    restart_instances,
+    save_snapshot,
+    write_test_keys,
+)
 from messages import Message
 from waiting import wait_for
 from writer import Writer
@@ -43,7 +50,10 @@ def test_logging_continues_after_log_rotation(standalone):
 
 def test_systemd_exposure_score_matches_the_documentation(selected):
     for instance in selected.values():
-        scores = exposure.measure_packaged(instance.run, instance.unit), exposure.measure(instance.run, instance.unit)
+        scores = (
+            exposure.measure_packaged(instance.run, instance.unit),
+            exposure.measure_exposure(instance.run, instance.unit),
+        )
         assert scores == exposure.read_documented_scores()[exposure.read_release(instance.run)]
 
 
@@ -69,7 +79,7 @@ def test_restart_policy_report_applies_live_changes_and_defers_the_restart(selec
 
 
 def test_run_restarts_redis_as_check_mode_predicted(selected, playbook):
-    fill(selected)
+    write_test_keys(selected)
     pids = {name: instance.pid() for name, instance in selected.items()}
     change = {"redis_host_config": {"databases": 20, "hz": 30}}
     planned, run = playbook.check(change, LIMIT), playbook.run(change, LIMIT)
@@ -78,20 +88,20 @@ def test_run_restarts_redis_as_check_mode_predicted(selected, playbook):
         assert run.steps(name)[-1] == Message("UNIT_RESTART", instance.unit, ["databases", 16, 20])
         assert instance.pid() != pids[name]
     assert read_config_values(selected, "databases") == {"20"} and read_config_values(selected, "hz") == {"30"}
-    assert count_keys(selected) == expected_counts(selected)
+    assert count_keys(selected) == build_expected_counts(selected)
 
 
 def test_installs_redis_py_on_an_existing_host_without_a_restart(selected, playbook):
     host = selected["debian13"]
     limit = ["--limit", host.name]
     playbook.run({}, limit)
-    fill(selected)
+    write_test_keys(selected)
     pid = host.pid()
     host.run("dpkg --remove --force-depends python3-redis")
     assert "[REDIS_NOT_INSPECTED]" in playbook.run({}, [*limit, "--check"], fails=True).output
     assert not host.host.package("python3-redis").is_installed
     assert playbook.run({}, limit).steps(host.name) == [Message("REDIS_LIBRARY_INSTALL")]
-    assert host.pid() == pid and count_keys(selected) == expected_counts(selected)
+    assert host.pid() == pid and count_keys(selected) == build_expected_counts(selected)
 
 
 def test_systemd_sandbox_allows_custom_data_log_and_acl_paths(selected, playbook):
@@ -106,12 +116,12 @@ def test_systemd_sandbox_allows_custom_data_log_and_acl_paths(selected, playbook
     }
     playbook.run(change, LIMIT)
     for name, instance in selected.items():
-        save(instance)
+        save_snapshot(instance)
         assert instance.host.file(f"/srv/{name}/data/dump.rdb").exists
         assert_log_rotates(instance, f"/srv/{name}/log/server.log")
         assert instance.host.file(f"/srv/{name}/log/server.log").user == "redis"
         assert instance.redis().acl_save()
-    restart(selected)
+    restart_instances(selected)
     for instance in selected.values():
         with pytest.raises(redis.AuthenticationError):
             instance.redis(password="").ping()

@@ -14,5 +14,5 @@ def converge_at_end(playbook, all_instances):
 
 @pytest.fixture
 def primary(all_instances):
-    [server] = instances.primaries(all_instances)
+    [server] = instances.list_primaries(all_instances)
     return server

@@ -62,7 +62,7 @@ def link_status(server):
 
 @pytest.fixture
 def outsider(inventory):
-    return instances.read(inventory, "spare")["outsider"]
+    return instances.read_instances(inventory, "spare")["outsider"]
 
 
 def test_firewall_blocks_unrelated_host(all_instances, outsider):

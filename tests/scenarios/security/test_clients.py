@@ -14,7 +14,7 @@ def test_host_client_certificate_is_private_and_client_only(primary):
 
 
 def test_application_connects_with_its_env_file(playbook, primary, inventory, tmp_path):
-    host = instances.read(inventory, "app")["app1"].host
+    host = instances.read_instances(inventory, "app")["app1"].host
     assert playbook.run(name="app_env").changed > 0 and playbook.run(name="app_env").changed == 0
     # The application host has no Redis client.
     login = r"""printf 'AUTH %s "%s"\r\nPING\r\nQUIT\r\n' "$REDIS_USERNAME" "$REDIS_PASSWORD" """
@@ -40,4 +40,4 @@ def test_cache_and_failover_playbooks_use_the_host_client_certificate(all_instan
     playbook.run(name="cache_invalidate", options=["-e", "cache_family=message"])
     assert primary.redis().dbsize() == 0
     playbook.run({"cistern_target": "feed"}, name="redis_failover")
-    assert instances.primaries(all_instances) != [primary]
+    assert instances.list_primaries(all_instances) != [primary]

@@ -1,6 +1,6 @@
 """The start guard under systemd, with mTLS, the unit's sandbox and a disabled default user."""
 
-from messages import codes_in
+from messages import extract_codes
 from waiting import wait_for
 
 
@@ -14,7 +14,7 @@ def test_systemd_restarts_an_emptied_primary_with_the_data_of_its_replica(all_in
     wait_for(lambda: primary.direct().info()["process_id"] != int(pid) and primary.direct().ping(), 60)
     wait_for(lambda: replica.direct().info().get("master_link_status") == "up", 60)
     assert [server.direct().exists(*keys) for server in (primary, replica)] == [len(keys)] * 2
-    assert "REDIS_START_RECOVERY" in codes_in(primary.run(f"journalctl --unit {primary.unit} --lines 50"))
+    assert "REDIS_START_RECOVERY" in extract_codes(primary.run(f"journalctl --unit {primary.unit} --lines 50"))
     primary.direct().delete(*keys)
 
 
@@ -23,7 +23,7 @@ def test_cleanly_stopped_primary_does_not_wait_for_its_replica(all_instances, pr
     replica.run(f"systemctl stop {replica.unit}")
     try:
         primary.run(f"systemctl restart {primary.unit}")
-        assert codes_in(primary.run(f"cat /var/lib/cistern-start-guard/{primary.unit}.report")) == []
+        assert extract_codes(primary.run(f"cat /var/lib/cistern-start-guard/{primary.unit}.report")) == []
     finally:
         replica.run(f"systemctl start {replica.unit}")
     wait_for(lambda: replica.direct().info().get("master_link_status") == "up", 60)

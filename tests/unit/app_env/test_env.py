@@ -17,7 +17,7 @@ import yaml
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import delivery, env_file
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from env_values import VALUES
-from messages import Message, codes_in, messages_in, raises
+from messages import Message, extract_codes, extract_messages, raises
 
 ROOT = Path(__file__).resolve().parents[3]
 BASELINE = {"CACHE_ENABLED": True, "CACHE_DEFAULT_TTL": 3600}
@@ -116,7 +116,7 @@ def test_env_file_separates_trailing_backslash_from_closing_quote():
 @pytest.mark.parametrize("value", ["a\nb", "a\rb", "a\0b", "\n", ["a"], {"a": 1}, None, "\udc80"])
 def test_rejects_unsupported_env_values_without_printing_them(value):
     error = env.validate_value(value)
-    assert codes_in(error) and repr(value) not in error
+    assert extract_codes(error) and repr(value) not in error
     with pytest.raises(ValueError):
         env.format_lines({"A": value})
 
@@ -164,11 +164,15 @@ def inventory(mode="standalone", **own):
 
 
 def build(host, hosts, *arguments, **options):
-    return env_file.build_env_file(host, local_role.resolve("app_env", host, hosts).inventory, *arguments, **options)
+    return env_file.build_env_file(
+        host, local_role.resolve_host_variables("app_env", host, hosts).inventory, *arguments, **options
+    )
 
 
 def find_errors(names, hosts, *arguments, **options):
-    return env_file.find_errors(names, local_role.resolve("app_env", names[0], hosts).inventory, *arguments, **options)
+    return env_file.find_errors(
+        names, local_role.resolve_host_variables("app_env", names[0], hosts).inventory, *arguments, **options
+    )
 
 
 def values(*arguments):
@@ -455,7 +459,7 @@ def test_app_env_playbook_is_idempotent_and_prints_no_secrets(tmp_path):
 def test_app_env_playbook_fails_if_an_inventory_group_is_missing(group, error, tmp_path):
     some = groups(tmp_path)
     code, output = play(tmp_path, {name: value for name, value in some.items() if name != group})
-    assert code != 0 and error in codes_in(output)
+    assert code != 0 and error in extract_codes(output)
 
 
 @pytest.mark.parametrize(
@@ -472,7 +476,7 @@ def test_example_playbook_rejects_invalid_input_before_connecting(variables, err
     # An attempt to connect would be counted as unreachable.
     inventory = groups(tmp_path, ansible_connection="ssh", ansible_host="app.invalid", **variables)
     code, output = play(tmp_path, inventory, name="app")
-    assert code != 0 and errors <= set(codes_in(output)), output
+    assert code != 0 and errors <= set(extract_codes(output)), output
     assert not re.search(r"(changed|unreachable)=[1-9]", output)
 
 
@@ -528,9 +532,9 @@ def test_rejects_sslmode_that_allows_plain_text():
 def test_app_env_error_names_file_and_line_and_nothing_is_written(tmp_path):
     code, output = play(tmp_path, groups(tmp_path, app_env={"REDIS_URL": "x", "A": "{{ nope }}"}))
     assert code != 0 and not (tmp_path / "srv").exists()
-    assert Message("APP_ENV_KEY_COMPUTED", "REDIS_URL", "app_env", "hosts.yml:") in messages_in(output)
+    assert Message("APP_ENV_KEY_COMPUTED", "REDIS_URL", "app_env", "hosts.yml:") in extract_messages(output)
     assert re.search(r"^ +- \[APP_ENV_KEY_COMPUTED\]", output, re.MULTILINE), "each error needs its own line"
-    assert Message("VAR_TEMPLATE_ERROR", "A", "app_env", "'nope' is undefined", "[app1]") in messages_in(output)
+    assert Message("VAR_TEMPLATE_ERROR", "A", "app_env", "'nope' is undefined", "[app1]") in extract_messages(output)
 
 
 def test_env_file_enables_redis_retry_on_timeout_by_default():
@@ -563,7 +567,7 @@ def test_default_env_keys_match_the_setup_guide():
 def test_tracks_which_applications_received_the_new_password(results, deployments, missing, restarted):
     hosts = {"a": {"app_env_deployment": "cache"}, "b": {"app_env_deployment": "sessions"}}
     registers = {host: {"__app_env_restarted": result} for host, result in results.items() if result}
-    variables = local_role.resolve("", "a", hosts, {"app": list(results)}, registers)
+    variables = local_role.resolve_host_variables("", "a", hosts, {"app": list(results)}, registers)
     assert delivery.check_delivery(variables.inventory, deployments) == {"missing": missing, "restarted": restarted}
 
 

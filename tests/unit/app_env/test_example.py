@@ -3,7 +3,7 @@
 import local_role
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.model.app_example import SPECS
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import program_release
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_release_file_specs
 from messages import Message
 
 GROUPS = {"redis": ["cache1"], "citus_coordinator": ["db1"]}
@@ -11,7 +11,7 @@ VALID = {"app_example": "yes", "app_env_owner": "chat", "app_env": {"SESSION_KEY
 
 
 def errors(names, hosts, groups):
-    return SPECS["errors"](local_role.resolve("app_example", names[0], hosts, {**groups, "app": names}))
+    return SPECS["errors"](local_role.resolve_host_variables("app_example", names[0], hosts, {**groups, "app": names}))
 
 
 @pytest.mark.parametrize(
@@ -61,8 +61,8 @@ def test_release_directory_name_changes_with_the_source_files(tmp_path):
     (tmp_path / "app/__pycache__/main.pyc").write_bytes(b"\xff")
     (tmp_path / "lock").write_text("two")
     sources = [f"{tmp_path}/app", f"{tmp_path}/lock"]
-    found = program_release("/opt/x", sources)
+    found = build_release_file_specs("/opt/x", sources)
     assert [each["path"] for each in found["files"]] == [f"{found['path']}/app/main.py", f"{found['path']}/lock"]
-    assert program_release("/opt/x", sources) == found and found["path"].startswith("/opt/x/")
+    assert build_release_file_specs("/opt/x", sources) == found and found["path"].startswith("/opt/x/")
     (tmp_path / "lock").write_text("three")
-    assert program_release("/opt/x", sources)["path"] != found["path"]
+    assert build_release_file_specs("/opt/x", sources)["path"] != found["path"]

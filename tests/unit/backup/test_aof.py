@@ -35,7 +35,7 @@ def server(tmp_path, monkeypatch):
 
 
 def test_aof_backup_copies_all_files_and_reports_their_time_range(server, tmp_path):
-    found = aof.copy(server["job"], str(tmp_path / "copy"))
+    found = aof.copy_aof(server["job"], str(tmp_path / "copy"))
     copied = tmp_path / "copy/aof"
     assert {path.name for path in copied.iterdir()} == {path.name for path in (tmp_path / "appendonlydir").iterdir()}
     assert found == {
@@ -48,24 +48,24 @@ def test_aof_backup_copies_all_files_and_reports_their_time_range(server, tmp_pa
 
 
 def test_copies_nothing_if_aof_backup_is_disabled(tmp_path):
-    assert aof.copy(types.SimpleNamespace(aof={}), str(tmp_path)) == {} and list(tmp_path.iterdir()) == []
+    assert aof.copy_aof(types.SimpleNamespace(aof={}), str(tmp_path)) == {} and list(tmp_path.iterdir()) == []
 
 
 def test_aof_without_timestamps_has_no_time_range(server, tmp_path):
     (tmp_path / "appendonlydir/appendonly.aof.5.incr.aof").write_bytes(b"*1\r\n$4\r\nPING\r\n")
-    assert set(aof.copy(server["job"], str(tmp_path / "copy"))) == {"aof_bytes"}
+    assert set(aof.copy_aof(server["job"], str(tmp_path / "copy"))) == {"aof_bytes"}
 
 
 def test_finds_aof_timestamp_across_a_read_block_boundary(server, tmp_path, monkeypatch):
     monkeypatch.setattr(aof, "_BLOCK", 7)
-    found = aof.copy(server["job"], str(tmp_path / "copy"))
+    found = aof.copy_aof(server["job"], str(tmp_path / "copy"))
     assert (found["aof_since"], found["aof_until"]) == (1000, 1060)
 
 
 def test_ignores_aof_timestamp_marker_inside_a_value(server, tmp_path):
     path = tmp_path / "appendonlydir/appendonly.aof.5.incr.aof"
     path.write_bytes(b"#TS:1000\r\n$9\r\nx #TS:99\r\n")
-    assert aof.copy(server["job"], str(tmp_path / "copy"))["aof_until"] == 1000
+    assert aof.copy_aof(server["job"], str(tmp_path / "copy"))["aof_until"] == 1000
 
 
 def test_aof_copy_is_repeated_after_a_concurrent_rewrite(server, tmp_path, monkeypatch):
@@ -76,30 +76,30 @@ def test_aof_copy_is_repeated_after_a_concurrent_rewrite(server, tmp_path, monke
         return real(directory, name) if len(calls) != 2 else ["another"]
 
     monkeypatch.setattr(aof, "_read_manifest", manifest)
-    assert aof.copy(server["job"], str(tmp_path / "copy"))["aof_since"] == 1000 and len(calls) == 4
+    assert aof.copy_aof(server["job"], str(tmp_path / "copy"))["aof_since"] == 1000 and len(calls) == 4
 
 
 def test_aof_copy_fails_if_a_file_stays_missing(server, tmp_path):
     (tmp_path / "appendonlydir/appendonly.aof.5.base.rdb").unlink()
     with raises(BackupFailed, "BACKUP_AOF_UNSTABLE", "auto-aof-rewrite-percentage"):
-        aof.copy(server["job"], str(tmp_path / "copy"))
+        aof.copy_aof(server["job"], str(tmp_path / "copy"))
 
 
 def test_aof_is_checked_and_truncated_with_redis_check_aof(server, tmp_path):
-    aof.copy(server["job"], str(tmp_path))
+    aof.copy_aof(server["job"], str(tmp_path))
     manifest = str(tmp_path / "aof/appendonly.aof.manifest")
-    aof.check(str(tmp_path))
-    assert aof.truncate(str(tmp_path), 1030.9) == "appendonly.aof"
+    aof.validate_aof(str(tmp_path))
+    assert aof.truncate_aof(str(tmp_path), 1030.9) == "appendonly.aof"
     assert server["ran"][1:] == [[manifest], ["--truncate-to-timestamp", "1030", manifest]]
     server["fails"] = 1
     with raises(Damaged, "BACKUP_AOF_CORRUPT", "AOF is not valid"):
-        aof.check(str(tmp_path))
+        aof.validate_aof(str(tmp_path))
 
 
 def test_backup_without_aof_is_valid_but_cannot_be_truncated(tmp_path):
-    aof.check(str(tmp_path))
+    aof.validate_aof(str(tmp_path))
     with raises(BackupFailed, "BACKUP_AOF_MISSING"):
-        aof.truncate(str(tmp_path), 1000)
+        aof.truncate_aof(str(tmp_path), 1000)
 
 
 # -- Selection by time

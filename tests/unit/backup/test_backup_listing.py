@@ -157,11 +157,13 @@ def test_detects_backup_that_is_much_smaller_than_the_previous_one(older, newer,
 
 def test_retention_keeps_the_last_good_and_the_newest_accepted_backup():
     found = list_hourly("keys=900 taken=1", "keys=800 taken=2", "keys=0 taken=3 accepted", "keys=0 taken=4")
-    assert retention.keep_options(found) == ["--keep-tag", "redis,keys=0,taken=3"]
+    assert retention.build_keep_options(found) == ["--keep-tag", "redis,keys=0,taken=3"]
     found = list_hourly("keys=900", "keys=800 bytes=7", "keys=0 taken=3")
-    assert retention.keep_options(found)[1::2] == ["redis,keys=0,taken=3", "redis,keys=800,bytes=7"]
+    assert retention.build_keep_options(found)[1::2] == ["redis,keys=0,taken=3", "redis,keys=800,bytes=7"]
 
 
 def test_backup_in_a_shared_repository_is_attributed_to_the_local_host():
     found = list_hourly("keys=1")
-    assert [each["stored_on"] for each in listing.merge({"a": found, "b": found, "c": found}, "b")] == ["b"]
+    assert [each["stored_on"] for each in listing.merge_backup_listings({"a": found, "b": found, "c": found}, "b")] == [
+        "b"
+    ]

@@ -25,7 +25,7 @@ PERIODS = {"period_seconds": 3600.0, "verify_period_seconds": 604800.0}
 
 def reported(facts, periods=PERIODS):
     """Return {name: value} of the metrics, and check their TYPE and HELP lines."""
-    lines = metrics.text("cache", facts, periods).splitlines()
+    lines = metrics.format_metrics("cache", facts, periods).splitlines()
     values = {}
     for meaning, kind, line in zip(lines[::3], lines[1::3], lines[2::3]):
         name, value = re.fullmatch(r'cistern_redis_backup_(\w+)\{deployment="cache"\} (\S+)', line).groups()
@@ -39,7 +39,7 @@ def test_every_defined_backup_metric_is_exported():
     facts = {"run": RUN, "verify": {"ok": True, "at": NOON - 120}, "snapshots": [NEWEST, OLDER]}
     found = reported(facts)
     assert set(found) == set(metrics.METRICS)
-    check_metrics(metrics.text("cache", facts, PERIODS))
+    check_metrics(metrics.format_metrics("cache", facts, PERIODS))
     known = {
         "timestamp_seconds": NOON,
         "keys": 70,
@@ -112,7 +112,7 @@ class Job(types.SimpleNamespace):
     def load_state(self):
         return self.facts
 
-    def remember(self, **facts):
+    def update_state(self, **facts):
         self.facts = {**self.facts, **facts}
 
     def clean(self):
@@ -120,16 +120,16 @@ class Job(types.SimpleNamespace):
 
 
 def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
-    monkeypatch.setattr(metrics, "period", {"hourly": 3600.0, "weekly": 604800.0}.get)
+    monkeypatch.setattr(metrics, "compute_longest_interval", {"hourly": 3600.0, "weekly": 604800.0}.get)
     taken = {"short_id": "2", "time": "2026-11-28T12:00:00Z", "tags": ["redis", "keys=70"]}
     file = tmp_path / "backup.prom"
     job = Job(tmp_path, [taken], str(file))
-    assert metrics.report(job, run=RUN, verify={"ok": True, "at": NOON})["keys"] == 70
+    assert metrics.record_job_results(job, run=RUN, verify={"ok": True, "at": NOON})["keys"] == 70
     assert 'cistern_redis_backup_period_seconds{deployment="cache"} 3600.0\n' in file.read_text("utf-8")
     assert file.stat().st_mode & 0o777 == 0o644 and job.facts["run"] == RUN
     # If the repository is unreachable, the last known backups are reported.
     job.found = NotReachable("away")
-    assert metrics.report(job, run={"ok": False, "at": NOON + 9})["keys"] == 70
+    assert metrics.record_job_results(job, run={"ok": False, "at": NOON + 9})["keys"] == 70
     assert job.facts["run"] == {**RUN, "ok": False, "at": NOON + 9, "reachable": False}
     assert job.facts["verify"] == {"ok": True, "at": NOON}
     assert 'repository_reachable{deployment="cache"} 0' in file.read_text("utf-8")
@@ -141,13 +141,13 @@ def test_backup_succeeds_if_metrics_cannot_be_written(missing, tmp_path, monkeyp
     if missing == "library":
         monkeypatch.setitem(sys.modules, "prometheus_client", None)
     job = Job(tmp_path, [{"short_id": "2", "time": "2026-11-28T12:00:00Z", "tags": ["redis", "keys=70"]}], str(file))
-    assert metrics.report(job, run=RUN)["keys"] == 70 and not file.exists()
+    assert metrics.record_job_results(job, run=RUN)["keys"] == 70 and not file.exists()
     assert capsys.readouterr().err == Message("BACKUP_METRICS_NOT_WRITTEN", str(file))
 
 
 def test_backup_saves_job_state_if_metrics_are_disabled(tmp_path):
     job = Job(tmp_path)
-    assert metrics.report(job, run=RUN) is None
+    assert metrics.record_job_results(job, run=RUN) is None
     assert job.facts == {"run": RUN, "verify": {}, "snapshots": []} and list(tmp_path.iterdir()) == []
 
 
@@ -156,13 +156,13 @@ def test_reports_highest_latency_during_backup(tmp_path, monkeypatch):
     runs = []
     monkeypatch.setattr(take, "_elect_source", lambda _job: Election(True, "replica", "redis2 is a replica"))
     monkeypatch.setattr(take, "make_connector", lambda _job: lambda _number: types.SimpleNamespace(info=answers.get))
-    monkeypatch.setattr(rdb, "fetch", lambda *_: {"mean": 0.1, "worst": 0.25})
+    monkeypatch.setattr(rdb, "download_rdb", lambda *_: {"mean": 0.1, "worst": 0.25})
     monkeypatch.setattr(rdb, "require_free_space", lambda *_: None)
     monkeypatch.setattr(samples, "sample_keys", lambda *_: {})
     monkeypatch.setattr(take, "write_manifest", lambda *_, **more: {"keys": 1, "role": "replica", "bytes": 9, **more})
     monkeypatch.setattr(take, "upload_snapshot", lambda *_: "4e00c3e738f4")
     monkeypatch.setattr(take, "_apply_retention", lambda _job: None)
-    monkeypatch.setattr(metrics, "report", lambda _job, run: runs.append(run))
+    monkeypatch.setattr(metrics, "record_job_results", lambda _job, run: runs.append(run))
     job = Job(tmp_path)
     assert take.main(job)["text"] == Message("BACKUP_CREATE", 1, "redis2", "replica", 9) and job.cleaned == 1
     assert [runs[0][name] for name in ("ok", "took", "worst", "reachable")] == [True, True, 0.25, True]
@@ -224,7 +224,7 @@ def test_schedule_period_is_the_longest_gap_between_timer_runs(monkeypatch, outp
     monkeypatch.setenv("TZ", "Europe/Berlin")
     time.tzset()
     try:
-        assert calendars.period("Mon 04:00") == seconds
+        assert calendars.compute_longest_interval("Mon 04:00") == seconds
     finally:
         monkeypatch.undo()
         time.tzset()
@@ -245,4 +245,4 @@ def test_schedule_period_is_the_longest_gap_between_timer_runs(monkeypatch, outp
     ],
 )
 def test_parses_real_systemd_analyze_output(calendar, seconds):
-    assert calendars.period(calendar) == seconds
+    assert calendars.compute_longest_interval(calendar) == seconds

@@ -39,7 +39,7 @@ def check_rdb(monkeypatch, tmp_path):
         tool.chmod(0o755)
         file.write_bytes(content)
         monkeypatch.setattr(rdb, "CHECK", str(tool))
-        return rdb.check(str(file))
+        return rdb.validate_rdb(str(file))
 
     return look
 
@@ -103,7 +103,7 @@ def fetch_rdb(monkeypatch, tmp_path):
         tool.chmod(0o755)
         monkeypatch.setattr(rdb, "CLI", str(tool))
         job = types.SimpleNamespace(port=6380, user="cistern-backup", secret=lambda name: f"geheim of {name}\n")
-        return rdb.fetch(job, CLIENT, str(tmp_path / "dump.rdb"))
+        return rdb.download_rdb(job, CLIENT, str(tmp_path / "dump.rdb"))
 
     return fetch
 

@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import sets
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis.listing import (
-    filter_usable,
+    filter_usable_backups,
     list_backups,
     select_backup,
 )
@@ -36,7 +36,7 @@ def test_selection_by_time_never_returns_a_cluster_backup_with_a_missing_shard()
     complete = [make_snapshot(str(number), slots) for number, slots in enumerate(SHARDS)]
     partial = [make_snapshot("8", SHARDS[0], later), make_snapshot("9", SHARDS[2], later)]
     found = list_backups([*complete, *partial])
-    assert found[0]["lacks"] == [SHARDS[1]] and filter_usable(found) == found[1:]
+    assert found[0]["lacks"] == [SHARDS[1]] and filter_usable_backups(found) == found[1:]
     assert (
         select_backup(found, "latest")["id"] == select_backup(found, str(later + 60))["id"] == sets.format_set_id(NOON)
     )
@@ -97,4 +97,4 @@ def test_assigns_each_snapshot_to_one_shard_after_resharding():
 
 def test_pre_restore_backup_can_be_selected_only_by_id():
     found = list_backups([make_snapshot(str(number), slots, kept=True) for number, slots in enumerate(SHARDS)])
-    assert found[0]["kept"] and filter_usable(found) == [] and select_backup(found, "6b0ac240")["keys"] == 30
+    assert found[0]["kept"] and filter_usable_backups(found) == [] and select_backup(found, "6b0ac240")["keys"] == 30

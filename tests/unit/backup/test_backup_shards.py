@@ -28,7 +28,7 @@ class FakeCluster:
 
     def __init__(self, monkeypatch):
         self.marks, self.slots, self.gone, self.roles, self.slept = {}, {}, [], {}, 0
-        monkeypatch.setattr(shards.connection, "connect", self.connect)
+        monkeypatch.setattr(shards.connection, "connect_to_first_address", self.connect)
         monkeypatch.setattr(shards.time, "sleep", self.sleep)
         monkeypatch.setattr(shards.time, "monotonic", lambda: self.slept)
         monkeypatch.setattr(shards, "make_sync_probe", lambda *_: lambda node: int(node["host"][4:]) not in self.gone)
@@ -133,7 +133,7 @@ def test_backup_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch)
     def refuse(*_words, **_options):
         raise shards.redis.AuthenticationError("WRONGPASS")
 
-    monkeypatch.setattr(shards.connection, "connect", refuse)
+    monkeypatch.setattr(shards.connection, "connect_to_first_address", refuse)
     with raises(BackupFailed, "BACKUP_NODE_AUTH_FAILED", "feed1", "playbooks/redis.yml"):
         shards.observe(job(3))
 

@@ -15,7 +15,7 @@ ANY_BYTES = bytes(range(256))
 
 def test_sampled_binary_keys_survive_json_serialization():
     drawn = {(0, ANY_BYTES): ("aa", 0), (3, "schlüssel".encode()): ("bb", 1795867200.5), (0, b""): ("cc", 0)}
-    assert samples.from_json(json.loads(json.dumps(samples.to_json(drawn)))) == drawn
+    assert samples.deserialize_samples(json.loads(json.dumps(samples.serialize_samples(drawn)))) == drawn
 
 
 @pytest.mark.parametrize(
@@ -32,7 +32,7 @@ def test_sampled_binary_keys_survive_json_serialization():
     ],
 )
 def test_sampled_keys_match_only_with_equal_value_and_expiry_time(one, other, same):
-    assert samples.is_same(one, other) is same
+    assert samples.is_same_sample(one, other) is same
 
 
 class Server:
@@ -68,10 +68,10 @@ class Server:
 def test_value_digest_includes_absolute_expiry_time(monkeypatch):
     monkeypatch.setattr(samples.time, "time", lambda: 1000.04)
     server = Server({b"a": (b"x", None), b"b": (b"x", 100), b"c": (b"y", 0), b"d": (b"y", 0.2)})
-    a, b, c, d = (samples.digest(server, key) for key in (b"a", b"b", b"c", b"d"))
+    a, b, c, d = (samples.compute_key_digest(server, key) for key in (b"a", b"b", b"c", b"d"))
     assert [each[1] for each in (a, b, c, d)] == [0, 1100.0, 1000.0, 1000.2]
     assert a[0] == b[0] != c[0] == d[0] and len(a[0]) == 32
-    assert samples.digest(server, b"gone") == ("", 0)
+    assert samples.compute_key_digest(server, b"gone") == ("", 0)
 
 
 def test_keys_are_sampled_in_proportion_to_database_size():
@@ -93,7 +93,7 @@ def test_key_sampling_discards_keys_that_changed_during_the_backup():
     drawn = samples.sample_keys({0: server}.get, {0: 4})
     server.keys.update({b"a": (b"other", None), b"b": (b"x", 200)})
     del server.keys[b"c"]
-    assert set(samples.filter_unchanged({0: server}.get, drawn)) == {(0, b"d")}
+    assert set(samples.filter_unchanged_samples({0: server}.get, drawn)) == {(0, b"d")}
 
 
 def test_mismatch_message_lists_at_most_three_example_keys():
@@ -179,7 +179,7 @@ def test_backup_verification_reports_database_missing_from_manifest():
 
 def make_samples(keys):
     server = Server(keys)
-    return samples.to_json({(0, key): samples.digest(server, key) for key in keys})
+    return samples.serialize_samples({(0, key): samples.compute_key_digest(server, key) for key in keys})
 
 
 def test_backup_verification_reports_changed_values():

@@ -29,9 +29,11 @@ def run(monkeypatch, tmp_path):
 
         client = types.SimpleNamespace(info=lambda _section: {})
         monkeypatch.setattr(verify.take, "make_connector", lambda _job: lambda _number: client)
-        monkeypatch.setattr(verify, "elect", lambda *_: Election(mine, "replica", "not elected"))
-        monkeypatch.setattr(verify, "_verify_newest", compare)
-        monkeypatch.setattr(verify.metrics, "report", lambda _job, **facts: reported.append(facts) or {"id": "1"})
+        monkeypatch.setattr(verify, "elect_instance_to_scan", lambda *_: Election(mine, "replica", "not elected"))
+        monkeypatch.setattr(verify, "_verify_newest_backup", compare)
+        monkeypatch.setattr(
+            verify.metrics, "record_job_results", lambda _job, **facts: reported.append(facts) or {"id": "1"}
+        )
         try:
             found = verify.main(job)
         except BackupFailed as failed:
@@ -82,7 +84,7 @@ def test_compares_downloaded_rdb_with_manifest(monkeypatch, tmp_path, found, why
 
     expected = []
     monkeypatch.setattr(verify.rdb, "require_free_space", lambda path, size: expected.append((path, size)))
-    monkeypatch.setattr(verify.rdb, "check", lambda path: {**manifest, **found, "path": path})
+    monkeypatch.setattr(verify.rdb, "validate_rdb", lambda path: {**manifest, **found, "path": path})
     restic = types.SimpleNamespace(call=restore)
     before = contextlib.nullcontext() if why is None else raises(Damaged, "BACKUP_MANIFEST_MISMATCH", 1, why)
     with before:
@@ -122,7 +124,9 @@ def test_only_the_last_verified_snapshot_keeps_the_verified_tag(monkeypatch, cap
 
 def test_backup_from_newer_redis_is_not_reported_as_corrupt(monkeypatch, tmp_path):
     (tmp_path / "manifest.json").write_text("{}")
-    monkeypatch.setattr(verify.aof, "check", mock.Mock(side_effect=Damaged("[BACKUP_AOF_CORRUPT]")))
-    monkeypatch.setattr(verify.rdb, "check", mock.Mock(side_effect=BackupFailed("[BACKUP_RDB_VERSION_UNSUPPORTED]")))
+    monkeypatch.setattr(verify.aof, "validate_aof", mock.Mock(side_effect=Damaged("[BACKUP_AOF_CORRUPT]")))
+    monkeypatch.setattr(
+        verify.rdb, "validate_rdb", mock.Mock(side_effect=BackupFailed("[BACKUP_RDB_VERSION_UNSUPPORTED]"))
+    )
     with raises(BackupFailed, "BACKUP_RDB_VERSION_UNSUPPORTED"):
         verify.download_snapshot(mock.Mock(), {"id": "1"}, str(tmp_path))

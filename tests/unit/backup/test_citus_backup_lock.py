@@ -21,7 +21,7 @@ def coordinator(monkeypatch):
             raise nodes.client.Error("no route to host")
         return types.SimpleNamespace(close=lambda: setattr(found, "closed", found.closed + 1))
 
-    monkeypatch.setattr(nodes, "connect", connect)
+    monkeypatch.setattr(nodes, "connect_to_node", connect)
     monkeypatch.setattr(nodes.client, "fetch_value", lambda *_words: found.answers.pop(0))
     monkeypatch.setattr(nodes.time, "sleep", found.waited.append)
     return found
@@ -29,27 +29,27 @@ def coordinator(monkeypatch):
 
 def test_worker_backup_waits_for_the_backup_lock_on_the_coordinator(tmp_path, coordinator):
     coordinator.answers = [False, False, True]
-    with nodes.cluster_backup_lock(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
+    with nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
         # The lock is held while the connection is open.
         assert (note, len(coordinator.waited), coordinator.closed) == ("", 2, 0)
     assert coordinator.reached == [("10.0.0.1", 5432, "chat")] and coordinator.closed == 1
 
 
 def test_coordinator_takes_the_backup_lock_over_a_local_connection(tmp_path, coordinator):
-    with nodes.cluster_backup_lock(Job(tmp_path, Repository("db1"))) as note:
+    with nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"))) as note:
         assert note == "" and coordinator.reached == []
 
 
 def test_backup_proceeds_if_coordinator_is_unreachable(tmp_path, coordinator):
     coordinator.answers = []
-    with nodes.cluster_backup_lock(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
+    with nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
         assert note == Message("BACKUP_COORDINATOR_UNREACHABLE", "no route to host")
 
 
 def test_backup_error_is_not_reported_as_unreachable_coordinator(tmp_path, coordinator):
     with (
         pytest.raises(nodes.client.Error, match="in the backup"),
-        nodes.cluster_backup_lock(Job(tmp_path, Repository("db1"))),
+        nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"))),
     ):
         raise nodes.client.Error("in the backup")
 
@@ -58,7 +58,7 @@ def test_cluster_lock_wait_times_out(tmp_path, coordinator, monkeypatch):
     monkeypatch.setattr(nodes, "BACKUP_LOCK_TIMEOUT_SECONDS", -1)
     coordinator.answers = [False]
     with raises(BackupFailed, "BACKUP_CLUSTER_LOCK_TIMEOUT"):
-        nodes.cluster_backup_lock(Job(tmp_path, Repository("db1"))).__enter__()
+        nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"))).__enter__()
 
 
 def test_query_on_all_nodes_names_unreachable_node(monkeypatch):

@@ -12,9 +12,9 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import f
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged, NotReachable
 from fake_backup_job import Job
 from messages import Message, raises
-from pgbackrest_fakes import NOON, Repository, backup, stanza
+from pgbackrest_fakes import NOON, Repository, make_backup, make_stanza
 
-FULL, LATER = backup("20261128-120000F"), backup("20261129-120000F", at=NOON + 86400, lsn="0/6000100")
+FULL, LATER = make_backup("20261128-120000F"), make_backup("20261129-120000F", at=NOON + 86400, lsn="0/6000100")
 COUNTED = {"group": 1, "tables": {"messages": 7, "users": 2}, "missing": []}
 POINT = '{"at":1795870000,"nodes":{"1":["db2",1,"%s",[]]}}'
 
@@ -118,12 +118,14 @@ def test_interrupted_restore_resumes_or_starts_over(tmp_path, fake_server, files
 def run_verify(tmp_path, fake_server, monkeypatch):
     """Return a function (points, backups, free, **fails) that verifies db2 and returns (message, restore call)."""
     (tmp_path / "data").mkdir()
-    monkeypatch.setattr(nodes, "cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
+    monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
 
     def run(points=(), backups=(FULL, LATER), free=1 << 40, **fails):
         monkeypatch.setattr(verify.shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free))
         noted = {f"point.{name}": POINT % lsn for name, lsn in points}
-        repository = Repository("db2", stanza("db1", {**FULL, "annotation": noted}), stanza("db2", *backups), **fails)
+        repository = Repository(
+            "db2", make_stanza("db1", {**FULL, "annotation": noted}), make_stanza("db2", *backups), **fails
+        )
         run.job = Job(tmp_path, repository, "verify")
         try:
             text = verify.main(run.job)["text"]
@@ -209,7 +211,9 @@ def test_counts_shards_by_table_and_detects_missing_shards(monkeypatch, tmp_path
         {"name": "notes_2026", "table": "notes_2026", "counts": True},
     ]
     rows = {temporary_postgres.SHARDS: shards, temporary_postgres.TABLES: tables}
-    monkeypatch.setattr(temporary_postgres.client, "connect", lambda _where: types.SimpleNamespace(close=lambda: None))
+    monkeypatch.setattr(
+        temporary_postgres.client, "connect_to_local_server", lambda _where: types.SimpleNamespace(close=lambda: None)
+    )
     monkeypatch.setattr(temporary_postgres.client, "fetch_rows", lambda _connection, query: rows[query])
     monkeypatch.setattr(
         temporary_postgres.client, "fetch_value", lambda _connection, query: 1 if "groupid" in query else 5

@@ -13,10 +13,10 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.errors import 
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
 from fake_backup_job import Job
 from messages import Message, raises
-from pgbackrest_fakes import NOON, Repository, backup
-from pgbackrest_fakes import stanza as stanza_of
+from pgbackrest_fakes import NOON, Repository, make_backup
+from pgbackrest_fakes import make_stanza as stanza_of
 
-FULL, LATER = backup("20261128-120000F"), backup("20261129-120000F", at=NOON + 86400)
+FULL, LATER = make_backup("20261128-120000F"), make_backup("20261129-120000F", at=NOON + 86400)
 UNREACHABLE = NotReachable("the repository does not answer")
 
 
@@ -29,8 +29,8 @@ def failure(code):
 @pytest.fixture(autouse=True)
 def free_backup_lock(monkeypatch):
     """Make the cluster's backup lock available immediately."""
-    monkeypatch.setattr(nodes, "cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
-    monkeypatch.setattr(retention, "_read_required", lambda _job: [])
+    monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
+    monkeypatch.setattr(retention, "_read_required_points", lambda _job: [])
 
 
 def commands(job):
@@ -95,7 +95,7 @@ def test_backup_job_runs_pgbackrest_and_records_success(tmp_path, operation, kin
 
 def test_backup_result_includes_coordinator_warning(tmp_path, monkeypatch):
     monkeypatch.setattr(
-        nodes, "cluster_backup_lock", lambda _job: contextlib.nullcontext("the coordinator did not answer")
+        nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext("the coordinator did not answer")
     )
     found = take.main(Job(tmp_path, Repository("db1", stanza_of("db1", FULL))))
     assert found["text"] == Message("BACKUP_CREATE", "the coordinator did not answer")
@@ -133,7 +133,7 @@ def test_page_checksum_errors_fail_the_backup(tmp_path):
 
 def test_successful_wal_archiving_check_is_recorded_in_the_job_state(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), "check")
-    job.remember(reachable=False)
+    job.update_state(reachable=False)
     assert check.main(job)["text"] == Message("BACKUP_WAL_ARCHIVING_OK", "db1", "s3:backups/chat")
     facts = job.load_state()
     assert commands(job) == ["check"] and (facts["check"]["ok"], facts["reachable"]) == (True, True)
@@ -172,5 +172,5 @@ def test_retention_keeps_the_base_backup_of_a_required_restore_point(point_at, f
     kinds = ("full", "diff", "full", "full", "diff")
     backups = [{"type": kind, "at": at, "timeline": 1, "lsn": f"0/{at}"} for at, kind in enumerate(kinds, 1)]
     point = {"at": point_at, "nodes": {"0": ["db1", 1, f"0/{point_at}", []], "1": ["db2", 1, "0/1", []]}}
-    options = retention.retention_options({"full": 1, "differential": 2}, backups, [point], "db1")
+    options = retention.build_retention_options({"full": 1, "differential": 2}, backups, [point], "db1")
     assert options == [f"--repo1-retention-full={full}", f"--repo1-retention-diff={differential}"]

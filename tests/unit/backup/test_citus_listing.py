@@ -6,9 +6,9 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import base_backup, listing
 from fake_backup_job import Job
 from messages import Message
-from pgbackrest_fakes import NOON, Repository, backup, stanza
+from pgbackrest_fakes import NOON, Repository, make_backup, make_stanza
 
-FULL = backup("20261128-120000F")
+FULL = make_backup("20261128-120000F")
 
 
 def test_restore_points_are_listed_newest_first_with_their_cluster():
@@ -16,8 +16,8 @@ def test_restore_points_are_listed_newest_first_with_their_cluster():
     noted = {f"point.{name}": json.dumps({**record, "at": at}) for name, at in (("noon", NOON), ("evening", NOON + 9))}
     other = {"point.noon": json.dumps({**record, "at": NOON + 5}), "owner": "unrelated"}
     found = {
-        "db1": stanza("db1", {**FULL, "annotation": noted}, backup("20261129-120000F")),
-        "test1": stanza("test1", {**FULL, "annotation": other}),
+        "db1": make_stanza("db1", {**FULL, "annotation": noted}, make_backup("20261129-120000F")),
+        "test1": make_stanza("test1", {**FULL, "annotation": other}),
     }
     listed = listing.list_points(found)
     assert [(each["name"], each["of"]) for each in listed] == [("evening", "db1"), ("noon", "test1"), ("noon", "db1")]
@@ -26,7 +26,7 @@ def test_restore_points_are_listed_newest_first_with_their_cluster():
 
 def test_backup_list_includes_the_timeline_and_stop_lsn():
     found = listing.list_backups(
-        {"db1": stanza("db1", backup("20261128-120000F", timeline=18, lsn="0/3000100", error=True))}
+        {"db1": make_stanza("db1", make_backup("20261128-120000F", timeline=18, lsn="0/3000100", error=True))}
     )
     expected = {"label": "20261128-120000F", "type": "full", "at": NOON, "timeline": 18, "lsn": "0/3000100"}
     assert found == {"db1": [{**expected, "bytes": 23213879, "error": True}]}
@@ -35,7 +35,7 @@ def test_backup_list_includes_the_timeline_and_stop_lsn():
 def test_list_job_returns_the_backups_in_the_repository(tmp_path):
     job = Job(tmp_path, Repository("db1"))
     with pytest.MonkeyPatch.context() as patched:
-        patched.setattr(listing.PgBackRest, "info", lambda _self: {"db1": stanza("db1", FULL)})
+        patched.setattr(listing.PgBackRest, "info", lambda _self: {"db1": make_stanza("db1", FULL)})
         found = listing.main(job)
     assert (found["text"], found["points"], len(found["backups"]["db1"])) == (Message("BACKUP_LIST", 0), [], 1)
 

@@ -7,11 +7,11 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import metrics
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NotReachable
 from fake_backup_job import Job
-from pgbackrest_fakes import NOON, Repository, backup, stanza
+from pgbackrest_fakes import NOON, Repository, make_backup, make_stanza
 from promtool import check_metrics
 
 PERIODS = {"period_seconds": 86400.0, "verify_period_seconds": 604800.0, "restore_point_period_seconds": 3600.0}
-OLDER, NEWEST = backup("20261127-120000F", at=NOON - 86400, size=800), backup("20261128-120000F", size=900)
+OLDER, NEWEST = make_backup("20261127-120000F", at=NOON - 86400, size=800), make_backup("20261128-120000F", size=900)
 FACTS = {
     "backups": [OLDER, NEWEST],
     "run": {"ok": True, "at": NOON - 9, "seconds": 2.5},
@@ -23,7 +23,11 @@ POINT_METRICS = {name for name in metrics.METRICS if name.startswith("restore_po
 
 
 def collect_metrics(facts, coordinates=True, periods=PERIODS):
-    return {name: value for name, value in metrics.values(facts, periods, coordinates).items() if value is not None}
+    return {
+        name: value
+        for name, value in metrics.compute_metric_values(facts, periods, coordinates).items()
+        if value is not None
+    }
 
 
 def test_every_defined_backup_metric_is_exported():
@@ -52,7 +56,7 @@ def test_every_defined_backup_metric_is_exported():
 
 def test_metrics_follow_prometheus_conventions():
     values = collect_metrics(FACTS)
-    check_metrics(metrics.exposition(metrics.PREFIX, metrics.METRICS, metrics.CLUSTER, values))
+    check_metrics(metrics.format_prometheus_metrics(metrics.PREFIX, metrics.METRICS, metrics.CLUSTER, values))
 
 
 def test_omits_backup_metrics_without_a_backup():
@@ -90,16 +94,18 @@ def test_backup_metrics_reflect_the_saved_job_state(change, name, value):
 
 
 def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
-    monkeypatch.setattr(metrics, "period", {"weekly": 604800.0, "daily": 86400.0, "hourly": 3600.0}.get)
+    monkeypatch.setattr(
+        metrics, "compute_longest_interval", {"weekly": 604800.0, "daily": 86400.0, "hourly": 3600.0}.get
+    )
     file = tmp_path / "x.prom"
-    job = Job(tmp_path, Repository("db1", stanza("db1", OLDER, NEWEST)), metrics=str(file))
-    assert metrics.report(job, run={"ok": True, "at": NOON, "reachable": True})["label"] == NEWEST["label"]
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", OLDER, NEWEST)), metrics=str(file))
+    assert metrics.record_job_results(job, run={"ok": True, "at": NOON, "reachable": True})["label"] == NEWEST["label"]
     # The shorter of the two intervals is reported.
     assert 'cistern_citus_backup_period_seconds{deployment="citus"} 86400.0\n' in file.read_text("utf-8")
     assert file.stat().st_mode & 0o777 == 0o644
     # If the repository is unreachable, the last known backups and job results are reported.
     job.pgbackrest.fails["info"] = NotReachable("it is away")
-    assert metrics.report(job, check={"ok": False, "at": NOON + 9}) is None
+    assert metrics.record_job_results(job, check={"ok": False, "at": NOON + 9}) is None
     found = dict(re.findall(r'^cistern_citus_backup_(\w+)\{deployment="citus"\} (\S+)$', file.read_text("utf-8"), re.M))
     assert (found["backups"], found["run_success"], found["check_success"]) == ("2.0", "1.0", "0.0")
     assert found["repository_reachable"] == "0.0"
@@ -107,20 +113,25 @@ def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
 
 def test_backup_succeeds_without_prometheus_client(tmp_path, monkeypatch, capsys):
     monkeypatch.setitem(sys.modules, "prometheus_client", None)
-    job = Job(tmp_path, Repository("db1", stanza("db1", NEWEST)), metrics=str(tmp_path / "x.prom"))
-    assert metrics.report(job, run={"ok": True, "at": NOON})["label"] == NEWEST["label"]
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", NEWEST)), metrics=str(tmp_path / "x.prom"))
+    assert metrics.record_job_results(job, run={"ok": True, "at": NOON})["label"] == NEWEST["label"]
     assert "[BACKUP_METRICS_NOT_WRITTEN]" in capsys.readouterr().err
 
 
 def test_period_metric_is_omitted_for_a_disabled_schedule(tmp_path, monkeypatch):
-    monkeypatch.setattr(metrics, "period", lambda calendar: 60.0 if calendar else 1 / 0)
+    monkeypatch.setattr(metrics, "compute_longest_interval", lambda calendar: 60.0 if calendar else 1 / 0)
     file = tmp_path / "x.prom"
     for verify, coordinates in (("weekly", True), ("", False)):
-        metrics.report(Job(tmp_path, Repository("db1"), metrics=str(file), verify=verify, coordinates=coordinates))
+        metrics.record_job_results(
+            Job(tmp_path, Repository("db1"), metrics=str(file), verify=verify, coordinates=coordinates)
+        )
         for name in ("verify_period_seconds", "restore_point_period_seconds"):
             assert (f"cistern_citus_backup_{name}{{" in file.read_text("utf-8")) is coordinates
 
 
 def test_accepts_old_pgbackrest_info_without_error_field(tmp_path):
     old = {name: value for name, value in NEWEST.items() if name != "error"}
-    assert metrics.report(Job(tmp_path, Repository("db1", stanza("db1", old))))["label"] == NEWEST["label"]
+    assert (
+        metrics.record_job_results(Job(tmp_path, Repository("db1", make_stanza("db1", old))))["label"]
+        == NEWEST["label"]
+    )

@@ -9,12 +9,12 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import n
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
 from fake_backup_job import Job
-from messages import Message, codes_in, raises
-from pgbackrest_fakes import Repository, backup, stanza
+from messages import Message, extract_codes, raises
+from pgbackrest_fakes import Repository, make_backup, make_stanza
 
 ONE, TWO, THREE = (f"10.0.0.{number}" for number in (1, 2, 3))
 HISTORY = '1\t0/3000000\tno recovery target specified\n\n# a comment\n2\t0/5000000\tat restore point "noon"\n'
-FULL = backup("20261128-120000F")
+FULL = make_backup("20261128-120000F")
 
 
 class Busy(point.client.Error):
@@ -62,7 +62,7 @@ def cluster(monkeypatch, tmp_path):
     found = Cluster(ONE, TWO)
     workers = [{"nodename": TWO, "nodeport": 5432}]
     monkeypatch.setattr(nodes, "query_all_nodes", found.on_all)
-    monkeypatch.setattr(nodes, "connect", found.connect)
+    monkeypatch.setattr(nodes, "connect_to_node", found.connect)
     monkeypatch.setattr(point.client, "run", found.run)
     monkeypatch.setattr(point.client, "fetch_rows", lambda *_words: workers)
     monkeypatch.setattr(point.client, "fetch_value", lambda *_words: found.version)
@@ -83,7 +83,7 @@ def read_annotations(job):
 
 
 def test_restore_point_records_timeline_and_lsn_of_each_node(tmp_path, cluster):
-    job = Job(tmp_path, Repository("db1", stanza("db1", FULL, backup("20261128-180000D"))))
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL, make_backup("20261128-180000D"))))
     write_request(job, name="noon")
     assert point.main(job)["text"] == Message("BACKUP_CREATE_RESTORE_POINT", "noon", 2)
     # The LSN is read before the point is created.
@@ -98,11 +98,11 @@ def test_restore_point_records_timeline_and_lsn_of_each_node(tmp_path, cluster):
 def test_restore_point_waits_until_all_nodes_have_archived_wal(tmp_path, cluster, monkeypatch):
     # Later segments need not be archived yet.
     cluster.waits = ["000000030000000000000005", "000000030000000000000006", "000000030000000000000007"]
-    point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL))))
+    point.main(Job(tmp_path, Repository("db1", make_stanza("db1", FULL))))
     assert cluster.done.count("wait") == 3
     monkeypatch.setattr(point, "ARCHIVE_SECONDS", -1)
     cluster.waits = ["000000030000000000000005"]
-    job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
     with raises(BackupFailed, "BACKUP_WAL_ARCHIVE_TIMEOUT", ONE, TWO):
         point.main(job)
     assert job.load_state()["point"]["ok"] is False and read_annotations(job)[0] == {}
@@ -111,28 +111,33 @@ def test_restore_point_waits_until_all_nodes_have_archived_wal(tmp_path, cluster
 def test_restore_point_is_refused_if_a_node_is_not_in_the_inventory(tmp_path, cluster):
     cluster.nodes[(THREE, 5432)] = 2
     with raises(BackupFailed, "BACKUP_UNKNOWN_NODE", THREE, 5432):
-        point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL))))
+        point.main(Job(tmp_path, Repository("db1", make_stanza("db1", FULL))))
     assert cluster.done == ["look"]
 
 
 def test_restore_point_annotation_is_deferred_while_a_backup_runs(tmp_path, cluster):
     locked = Failure("pgbackrest annotate: [050]")
     locked.code = LOCKED
-    job = Job(tmp_path, Repository("db1", stanza("db1", FULL), annotate=locked))
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL), annotate=locked))
     write_request(job, name="noon")
-    assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"])
+    assert "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job)["text"])
     assert list(job.load_state()["points"]) == ["noon"]
     job.pgbackrest.fails, job.pgbackrest.calls = {}, []
     assert (
-        point.annotate(job) is True and list(read_annotations(job)[0]) == ["noon"] and job.load_state()["points"] == {}
+        point.store_points_as_annotations(job) is True
+        and list(read_annotations(job)[0]) == ["noon"]
+        and job.load_state()["points"] == {}
     )
     # No points are pending.
-    assert point.annotate(job) is True and len(job.pgbackrest.calls) == 1
+    assert point.store_points_as_annotations(job) is True and len(job.pgbackrest.calls) == 1
 
 
 def test_restore_point_annotation_is_deferred_until_the_first_backup(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1"))
-    assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"]) and len(job.load_state()["points"]) == 1
+    assert (
+        "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job)["text"])
+        and len(job.load_state()["points"]) == 1
+    )
 
 
 # -- Names
@@ -142,7 +147,7 @@ def test_restore_point_annotation_is_deferred_until_the_first_backup(tmp_path, c
     "name", ["a=b", "before migration", "latest", "previous", "former", "x" * 64, "-x", "ü", "a\nb", "2026-11-28 20:15"]
 )
 def test_rejects_invalid_restore_point_name(tmp_path, cluster, name):
-    job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
     write_request(job, name=name)
     with raises(BackupFailed, "BACKUP_POINT_NAME_INVALID"):
         point.main(job)
@@ -151,7 +156,7 @@ def test_rejects_invalid_restore_point_name(tmp_path, cluster, name):
 
 def test_rejects_duplicate_restore_point_name(tmp_path, cluster):
     """Recovery would stop at the first point with that name."""
-    job = Job(tmp_path, Repository("db1", stanza("db1", {**FULL, "annotation": {"point.noon": '{"at": 1}'}})))
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", {**FULL, "annotation": {"point.noon": '{"at": 1}'}})))
     for name in ("noon", "x" * 63):
         cluster.done = []
         write_request(job, name=name)
@@ -165,7 +170,7 @@ def test_rejects_duplicate_restore_point_name(tmp_path, cluster):
 
 def test_failed_job_still_reserves_the_restore_point_name(tmp_path, cluster, monkeypatch):
     """The name may already be in the WAL of some nodes."""
-    job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
     monkeypatch.setattr(point, "ARCHIVE_SECONDS", -1)
     cluster.waits = ["000000030000000000000005"]
     for code in ("BACKUP_WAL_ARCHIVE_TIMEOUT", "BACKUP_POINT_EXISTS"):
@@ -180,14 +185,14 @@ def test_failed_job_still_reserves_the_restore_point_name(tmp_path, cluster, mon
 @pytest.mark.parametrize(("version", "pauses"), [("13.2-1", True), ("14.0-1", False)])
 def test_restore_point_pauses_worker_commits_only_before_citus_14(tmp_path, cluster, version, pauses):
     cluster.version = version
-    point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL)), pause_workers=True))
+    point.main(Job(tmp_path, Repository("db1", make_stanza("db1", FULL)), pause_workers=True))
     locks = [step for step in cluster.done if step.split()[0] in ("lock", "release")]
     assert locks == ([f"lock {TWO}", f"release {TWO}"] if pauses else [])
 
 
 def test_restore_point_releases_worker_locks_between_retries(tmp_path, cluster):
     cluster.busy = 2
-    job = Job(tmp_path, Repository("db1", stanza("db1", FULL)), pause_workers=True)
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)), pause_workers=True)
     write_request(job, name="noon")
     point.main(job)
     tried = [f"lock {TWO}", "try", f"release {TWO}"]

@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.errors import 
     OtherCluster,
 )
 from messages import Message, raises
-from pgbackrest_fakes import backup, stanza
+from pgbackrest_fakes import make_backup, make_stanza
 
 
 @pytest.fixture
@@ -163,13 +163,15 @@ def encode_info(*found):
 
 
 def test_pgbackrest_info_returns_backups_by_stanza(fake_pgbackrest):
-    found = fake_pgbackrest(encode_info(stanza("db1", backup("20261128-120000F")), stanza("db2", code=2))).info()
+    found = fake_pgbackrest(
+        encode_info(make_stanza("db1", make_backup("20261128-120000F")), make_stanza("db2", code=2))
+    ).info()
     assert [each["label"] for each in found["db1"]["backup"]] == ["20261128-120000F"]
     assert found["db2"]["backup"] == [] and fake_pgbackrest("[]\n").info() == fake_pgbackrest("").info() == {}
 
 
 def test_detects_wrong_password_despite_invalid_json(fake_pgbackrest):
-    answer = encode_info(stanza("db1", code=99, message=UNDECRYPTABLE))
+    answer = encode_info(make_stanza("db1", code=99, message=UNDECRYPTABLE))
     with pytest.raises(ValueError, match="control character"):
         json.loads(answer)
     with raises(NotReachable, "BACKUP_WRONG_PASSWORD"):
@@ -178,11 +180,13 @@ def test_detects_wrong_password_despite_invalid_json(fake_pgbackrest):
 
 def test_pgbackrest_info_skips_unreadable_stanzas_of_other_clusters(fake_pgbackrest):
     """They may belong to a cluster with another password, or be in creation."""
-    half = stanza("db3", code=3, message="missing stanza data")
-    found = fake_pgbackrest(encode_info(stanza("db1"), stanza("db2", code=99, message=UNDECRYPTABLE), half)).info()
+    half = make_stanza("db3", code=3, message="missing stanza data")
+    found = fake_pgbackrest(
+        encode_info(make_stanza("db1"), make_stanza("db2", code=99, message=UNDECRYPTABLE), half)
+    ).info()
     assert list(found) == ["db1"]
 
 
 def test_pgbackrest_info_fails_if_no_stanza_is_readable(fake_pgbackrest):
     with raises(NotReachable, "BACKUP_WRONG_PASSWORD"):
-        fake_pgbackrest(encode_info(stanza("db2", code=99, message=UNDECRYPTABLE))).info()
+        fake_pgbackrest(encode_info(make_stanza("db2", code=99, message=UNDECRYPTABLE))).info()

@@ -193,7 +193,7 @@ def test_restic_snapshots_are_filtered_by_deployment(monkeypatch, tmp_path):
 def test_restic_json_lines_output_is_parsed(monkeypatch, tmp_path):
     printed = '{"message_type":"status"}\n\n{"message_type":"summary","snapshot_id":"4e00c3e7"}\n'
     found, called = fake_restic(monkeypatch, tmp_path, (0, printed, ""))
-    assert [each["message_type"] for each in found.objects("backup", "dump.rdb", cwd="/srv")] == ["status", "summary"]
+    assert [each["message_type"] for each in found.call_json("backup", "dump.rdb", cwd="/srv")] == ["status", "summary"]
     assert called.commands[0][1:] == ["backup", "dump.rdb", "--json"] and called.options[0]["cwd"] == "/srv"
 
 

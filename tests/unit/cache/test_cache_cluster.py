@@ -18,7 +18,7 @@ from ansible_collections.cistern.core.plugins.modules import cache_invalidate
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import hash_tags, shards
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
-from messages import Message, codes_in
+from messages import Message, extract_codes
 from promtool import check_metrics
 from redis.crc import key_slot
 from test_cache_events import POLICY as GUIDE
@@ -162,7 +162,7 @@ def test_reports_slots_that_moved_during_invalidation(monkeypatch, moved):
         ]
     )
     client = types.SimpleNamespace(execute_command=lambda _word: [b"master"], dbsize=lambda: 0)
-    monkeypatch.setattr(cache_invalidate.connection, "connect", lambda *_words, **_more: client)
+    monkeypatch.setattr(cache_invalidate.connection, "connect_to_first_address", lambda *_words, **_more: client)
     monkeypatch.setattr(cache_node, "query_slot_ownership", lambda _client: next(views))
     summary = {}
     params = {"targets": [], "flush": True, "addresses": ["a"], "port": 1, "password": "secret"}
@@ -186,14 +186,18 @@ def connection(text, enabled="1"):
 
 def test_cache_warming_writes_only_keys_of_owned_slots():
     slots = Slots(connection(CLUSTER_NODES))
-    assert [slots.have(key) for key in (OWN, MIGRATING, IMPORTING, STRAY)] == [True, True, False, False]
-    assert slots.moved("MOVED 7 192.0.2.2:6379") and slots.moved("ASK 7 a:1") and not slots.moved("OOM of memory")
-    assert slots.texts() == ["0-5460"]
+    assert [slots.owns_key(key) for key in (OWN, MIGRATING, IMPORTING, STRAY)] == [True, True, False, False]
+    assert (
+        slots.is_migration_error("MOVED 7 192.0.2.2:6379")
+        and slots.is_migration_error("ASK 7 a:1")
+        and not slots.is_migration_error("OOM of memory")
+    )
+    assert slots.format_ranges() == ["0-5460"]
     source = types.SimpleNamespace(digest="x")
     assert slots.digest(source) != Slots(connection(REPLICA_VIEW)).digest(source)
     alone = Slots(connection("", enabled="0"))
-    assert alone.have(STRAY) and alone.digest(source) == "x" and alone.texts() == ["0-16383"]
-    assert not alone.moved("MOVED 7 192.0.2.2:6379")
+    assert alone.owns_key(STRAY) and alone.digest(source) == "x" and alone.format_ranges() == ["0-16383"]
+    assert not alone.is_migration_error("MOVED 7 192.0.2.2:6379")
 
 
 # -- Reports
@@ -244,7 +248,7 @@ def test_cache_report_merges_one_scan_per_shard():
     assert [each["key"] for each in family["biggest"]] == ["user_profile:2", "user_profile:1"]
     assert database["unknown"]["patterns"] == [{"pattern": "x:<n>", "keys": 3, "bytes": 30, "example": "x:1"}]
     scan = report["scan"]
-    assert (scan["host"], codes_in(scan["reason"]), scan["seconds"]) == ("a, b, d", [], 3)
+    assert (scan["host"], extract_codes(scan["reason"]), scan["seconds"]) == ("a, b, d", [], 3)
     assert Text("a, b, d", scan["reason"], "3.0 s") in cache_pages.format_report(report)
     assert scan["reason"] in cache_html.render_page(report, TEMPLATE)
 
@@ -270,7 +274,7 @@ def test_finds_slots_that_no_shard_reported(found, text):
 
 def test_cache_metrics_have_a_shard_label():
     found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["keyspace"]
-    lines = metrics.text(found, {**POLICY, "deployment": "feed"}, 1, "feed1").splitlines()
+    lines = metrics.format_metrics(found, {**POLICY, "deployment": "feed"}, 1, "feed1").splitlines()
     assert 'cistern_cache_family_keys{deployment="feed",family="user_profile",shard="feed1"} 1.0' in lines
     assert 'cistern_cache_scan_keys{deployment="feed",shard="feed1"} 1.0' in lines
 
@@ -278,7 +282,7 @@ def test_cache_metrics_have_a_shard_label():
 @pytest.mark.parametrize("shard", ["", "feed1"])
 def test_cache_metrics_follow_prometheus_conventions(shard):
     found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["keyspace"]
-    check_metrics(metrics.text(found, {**POLICY, "deployment": "feed"}, 1, shard))
+    check_metrics(metrics.format_metrics(found, {**POLICY, "deployment": "feed"}, 1, shard))
 
 
 # -- Events that delete keys in several slots

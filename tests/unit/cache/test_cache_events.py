@@ -16,8 +16,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalida
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as cache_model
 from case_files import Cases
-from local_role import resolve
-from messages import Message, expected, messages_in
+from local_role import resolve_host_variables
+from messages import Message, extract_messages, parse_expected_messages
 
 CASES = Cases("cache/events", "says", "deployments", "targets", "flush", "errors")
 BASELINE = cache_policy.BASELINE
@@ -29,7 +29,7 @@ def test_invalidation_request_resolves_to_the_expected_keys_or_errors(path):
     case = CASES.read(path)
     policies = {name: {**POLICY, "deployment": name} for name in case.get("deployments", ["cache"])}
     request, errors = cache_events.resolve_request(case["says"], policies)
-    assert errors == expected(case.get("errors"))
+    assert errors == parse_expected_messages(case.get("errors"))
     if errors:
         return
     targets = [
@@ -54,7 +54,7 @@ def test_invalidation_case_files_exist():
 )
 def test_only_a_flush_locks_its_target(deployments, variables, locks):
     check = {"policies": dict.fromkeys(deployments, POLICY), "members": {n: {"instances": ["a"]} for n in deployments}}
-    host = resolve("cache", "a", {"a": variables}, registers={"a": {"__cache_check": check}})
+    host = resolve_host_variables("cache", "a", {"a": variables}, registers={"a": {"__cache_check": check}})
     assert [lock["name"] for lock in cache_model.SPECS["flush_locks"](host)] == locks
 
 
@@ -90,7 +90,9 @@ def run_module(monkeypatch, databases, check, **run_variables):
     """Run the module for a request, and return (steps, number of deleted keys by family)."""
     [request, _errors] = cache_events.resolve_request(run_variables, {"cache": POLICY})
     result = {}
-    monkeypatch.setattr(cache_invalidate.connection, "connect", lambda *_words, db=0, **_options: Server(databases, db))
+    monkeypatch.setattr(
+        cache_invalidate.connection, "connect_to_first_address", lambda *_words, db=0, **_options: Server(databases, db)
+    )
     params = {"targets": request["targets"], "flush": False, "addresses": ["a"], "port": 1, "password": "secret"}
     module = types.SimpleNamespace(params=params, check_mode=check, exit_json=result.update, fail_json=pytest.fail)
     cache_invalidate.run(module)
@@ -160,5 +162,5 @@ def test_invalid_request_fails_before_any_host_is_contacted(monkeypatch, name, a
     action = plugin.ActionModule(task, mock.Mock(), None, None, mock.Mock(template=str))
     action._execute_module = mock.Mock()
     result = action.execute(task.args, {"inventory_hostname": "a", "cistern_target": "cache", **variables})
-    assert result["failed"] and messages_in(result["msg"]) == [Message("CACHE_REQUEST_INVALID"), error]
+    assert result["failed"] and extract_messages(result["msg"]) == [Message("CACHE_REQUEST_INVALID"), error]
     action._execute_module.assert_not_called()

@@ -31,7 +31,7 @@ def test_finds_a_key_that_matches_two_overlapping_patterns(one, other, overlaps)
         assert (key is not None) == overlaps
         if overlaps:
             for text in (first, second):
-                assert re.fullmatch(Pattern(text).regex(), key.encode()), (text, key)
+                assert re.fullmatch(Pattern(text).build_regex(), key.encode()), (text, key)
 
 
 def test_pattern_overlap_agrees_with_brute_force():
@@ -48,7 +48,8 @@ def test_pattern_overlap_agrees_with_brute_force():
             texts.append("".join(parts).replace("{x}{x}", "{x}").replace("{x}{x}", "{x}"))
         one, other = (Pattern(text) for text in texts)
         has_common_key = any(
-            re.fullmatch(one.regex(), key.encode()) and re.fullmatch(other.regex(), key.encode()) for key in keys
+            re.fullmatch(one.build_regex(), key.encode()) and re.fullmatch(other.build_regex(), key.encode())
+            for key in keys
         )
         assert (find_common_key(one, other) is not None) == has_common_key, texts
 
@@ -64,7 +65,10 @@ def test_rejects_invalid_key_pattern(text):
 def test_classifies_keys_by_family():
     policy = {"families": {"one": {"key": "one:{id}"}, "page": {"key": "c:{a}:{b}:{limit}"}, "only": {"key": "only"}}}
     families = Families(policy)
-    found = {key: families.of(key) for key in (b"one:7", b"one:", b"one:7:8", b"c:1:2:3", b"only", b"onlyx", b"\xff")}
+    found = {
+        key: families.find_family(key)
+        for key in (b"one:7", b"one:", b"one:7:8", b"c:1:2:3", b"only", b"onlyx", b"\xff")
+    }
     assert found == {
         b"one:7": "one",
         b"one:": None,
@@ -79,13 +83,13 @@ def test_classifies_keys_by_family():
 def test_hash_tag_placeholder_is_rendered_in_braces():
     pattern = Pattern("cart:{<user_id>}:items")
     assert pattern.names == ["user_id"] and pattern.substitute({"user_id": 7}) == "cart:{7}:items"
-    glob, regex = pattern.matcher({"user_id": 7})
+    glob, regex = pattern.build_matcher({"user_id": 7})
     assert glob == "cart:{7}:items" and regex.fullmatch(b"cart:{7}:items") and not regex.fullmatch(b"cart:7:items")
-    assert pattern.tag() == [("name", "user_id")] != Pattern("cart:{user_id}:items").tag()
+    assert pattern.get_hash_tag_parts() == [("name", "user_id")] != Pattern("cart:{user_id}:items").get_hash_tag_parts()
 
 
 def test_substituted_values_are_escaped_in_glob_and_regex():
-    glob, regex = Pattern("user_email:{email}:*").matcher({"email": "a*[x]?\\"})
+    glob, regex = Pattern("user_email:{email}:*").build_matcher({"email": "a*[x]?\\"})
     assert glob == "user_email:a\\*\\[x\\]\\?\\\\:*"
     assert regex.fullmatch(b"user_email:a*[x]?\\:anything:at all\n") and not regex.fullmatch(b"user_email:ab[x]?\\:1")
 
@@ -95,7 +99,7 @@ def test_placeholders_without_values_stay_wildcards():
     assert pattern.names == ["user1", "user2"]
     assert pattern.substitute({"user1": 7}) == "conversation:7:{user2}:*"
     assert pattern.substitute({"user1": 7, "user2": 0}) == "conversation:7:0:*"
-    glob, regex = pattern.matcher({"user2": 5})
+    glob, regex = pattern.build_matcher({"user2": 5})
     assert glob == "conversation:*:5:*"
     assert regex.fullmatch(b"conversation:7:5:x:y") and not regex.fullmatch(b"conversation:7:8:5:x")
 
@@ -130,4 +134,4 @@ def test_invalid_pattern_error_names_the_placeholder(text, message):
 
 
 def test_no_key_matches_a_family_if_the_cache_policy_is_empty():
-    assert Families({"families": {}}).of(b"a") is None
+    assert Families({"families": {}}).find_family(b"a") is None

@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as model
 from case_files import Cases
-from messages import codes_in, expected
+from messages import extract_codes, parse_expected_messages
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("cache/policy", "says", "hosts", "origins", "cluster", "families", "errors")
@@ -28,14 +28,14 @@ def hosts_of(case):
 
 
 def check(hosts, cluster=None):
-    return cache_policy.check(hosts, role_files.load_options("cache"), BASELINE, cluster)
+    return cache_policy.resolve_and_validate_policies(hosts, role_files.load_options("cache"), BASELINE, cluster)
 
 
 @CASES.each
 def test_cache_policy_validation_reports_the_expected_errors(path):
     case = CASES.read(path)
     policies, errors = check(hosts_of(case), case.get("cluster"))
-    assert errors == expected(case.get("errors"))
+    assert errors == parse_expected_messages(case.get("errors"))
     assert all(error.endswith(f"[{', '.join(case.get('hosts', ['a']))}]") for error in errors)
     for name, family in case.get("families", {}).items():
         found = policies["cache"]["families"][name]
@@ -117,7 +117,9 @@ def derive(part, *warms, ca=__file__, groups=None, **variables):
         },
     }
     groups = {"redis": ["a"], **(groups or {})}
-    return model.SPECS[part](local_role.resolve("cache", "a", {"a": {}}, groups, {"a": registers}, **variables))
+    return model.SPECS[part](
+        local_role.resolve_host_variables("cache", "a", {"a": {}}, groups, {"a": registers}, **variables)
+    )
 
 
 def find_file(units, suffix):
@@ -207,5 +209,5 @@ def test_missing_database_ca_is_an_error_only_when_applying():
 )
 def test_cache_operation_reports_cluster_slots_that_it_did_not_cover(part, register, results, codes):
     registers = {f"h{n}": {register: result} for n, result in enumerate(results)}
-    variables = local_role.resolve("cache", "h0", {host: {} for host in registers}, {}, registers)
-    assert list(codes_in(model.SPECS[part](variables))) == codes
+    variables = local_role.resolve_host_variables("cache", "h0", {host: {} for host in registers}, {}, registers)
+    assert list(extract_codes(model.SPECS[part](variables))) == codes

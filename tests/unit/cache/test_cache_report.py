@@ -27,8 +27,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployme
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import formatting as cache_said
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import advise
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import build_recommendations
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_program_file_specs
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, raises
@@ -113,7 +113,7 @@ def build_observations(case):
 @CASES.each
 def test_cache_report_gives_the_expected_advice_for_each_observation(path):
     case = CASES.read(path)
-    found = advise(build_observations(case))
+    found = build_recommendations(build_observations(case))
     assert [finding["id"] for finding in found] == case["advice"]
     if "severity" in case:
         assert found[0]["severity"] == case["severity"]
@@ -199,8 +199,8 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
     ],
 )
 def test_cache_advice_about_a_server_is_triggered_only_from_its_threshold(name, below, above):
-    assert name not in [each["id"] for each in advise(build_observations({"instance": below}))]
-    assert name in [each["id"] for each in advise(build_observations({"instance": above}))]
+    assert name not in [each["id"] for each in build_recommendations(build_observations({"instance": below}))]
+    assert name in [each["id"] for each in build_recommendations(build_observations({"instance": above}))]
 
 
 BIG = [{"key": "user_profile:1", "bytes": 100 << 10}]
@@ -225,14 +225,14 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
 def test_cache_advice_about_keys_is_triggered_only_from_its_threshold(name, below, above):
     for change, found in ((below, False), (above, True)):
         report = build_observations({"families": {"user_profile": change}})
-        assert (name in [each["id"] for each in advise(report)]) == found
+        assert (name in [each["id"] for each in build_recommendations(report)]) == found
 
 
 def test_cache_report_flags_undeclared_keys_above_one_percent():
     for keys, found in ((10, False), (11, True)):
         unknown = {"keys": keys, "bytes": 9, "biggest": [{"key": "x", "bytes": 9}]}
         report = build_observations({"families": {"user_profile": {"keys": 1000 - keys}}, "unknown": unknown})
-        assert ("unknown" in [each["id"] for each in advise(report)]) == found
+        assert ("unknown" in [each["id"] for each in build_recommendations(report)]) == found
 
 
 def test_every_kind_of_cache_advice_has_a_test_case():
@@ -358,7 +358,7 @@ def online(number, **other):
     ],
 )
 def test_cache_report_scans_the_first_synchronized_replica(replication_info, me, in_sync, is_elected, reason):
-    found = election.elect(replication_info, me, NODES, lambda node: node["host"] in in_sync)
+    found = election.elect_instance_to_scan(replication_info, me, NODES, lambda node: node["host"] in in_sync)
     assert found.mine == is_elected and found.why == reason
 
 
@@ -378,7 +378,7 @@ def test_cache_report_scans_the_first_synchronized_replica(replication_info, me,
     ],
 )
 def test_elects_an_instance_to_scan_without_credentials_for_peers(replication_info, me, up, is_elected, reason):
-    found = election.elect(replication_info, me, NODES, is_up=lambda node: node["host"] in up)
+    found = election.elect_instance_to_scan(replication_info, me, NODES, is_up=lambda node: node["host"] in up)
     assert found.mine == is_elected and found.why == reason
 
 
@@ -393,7 +393,7 @@ def test_sync_probe_accepts_only_an_authenticated_connected_replica(monkeypatch,
             raise connection.redis.AuthenticationError("WRONGPASS")
         return types.SimpleNamespace(info=lambda _section: replication_info)
 
-    monkeypatch.setattr(connection, "connect", connect)
+    monkeypatch.setattr(connection, "connect_to_first_address", connect)
     monkeypatch.setattr(election, "is_reachable", lambda _node: True)
     assert election.make_sync_probe("secret")(NODES[1]) == is_in_sync
     monkeypatch.setattr(election, "is_reachable", lambda _node: False)
@@ -403,12 +403,14 @@ def test_sync_probe_accepts_only_an_authenticated_connected_replica(monkeypatch,
 def test_scan_host_election_normalizes_ipv6_addresses():
     nodes = [{"host": f"redis{n}", "address": f"2001:DB8::{n}", "port": "6379"} for n in (1, 2)]
     replica = {**REPLICA, "master_host": "2001:db8::1"}
-    assert election.elect(replica, "redis2", nodes, is_up=lambda _node: True).mine
-    assert not election.elect({**PRIMARY, **online(2, ip="2001:db8:0::2")}, "redis1", nodes).mine
+    assert election.elect_instance_to_scan(replica, "redis2", nodes, is_up=lambda _node: True).mine
+    assert not election.elect_instance_to_scan({**PRIMARY, **online(2, ip="2001:db8:0::2")}, "redis1", nodes).mine
 
 
 def test_cache_report_scans_the_primary_if_it_is_the_only_server():
-    assert election.elect({"role": "master"}, "redis1", NODES[:1]) == election.Election(True, "primary", Text("redis1"))
+    assert election.elect_instance_to_scan({"role": "master"}, "redis1", NODES[:1]) == election.Election(
+        True, "primary", Text("redis1")
+    )
 
 
 @pytest.mark.parametrize(
@@ -465,7 +467,7 @@ def test_cache_hit_count_excludes_lookups_made_by_the_report_scan():
 def test_metrics_sum_the_scan_results_of_all_databases():
     one = summarize_keys((b"user_profile:1", -1, 100, "string"), (b"x", 1, 9, "set"))
     found = {"scan": {"keys": 2, "seconds": 0.5}, "databases": [one, one]}
-    lines = metrics.text(found, POLICY, 1000.7).splitlines()
+    lines = metrics.format_metrics(found, POLICY, 1000.7).splitlines()
     assert 'cistern_cache_family_bytes{deployment="cache",family="user_profile"} 200.0' in lines
     assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="user_profile"} 2.0' in lines
     assert 'cistern_cache_unknown_keys{deployment="cache"} 2.0' in lines
@@ -475,34 +477,34 @@ def test_metrics_sum_the_scan_results_of_all_databases():
 @pytest.mark.parametrize(
     ("summary", "text"),
     [
-        (cache_said.size(512), "512 B"),
-        (cache_said.size(1536), "1.5 KiB"),
-        (cache_said.size(300 << 20), "300 MiB"),
-        (cache_said.share(1, 100_000), "<0.1 %"),
-        (cache_said.share(1, 1000), "0.1 %"),
-        (cache_said.share(99_999, 100_000), "99.9 %"),
-        (cache_said.share(1, 100), "1.0 %"),
-        (cache_said.share(0, 5), "0 %"),
-        (cache_said.share(5, 5), "100 %"),
-        (cache_said.share(0, 0), "-"),
-        (cache_said.seconds(5400), "1 h 30 min"),
-        (cache_said.seconds(0), "0 s"),
-        (cache_said.seconds(59), "59 s"),
-        (cache_said.seconds(121), "2 min 1 s"),
-        (cache_said.seconds(120), "2 min"),
-        (cache_said.seconds(7200), "2 h"),
-        (cache_said.seconds(86_399), "23 h 59 min"),
-        (cache_said.seconds(172_800), "2 d"),
-        (cache_said.seconds(90_061), "1 d 1 h"),
-        (cache_said.usec(999), "999 µs"),
-        (cache_said.usec(1000), "1.0 ms"),
-        (cache_said.usec(1500), "1.5 ms"),
-        (cache_said.usec(999_000), "999.0 ms"),
-        (cache_said.usec(1_000_000), "1.0 s"),
-        (cache_said.count(1_234_567), "1,234,567"),
-        (cache_said.plural(0, "key"), "0 keys"),
-        (cache_said.plural(1, "key"), "1 key"),
-        (cache_said.plural(2000, "key"), "2,000 keys"),
+        (cache_said.format_size(512), "512 B"),
+        (cache_said.format_size(1536), "1.5 KiB"),
+        (cache_said.format_size(300 << 20), "300 MiB"),
+        (cache_said.format_percentage(1, 100_000), "<0.1 %"),
+        (cache_said.format_percentage(1, 1000), "0.1 %"),
+        (cache_said.format_percentage(99_999, 100_000), "99.9 %"),
+        (cache_said.format_percentage(1, 100), "1.0 %"),
+        (cache_said.format_percentage(0, 5), "0 %"),
+        (cache_said.format_percentage(5, 5), "100 %"),
+        (cache_said.format_percentage(0, 0), "-"),
+        (cache_said.format_duration(5400), "1 h 30 min"),
+        (cache_said.format_duration(0), "0 s"),
+        (cache_said.format_duration(59), "59 s"),
+        (cache_said.format_duration(121), "2 min 1 s"),
+        (cache_said.format_duration(120), "2 min"),
+        (cache_said.format_duration(7200), "2 h"),
+        (cache_said.format_duration(86_399), "23 h 59 min"),
+        (cache_said.format_duration(172_800), "2 d"),
+        (cache_said.format_duration(90_061), "1 d 1 h"),
+        (cache_said.format_microseconds(999), "999 µs"),
+        (cache_said.format_microseconds(1000), "1.0 ms"),
+        (cache_said.format_microseconds(1500), "1.5 ms"),
+        (cache_said.format_microseconds(999_000), "999.0 ms"),
+        (cache_said.format_microseconds(1_000_000), "1.0 s"),
+        (cache_said.format_count(1_234_567), "1,234,567"),
+        (cache_said.format_quantity(0, "key"), "0 keys"),
+        (cache_said.format_quantity(1, "key"), "1 key"),
+        (cache_said.format_quantity(2000, "key"), "2,000 keys"),
     ],
 )
 def test_formats_sizes_percentages_and_durations(summary, text):
@@ -553,7 +555,7 @@ def test_report_tolerates_missing_slowlog_and_latency_commands():
 
 def test_cache_jobs_can_be_imported_without_redis_py(tmp_path):
     """Use only the files that are installed on a host."""
-    for file in program_files(str(tmp_path / "cistern"), "cache"):
+    for file in build_program_file_specs(str(tmp_path / "cistern"), "cache"):
         Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file["source"], file["path"])
     loaded = (
@@ -680,10 +682,10 @@ def test_ten_largest_families_get_their_own_colour():
 
 def test_scan_summary_handles_zero_duration():
     scan = {"keys": 7, "seconds": 0, "page_seconds": 0, "role": "primary", "host": "a", "reason": "it is alone"}
-    assert cache_pages.scan_text(scan) == Text("a", scan["reason"], "0.0 s", 0)
-    assert cache_pages.scan_text(scan) != cache_pages.scan_text({**scan, "role": "replica"})
+    assert cache_pages.describe_scan(scan) == Text("a", scan["reason"], "0.0 s", 0)
+    assert cache_pages.describe_scan(scan) != cache_pages.describe_scan({**scan, "role": "replica"})
     scan = {**scan, "seconds": 2, "page_seconds": 0.0005, "role": "replica"}
-    assert cache_pages.scan_text(scan) == (Text("a", scan["reason"], "2.0 s", 4, "500 µs"))
+    assert cache_pages.describe_scan(scan) == (Text("a", scan["reason"], "2.0 s", 4, "500 µs"))
 
 
 HOSTILE = "</style><script>alert('1')</script>\"&"
@@ -762,9 +764,9 @@ def test_database_number_is_shown_only_if_there_are_several():
     [database] = report["databases"]
     single = {**report, "databases": [{**database, "db": 13}]}
     both = {**report, "databases": [{**database, "db": 13}, {**database, "db": 14}]}
-    [finding] = advise(single)
+    [finding] = build_recommendations(single)
     assert finding["id"] == "ttl_missing" and finding["title"] != Text(13)
-    assert [each["title"] for each in advise(both)] == [Text(13), Text(14)]
+    assert [each["title"] for each in build_recommendations(both)] == [Text(13), Text(14)]
     assert Text(13) not in cache_pages.format_report({**single, "time": ""})
     assert " ".join(cache_pages.format_report({**both, "time": ""})) == Text(13, "user_profile", 14, "user_profile")
 

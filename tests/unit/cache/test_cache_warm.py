@@ -111,15 +111,15 @@ def test_estimated_memory_of_a_row_exceeds_its_command_size():
 def test_cache_warming_rate_limit_does_not_burst_after_a_pause():
     now = [0.0]
     pace = values.RateLimiter(1000, lambda: now[0], lambda seconds: now.__setitem__(0, now[0] + seconds))
-    assert pace.batch() == 100
+    assert pace.compute_batch_size() == 100
     for _each in range(20):
-        pace.sent(100)
+        pace.throttle_after_send(100)
     assert now[0] == pytest.approx(2)
     now[0] += 60
     for _each in range(10):
-        pace.sent(100)
+        pace.throttle_after_send(100)
     assert now[0] >= 62 + 0.8
-    assert values.RateLimiter(0).batch() == 1000
+    assert values.RateLimiter(0).compute_batch_size() == 1000
 
 
 # -- Checkpoints
@@ -128,23 +128,23 @@ def test_cache_warming_rate_limit_does_not_burst_after_a_pause():
 def test_warming_checkpoint_is_valid_for_the_same_source_and_server_until_the_ttl(tmp_path):
     now = [1000.0]
     checkpoints = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "one", lambda: now[0])
-    assert checkpoints.position("message", "a", 300) is None
-    checkpoints.keep("message", "a", (7, 90))
+    assert checkpoints.get_resume_position("message", "a", 300) is None
+    checkpoints.save_position("message", "a", (7, 90))
     now[0] = 1200
-    checkpoints.keep("message", "a", (9, 120))
-    assert checkpoints.position("message", "a", 300) == (9, 120)
-    assert checkpoints.position("message", "b", 300) is None, "another source"
+    checkpoints.save_position("message", "a", (9, 120))
+    assert checkpoints.get_resume_position("message", "a", 300) == (9, 120)
+    assert checkpoints.get_resume_position("message", "b", 300) is None, "another source"
     other = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "two", lambda: now[0])
-    assert other.position("message", "a", 300) is None, "the server has restarted"
+    assert other.get_resume_position("message", "a", 300) is None, "the server has restarted"
     now[0] = 1301
-    assert checkpoints.position("message", "a", 300) is None, "the first keys have expired"
-    checkpoints.drop("message")
-    checkpoints.drop("message")
+    assert checkpoints.get_resume_position("message", "a", 300) is None, "the first keys have expired"
+    checkpoints.discard_position("message")
+    checkpoints.discard_position("message")
     assert json.loads((tmp_path / "checkpoint.json").read_text()) == {}
-    checkpoints.begin("message")
+    checkpoints.begin_family("message")
     now[0] = 1400
-    checkpoints.keep("message", "a", (7, 90))
-    assert checkpoint.read(tmp_path / "checkpoint.json")["message"]["began"] == 1301
+    checkpoints.save_position("message", "a", (7, 90))
+    assert checkpoint.read_json_file(tmp_path / "checkpoint.json")["message"]["began"] == 1301
 
 
 def test_warming_file_source_resumes_after_the_last_row(tmp_path):
@@ -403,7 +403,10 @@ def test_interrupted_warming_resumes_from_its_checkpoint(tmp_path):
     assert (report["state"], report["why"]) == ("interrupted", "enough")
     assert 0 < report["written"] == server.sent < 5000
     resumed_at = server.sent
-    assert checkpoints.position("user_profile", sources.File(tmp_path / "rows.jsonl").digest, 90)[0] == resumed_at
+    assert (
+        checkpoints.get_resume_position("user_profile", sources.File(tmp_path / "rows.jsonl").digest, 90)[0]
+        == resumed_at
+    )
     server, _checkpoints, report = warm_family(tmp_path, None, 5000, server=server)
     assert (report["state"], report["written"], report["from"]) == ("done", 5000 - resumed_at, resumed_at)
 
@@ -481,7 +484,7 @@ def test_warming_reads_pipelined_replies_after_the_source_fails(tmp_path, error,
     result = run(tmp_path, server, {"one": Rows(3500, error)})
     [report] = result["reports"]
     assert (report["state"], report["written"], result["evicted"]) == (state, 3000, 0)
-    checkpoints = checkpoint.read(tmp_path / "checkpoint.json")
+    checkpoints = checkpoint.read_json_file(tmp_path / "checkpoint.json")
     assert tuple(checkpoints["one"]["position"] if mark else ()) == (mark or ())
 
 
@@ -497,7 +500,7 @@ def test_warming_checkpoint_stays_before_the_first_rejected_write(tmp_path):
         tmp_path, lambda number: b"-READONLY no" if 1000 <= number < 2000 else b"+OK", 5000
     )
     assert (report["state"], report["written"]) == ("interrupted", 2000)
-    assert checkpoint.read(tmp_path / "checkpoint.json")["user_profile"]["position"][0] == 1000
+    assert checkpoint.read_json_file(tmp_path / "checkpoint.json")["user_profile"]["position"][0] == 1000
 
 
 def test_denied_script_load_fails_warming_only_for_its_key_family(tmp_path):
@@ -537,7 +540,7 @@ def test_check_mode_reconnects_after_an_idle_connection_is_closed(monkeypatch):
         mock.patch.object(redis_connection.socket, "create_connection", server.accept),
         mock.patch.object(sources, "open_source", lambda *_: source),
     ):
-        [estimate] = warm_job.preview(job, {})
+        [estimate] = warm_job.preview_warming(job, {})
     assert (estimate["probed"], estimate["missing"], estimate["why"]) == (200, 200, "")
 
 
@@ -613,8 +616,8 @@ def test_automatic_warming_service_passes_the_timeout_to_the_warming_job(tmp_pat
     monkeypatch.setattr(warm_program, "read_job", lambda: (job, os.fspath(tmp_path)))
     monkeypatch.setattr(warm_program, "Signals", lambda: mock.Mock(stops=False))
     monkeypatch.setattr(warm_job, "run", lambda job, *_, **_more: found.append(job["seconds"]) or {"primary": False})
-    monkeypatch.setattr(watch, "watch", lambda _job, _directory, fill, _stops: fill("restart"))
-    warm_program.warm_watch()
+    monkeypatch.setattr(watch, "watch_for_restart_or_failover", lambda _job, _directory, fill, _stops: fill("restart"))
+    warm_program.warm_cache_on_events()
     assert found == [60]
 
 
@@ -656,15 +659,17 @@ def module(tmp_path, monkeypatch):
 
 def test_module_passes_the_timeout_to_the_warming_job(module, monkeypatch):
     found = []
-    monkeypatch.setattr(warm_worker, "start", lambda job, _directory: found.append(job["seconds"]) or "a")
-    monkeypatch.setattr(warm_worker, "poll", lambda *_: {"ended": False, "reports": []})
+    monkeypatch.setattr(
+        warm_worker, "start_background_job", lambda job, _directory: found.append(job["seconds"]) or "a"
+    )
+    monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: {"ended": False, "reports": []})
     result = module(Server(None), timeout=70, poll=0, families={"user_profile": family()})
     assert found == [70] and result["progress"]["follow"] == {"follow": "a"}
 
 
 def test_waiting_for_the_warming_lock_fails_at_the_timeout(module, tmp_path):
     (tmp_path / "redis").mkdir()
-    with warm_job.hold_lock(tmp_path / "redis"):
+    with warm_job.hold_warming_lock(tmp_path / "redis"):
         result = module(Server(None), timeout=1, poll=0, families={"user_profile": family()})
         assert not result["failed"] and result["progress"]["message"] == Message("CACHE_WARM_LOCKED")
         result = module(Server(None), timeout=0, poll=3, families={"user_profile": family()})
@@ -673,14 +678,14 @@ def test_waiting_for_the_warming_lock_fails_at_the_timeout(module, tmp_path):
 
 def test_overdue_warming_worker_is_stopped_and_reported(module, monkeypatch):
     stopped = []
-    monkeypatch.setattr(warm_worker, "stop", lambda _directory, name: stopped.append(name))
-    monkeypatch.setattr(warm_worker, "poll", lambda *_: {"ended": False, "reports": []})
+    monkeypatch.setattr(warm_worker, "request_job_stop", lambda _directory, name: stopped.append(name))
+    monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: {"ended": False, "reports": []})
     result = module(timeout=0, follow="a", families={"user_profile": family()})
     assert stopped == ["a"] and result["failed"] and result["msg"] == Message("CACHE_WARM_STOP_TIMEOUT")
 
 
 def test_stopping_warming_changes_nothing_if_none_is_running(module, tmp_path):
-    assert warm_worker.list_running(tmp_path / "redis") == []
+    assert warm_worker.list_running_jobs(tmp_path / "redis") == []
     for check in (True, False):
         result = module(stop=True, check=check, families={"user_profile": family()})
         assert (result["failed"], result["changed"], result["steps"]) == (False, False, [])
@@ -689,10 +694,10 @@ def test_stopping_warming_changes_nothing_if_none_is_running(module, tmp_path):
 def test_stopping_warming_in_check_mode_leaves_the_worker_running(module, tmp_path, monkeypatch):
     (tmp_path / "redis").mkdir()
     path = warm_worker.get_state_path(tmp_path / "redis", "a")
-    checkpoint.write(path, {"pid": os.getpid(), "ended": False, "why": "", "reports": []})
+    checkpoint.write_json_file(path, {"pid": os.getpid(), "ended": False, "why": "", "reports": []})
     stopped = []
-    monkeypatch.setattr(warm_worker, "stop", lambda _directory, name: stopped.append(name))
-    monkeypatch.setattr(warm_worker, "poll", lambda *_: {"ended": True})
+    monkeypatch.setattr(warm_worker, "request_job_stop", lambda _directory, name: stopped.append(name))
+    monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: {"ended": True})
     for check, ended in ((True, []), (False, ["a"])):
         result = module(stop=True, check=check, families={"user_profile": family()})
         assert (result["changed"], result["steps"], stopped) == (True, [Message("CACHE_WARM_STOP")], ended)
@@ -807,7 +812,7 @@ def test_corrupt_warming_checkpoint_is_ignored(tmp_path):
     path = os.fspath(tmp_path / "checkpoint.json")
     with open(path, "w", encoding="utf-8") as file:
         file.write("{")
-    assert checkpoint.read(path) == {}
+    assert checkpoint.read_json_file(path) == {}
 
 
 @pytest.mark.parametrize(("more", "ttls"), [({"jitter": 0}, [100]), ({}, [90, 100]), ({"ttl": 5, "jitter": 10}, [5])])

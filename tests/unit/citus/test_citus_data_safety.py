@@ -7,10 +7,10 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server import a
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import plan
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety
 from local_host import GROUP, USER
-from messages import Message, expected, raises
+from messages import Message, parse_expected_messages, raises
 from test_citus_server import make_converged_state
 
 HOSTS = ("c", "w1", "w2")
@@ -33,7 +33,7 @@ def check(changes, operation="converge", confirm=(), absent=()):
         for host in metadata
     ]
     observed = {host: {} if each == EXCLUDED else {"node": {"metadata": each}} for host, each in metadata.items()}
-    return data_safety.check(nodes, observed, operation, confirm)
+    return data_safety.check_for_lost_data(nodes, observed, operation, confirm)
 
 
 CLUSTERS = {
@@ -59,7 +59,7 @@ CLUSTERS = {
 
 @pytest.mark.parametrize(("changes", "errors"), CLUSTERS.values(), ids=CLUSTERS)
 def test_comparing_node_metadata_detects_erased_swapped_and_foreign_nodes(changes, errors):
-    assert check(changes) == (expected(errors), [])
+    assert check(changes) == (parse_expected_messages(errors), [])
 
 
 @pytest.mark.parametrize("host", ["c", "w1"])
@@ -76,7 +76,7 @@ def test_missing_shard_blocks_maintenance_but_not_a_normal_run():
 
 
 def assess(want, have, *confirm):
-    return guard(plan(want, have), STEP_HAZARDS, {**want, "confirm": confirm}, have)
+    return refuse_unconfirmed_risks(plan(want, have), STEP_HAZARDS, {**want, "confirm": confirm}, have)
 
 
 @pytest.mark.parametrize(
@@ -123,14 +123,14 @@ def test_config_rollback_restores_the_last_settings_that_were_in_effect(tmp_path
     for text in ("good", "pending"):
         have["files"][str(conf)] = {"text": text}
         have["running"]["settings"]["shared_buffers"]["pending_restart"] = text == "pending"
-        rollback.save(want, have)
+        rollback.back_up_settings(want, have)
     conf.write_text("bad")
 
     def start(*_arguments):
         if conf.read_text() != working:
             raise RuntimeError("could not map shared memory")
 
-    monkeypatch.setattr(apply, "_start", start)
+    monkeypatch.setattr(apply, "_start_and_wait_ready", start)
     with raises(RuntimeError, code, "could not map shared memory"):
         apply.apply({"do": "start"}, want, have)
     assert conf.read_text() == "good"

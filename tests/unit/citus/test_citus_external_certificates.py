@@ -36,7 +36,9 @@ def node(directory, **values):
 )
 def test_validates_externally_issued_certificate(directory, more, wrong):
     issue_certificate(directory, "ca", host="db1", **more)
-    errors, _warnings = inventory.check([node(directory, citus_password="long enough for all")], schema.options(), {})
+    errors, _warnings = inventory.validate_inventory(
+        [node(directory, citus_password="long enough for all")], schema.load_options(), {}
+    )
     assert errors == ([wrong] if wrong else [])
 
 

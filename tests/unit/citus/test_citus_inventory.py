@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventor
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from case_files import Cases
-from messages import Message, codes_in, expected
+from messages import Message, extract_codes, parse_expected_messages
 
 HOST = ("says", "machine", "origins", "broken", "lacks")
 CASES = Cases("citus/inventory", "common", "coordinators", "errors", "warnings", hosts=HOST)
@@ -53,10 +53,10 @@ def test_citus_inventory_case_files_exist():
 @CASES.each
 def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(path):
     case = CASES.read(path)
-    known = {**citus_schema.settings(), **REMOVED_SETTINGS}
-    errors, warnings = citus_inventory.check(nodes(case), citus_schema.options(), known)
-    assert errors == expected(case.get("errors"))
-    assert warnings == expected(case.get("warnings"))
+    known = {**citus_schema.load_known_settings(), **REMOVED_SETTINGS}
+    errors, warnings = citus_inventory.validate_inventory(nodes(case), citus_schema.load_options(), known)
+    assert errors == parse_expected_messages(case.get("errors"))
+    assert warnings == parse_expected_messages(case.get("warnings"))
     # A message that applies to all nodes must not list hosts.
     for text, entry in zip(errors + warnings, case.get("errors", []) + case.get("warnings", [])):
         if hosts := re.search(r"\[\w+(, \w+)*\]$", text):
@@ -65,16 +65,18 @@ def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(pat
     assert not [password for password in passwords if password and str(password) in " ".join(errors + warnings)]
 
 
-@pytest.mark.parametrize("variable", sorted(citus_schema.options()))
+@pytest.mark.parametrize("variable", sorted(citus_schema.load_options()))
 @pytest.mark.parametrize(
     "value", [None, 5, -1.5, True, "", "words", [], [None], [[]], {}, {"a": None}, {1: 2}], ids=repr
 )
 def test_validates_variable_of_any_type_without_crashing(variable, value):
     hosts = {"a": {"says": {variable: value}}, "b": {"says": {variable: value}}}
-    errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
-    assert all(codes_in(text) for text in errors)
+    errors, _warnings = citus_inventory.validate_inventory(
+        nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
+    )
+    assert all(extract_codes(text) for text in errors)
     kinds = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int}
-    kind = kinds[citus_schema.options()[variable]["type"]]
+    kind = kinds[citus_schema.load_options()[variable]["type"]]
     if not isinstance(value, kind) or (kind is int and isinstance(value, bool)):
         assert Message("VAR_WRONG_TYPE", variable) in errors
 
@@ -83,7 +85,9 @@ def test_validates_variable_of_any_type_without_crashing(variable, value):
 @pytest.mark.parametrize("key", ["work_mem", "citus.shard_count", "port", 1, None, True, "shared_preload_libraries"])
 def test_validates_setting_of_any_type_without_crashing(key, value):
     hosts = {"a": {"says": {"citus_config": {key: value}}}}
-    errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
+    errors, _warnings = citus_inventory.validate_inventory(
+        nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
+    )
     plain = value is None or isinstance(value, (bool, int, str)) or value == []
     assert bool(errors) == (not plain or key not in ("work_mem", "citus.shard_count"))
 
@@ -91,26 +95,30 @@ def test_validates_setting_of_any_type_without_crashing(key, value):
 @pytest.mark.parametrize("spec", [None, 5, "", [], {}, {1: 2}, {"type": []}, {"type": "local", 1: {}}], ids=repr)
 def test_reports_malformed_table_entry(spec):
     hosts = {"a": {"says": {"citus_tables": {"messages": spec, 1: spec}}}}
-    errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
+    errors, _warnings = citus_inventory.validate_inventory(
+        nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
+    )
     assert [text for text in errors if re.search(r"citus_tables\b.*\bmessages\b", text)]
 
 
 @pytest.mark.parametrize(
     "value", [None, 5, True, "", "x", [], [None], {}, {1: 2}, {"type": []}, {"type": {}}], ids=repr
 )
-@pytest.mark.parametrize("key", sorted(citus_schema.options()["citus_backup"]["options"]))
+@pytest.mark.parametrize("key", sorted(citus_schema.load_options()["citus_backup"]["options"]))
 def test_validates_backup_key_of_any_type_without_leaking_password(key, value):
     declared = {"repository": {"type": "gcs", "gcs-bucket": "x"}, "password": "geheim-geheim-geheim", key: value}
     hosts = {"a": {"says": {"citus_backup": declared}}}
-    errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
+    errors, _warnings = citus_inventory.validate_inventory(
+        nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
+    )
     assert all("citus_backup" in text and "geheim" not in text for text in errors)
     kinds = {"str": str, "dict": dict, "bool": bool}
-    assert errors or isinstance(value, kinds[citus_schema.options()["citus_backup"]["options"][key]["type"]])
+    assert errors or isinstance(value, kinds[citus_schema.load_options()["citus_backup"]["options"][key]["type"]])
 
 
 def test_citus_node_endpoint_defaults_to_the_host_address_and_port_5432():
     [coordinator, worker] = nodes({"hosts": {"a": {"machine": "10.0.0.1"}, "b": {"says": {"citus_port": 6432}}}})
-    options = citus_schema.options()
+    options = citus_schema.load_options()
     assert coordinator.endpoint(options) == {
         "host": "a",
         "is_coordinator": True,
@@ -134,4 +142,4 @@ def test_citus_node_endpoint_defaults_to_the_host_address_and_port_5432():
     ],
 )
 def test_lists_supported_postgresql_versions(version, takes):
-    assert citus_schema.supported_postgresql_versions(version) == takes
+    assert citus_schema.list_supported_postgresql_versions(version) == takes

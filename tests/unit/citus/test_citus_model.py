@@ -31,7 +31,9 @@ def resolve(host="db1", registers=None, **play):
     checks = {"__citus_check": CHECK, "__citus_validated": {"lost": []}}
     results = {name: {**checks, **(registers or {}).get(name, {})} for name in HOSTS}
     play = {"citus_password": "application password", "citus_ca_dir": "/nonexistent", **play}
-    return local_role.resolve("citus", host, {name: {} for name in HOSTS}, {"citus": HOSTS[:3]}, results, **play)
+    return local_role.resolve_host_variables(
+        "citus", host, {name: {} for name in HOSTS}, {"citus": HOSTS[:3]}, results, **play
+    )
 
 
 def derive(part, *args, **play):
@@ -78,7 +80,7 @@ def test_role_model_fails_if_the_validation_task_was_skipped():
 
 
 def test_play_hosts_become_the_citus_nodes_if_the_inventory_has_no_citus_group():
-    groups = local_role.resolve("citus", "db", {"db": {}})["groups"]
+    groups = local_role.resolve_host_variables("citus", "db", {"db": {}})["groups"]
     assert groups["citus"] == groups["citus_coordinator"] == ["db"]
 
 
@@ -286,18 +288,18 @@ def test_detects_installed_citus_version_that_differs_from_the_inventory(install
     packages = {name: {"version": text, "hold": False} for name, text in installed.items()}
     values = {"citus_version": version, "postgresql_version": "15"}
     node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
-    assert node.find_version_mismatch(packages, citus_schema.options()) == other
+    assert node.find_version_mismatch(packages, citus_schema.load_options()) == other
 
 
 def test_apt_repository_key_can_be_a_url_or_a_controller_file(tmp_path):
     (tmp_path / "key.asc").write_text("KEY", encoding="utf-8")
     for address in ("https://example.org/key", "http://example.org/key"):
-        assert package_model.attach_key({"key": address, "uri": "u"}) == {
+        assert package_model.attach_signing_key({"key": address, "uri": "u"}) == {
             "key": address,
             "uri": "u",
             "key_url": address,
         }
-    assert package_model.attach_key({"key": str(tmp_path / "key.asc")})["key_content"] == "KEY\n"
+    assert package_model.attach_signing_key({"key": str(tmp_path / "key.asc")})["key_content"] == "KEY\n"
 
 
 def test_upgrade_list_omits_packages_whose_version_is_unchanged():

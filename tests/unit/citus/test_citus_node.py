@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import cluster 
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
     collect_notes,
-    describe,
+    describe_step,
     format_nodes,
     make_empty_state,
     map_host_names,
@@ -23,7 +23,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.modules import citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import merge_results
 from case_files import Cases
-from messages import Message, expected, messages_in
+from messages import Message, extract_messages, parse_expected_messages
 
 CASES = Cases("citus/nodes", "want", "have", "steps", "refused", "notes")
 SHORT = {"c": "10.0.0.10 5432", **{f"w{number}": f"10.0.0.1{number} 5432" for number in (1, 2, 3)}}
@@ -94,10 +94,12 @@ def test_citus_membership_plan_has_the_expected_steps_or_refusals(path):
     if "refused" in case:
         with pytest.raises(Refused) as refused:
             plan(want, have)
-        assert list(refused.value.args) == expected(case["refused"])
+        assert list(refused.value.args) == parse_expected_messages(case["refused"])
     else:
-        assert [describe(step, map_host_names(want)) for step in plan(want, have)] == expected(case["steps"])
-    assert collect_notes(want, have) == expected(case.get("notes"))
+        assert [describe_step(step, map_host_names(want)) for step in plan(want, have)] == parse_expected_messages(
+            case["steps"]
+        )
+    assert collect_notes(want, have) == parse_expected_messages(case.get("notes"))
     assert (want, have) == untouched
 
 
@@ -105,7 +107,7 @@ def test_refused_cluster_change_lists_every_reason():
     reasons = ["[CITUS_NODE_UNREACHABLE] w1", "[CITUS_EXTENSION_MISSING] w2"]
     first, second = Message("CITUS_NODE_UNREACHABLE", "w1"), Message("CITUS_EXTENSION_MISSING", "w2")
     assert citus_cluster.format_refusal(Refused(reasons[0])) == first
-    assert messages_in(citus_cluster.format_refusal(Refused(*reasons))) == [
+    assert extract_messages(citus_cluster.format_refusal(Refused(*reasons))) == [
         Message("CITUS_CHANGE_REFUSED"),
         first,
         second,
@@ -114,7 +116,7 @@ def test_refused_cluster_change_lists_every_reason():
 
 def test_new_cluster_registers_coordinator_and_all_workers():
     want, _have = load_case({})
-    steps = [describe(step, map_host_names(want)) for step in plan(want, make_empty_state(want))]
+    steps = [describe_step(step, map_host_names(want)) for step in plan(want, make_empty_state(want))]
     assert steps == [
         Message("CITUS_COORDINATOR_SET_ADDRESS", SHORT["c"]),
         *[Message("CITUS_NODE_ADD", host) for host in ("w1", "w2", "w3")],
@@ -198,8 +200,8 @@ def server(monkeypatch):
     """Fake a cluster in which w3 is being drained. Return (want, list of recorded actions)."""
     done = []
     monkeypatch.setattr(citus_sql, "run", lambda _c, text, values=None: done.append((text.split("(")[0][-20:], values)))
-    monkeypatch.setattr(citus_moves, "start", lambda *_args, **_more: done.append(("start", None)))
-    monkeypatch.setattr(citus_moves, "stop", lambda _c: done.append(("stop", None)))
+    monkeypatch.setattr(citus_moves, "start_rebalance", lambda *_args, **_more: done.append(("start", None)))
+    monkeypatch.setattr(citus_moves, "cancel_rebalance", lambda _c: done.append(("stop", None)))
     monkeypatch.setattr(
         citus_moves, "set_should_have_shards", lambda _c, endpoint, takes: done.append((endpoint, takes))
     )

@@ -7,14 +7,14 @@ codes and values.
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import (
-    describe,
     describe_distribution,
+    describe_step,
     map_host_names,
     plan,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
-from messages import Message, expected
+from messages import Message, parse_expected_messages
 from test_citus_node import SHORT, deep_merge, load_case
 
 CASES = Cases("citus/rebalance", "want", "have", "steps", "refused")
@@ -40,9 +40,11 @@ def test_citus_rebalance_plan_has_the_expected_steps_or_refusals(path):
     if "refused" in case:
         with pytest.raises(Refused) as refused:
             plan(want, have)
-        assert list(refused.value.args) == expected(case["refused"])
+        assert list(refused.value.args) == parse_expected_messages(case["refused"])
     else:
-        assert [describe(step, map_host_names(want)) for step in plan(want, have)] == expected(case["steps"])
+        assert [describe_step(step, map_host_names(want)) for step in plan(want, have)] == parse_expected_messages(
+            case["steps"]
+        )
 
 
 def test_rebalance_reports_shard_count_and_size_per_node():
@@ -99,4 +101,4 @@ def test_rebalance_fails_when_a_shard_move_fails_repeatedly(monkeypatch, status,
 
 def test_waiting_for_a_finished_rebalance_job_returns_immediately(monkeypatch):
     fake_job(monkeypatch, "finished", [task("done")])
-    assert citus_moves.wait(None, 7, 0, 0, {}) is None
+    assert citus_moves.wait_for_rebalance(None, 7, 0, 0, {}) is None

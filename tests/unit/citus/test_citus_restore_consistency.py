@@ -33,7 +33,7 @@ class Cluster:
 
     def play(self, to):
         """Run all phases and return the problems."""
-        journals = {host: journal.read(node.state) for host, node in self.nodes.items()}
+        journals = {host: journal.read_journal(node.state) for host, node in self.nodes.items()}
         plan = restore.plan(to, FOUND, WHERE, journals)
         role = next(filter(None, [node.role() for node in self.nodes.values()]), "")
         assert plan["errors"] == []

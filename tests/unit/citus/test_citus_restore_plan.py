@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore
 from case_files import Cases
 from deep_merge import deep_merge
-from messages import Message, expected
+from messages import Message, parse_expected_messages
 from pgbackrest_fakes import NOON
 
 CASES = Cases("citus/restore", "want", "have", "steps", "refused")
@@ -77,7 +77,7 @@ def test_citus_restore_plan_has_the_expected_steps_or_refusals(path):
     given = build_arguments(case)
     untouched = copy.deepcopy(given)
     found = restore.plan(*given)
-    assert found["errors"] == expected(case.get("refused"))
+    assert found["errors"] == parse_expected_messages(case.get("refused"))
     if "refused" not in case:
         assert {host: summarize_plan(plan) for host, plan in found["nodes"].items()} == case["steps"]
     assert given == untouched

@@ -27,7 +27,7 @@ def cluster(monkeypatch, tmp_path):
         if "LIMIT 1" in statement and found.errors:
             raise client.Error(found.errors.pop())
 
-    monkeypatch.setattr(client, "connect", lambda _where: types.SimpleNamespace(close=lambda: None))
+    monkeypatch.setattr(client, "connect_to_local_server", lambda _where: types.SimpleNamespace(close=lambda: None))
     monkeypatch.setattr(client, "fetch_rows", rows)
     monkeypatch.setattr(client, "run", run)
     monkeypatch.setattr(

@@ -45,11 +45,15 @@ def test_alternate_role_name_fits_the_postgresql_identifier_limit(role):
     ],
 )
 def test_active_application_role_is_derived_from_the_stored_passwords(states, name, following, whole):
-    assert citus_roles.determine_state(ROLES, have(*states)) == {"name": name, "next": following, "whole": whole}
+    assert citus_roles.determine_rotation_state(ROLES, have(*states)) == {
+        "name": name,
+        "next": following,
+        "whole": whole,
+    }
 
 
 def test_no_application_role_is_active_before_the_roles_exist():
-    assert citus_roles.determine_state(ROLES, {}) is None
+    assert citus_roles.determine_rotation_state(ROLES, {}) is None
 
 
 GIVE_A, GIVE_B = (Message("CITUS_PASSWORD_SET", name) for name in ROLES)
@@ -73,7 +77,7 @@ CREATE_A, CREATE_B = (Message("CITUS_ROLE_CREATE", name) for name in ROLES)
     ],
 )
 def test_plans_password_change_with_or_without_revoking_old_one(states, role, alone, steps):
-    assert [citus_roles.describe(step) for step in citus_roles.plan(ROLES, have(*states), role, alone)] == steps
+    assert [citus_roles.describe_step(step) for step in citus_roles.plan(ROLES, have(*states), role, alone)] == steps
 
 
 def test_matches_password_against_scram_hash():
@@ -101,7 +105,7 @@ def test_restore_sets_the_current_application_password_on_restored_roles(monkeyp
     monkeypatch.setattr(citus_roles, "observe", lambda *_words: have(*states))
     monkeypatch.setattr(citus_roles, "apply", lambda _connection, step, *_words: taken.append(step))
     citus_roles.set_password(None, ROLES, role, "secret")
-    assert [citus_roles.describe(step) for step in taken] == steps
+    assert [citus_roles.describe_step(step) for step in taken] == steps
 
 
 class Ended(Exception):
@@ -124,7 +128,7 @@ def test_rotation_grace_period_ends_early_only_if_all_applications_restarted(mon
         monotonic=lambda: clock[0], sleep=lambda spent: clock.__setitem__(0, clock[0] + spent)
     )
     monkeypatch.setattr(citus_password, "time", times)
-    monkeypatch.setattr(citus_password.citus_sql, "connect", lambda _params: "connection")
+    monkeypatch.setattr(citus_password.citus_sql, "connect_to_local_server", lambda _params: "connection")
     monkeypatch.setattr(
         citus_password.citus_roles,
         "list_client_sessions",

@@ -8,12 +8,12 @@ import copy
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import drift
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, describe, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, describe_step, plan
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.modules import citus_server
 from case_files import Cases
 from deep_merge import deep_merge
-from messages import expected
+from messages import parse_expected_messages
 
 CASES = Cases("citus/server", "want", "have", "steps", "refused", "notes")
 DIRECTORY = "/etc/postgresql/15/citus"
@@ -76,10 +76,10 @@ def test_postgresql_server_plan_has_the_expected_steps_or_refusals(path):
     if "refused" in case:
         with pytest.raises(Refused) as refused:
             plan(want, have)
-        assert list(refused.value.args) == expected(case["refused"])
+        assert list(refused.value.args) == parse_expected_messages(case["refused"])
     else:
-        assert [describe(step, want) for step in plan(want, have)] == expected(case["steps"])
-        assert collect_notes(want, have) == expected(case.get("notes"))
+        assert [describe_step(step, want) for step in plan(want, have)] == parse_expected_messages(case["steps"])
+        assert collect_notes(want, have) == parse_expected_messages(case.get("notes"))
     assert (want, have) == untouched
 
 

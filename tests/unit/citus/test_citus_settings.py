@@ -200,12 +200,12 @@ def test_renders_all_settings_for_4gb_2_core_host():
     ],
 )
 def test_sets_output_plugin_libraries_only_if_supported(version, has):
-    found = citus_settings.compute_managed(cluster(version=version))
+    found = citus_settings.compute_managed_settings(cluster(version=version))
     assert found.get("output_plugin_libraries") == ("pgoutput, test_decoding, citus" if has else None)
 
 
 def test_managed_settings_use_node_address_and_certificate():
-    found = citus_settings.compute_managed(cluster(port=6432))
+    found = citus_settings.compute_managed_settings(cluster(port=6432))
     assert found["port"] == 6432 and found["listen_addresses"] == "127.0.0.1, 10.0.0.1"
     assert found["citus.local_hostname"] == "10.0.0.1"
     assert found["citus.node_conninfo"] == (
@@ -214,20 +214,23 @@ def test_managed_settings_use_node_address_and_certificate():
 
 
 def test_enables_archiving_only_with_archive_command():
-    assert not {"archive_mode", "archive_command"} & set(citus_settings.compute_managed(cluster()))
-    found = citus_settings.compute_managed(cluster(archive_command="pgbackrest archive-push %p"))
+    assert not {"archive_mode", "archive_command"} & set(citus_settings.compute_managed_settings(cluster()))
+    found = citus_settings.compute_managed_settings(cluster(archive_command="pgbackrest archive-push %p"))
     assert (found["archive_mode"], found["archive_command"]) == (True, "pgbackrest archive-push %p")
     assert {"archive_mode", "archive_command"} <= set(citus_inventory.ARCHIVE_SETTINGS)
 
 
 def test_validation_rejects_managed_settings_but_not_baseline_settings():
-    computed, baseline = citus_settings.compute_managed(cluster()), citus_settings.compute_baseline(MACHINE, cluster())
+    computed, baseline = (
+        citus_settings.compute_managed_settings(cluster()),
+        citus_settings.compute_baseline(MACHINE, cluster()),
+    )
     assert set(computed) <= set(citus_inventory.MANAGED_SETTINGS)
     assert not set(baseline) & set(citus_inventory.MANAGED_SETTINGS)
     of_citus = {name for name in {*baseline, *citus_inventory.MANAGED_SETTINGS} if "." in name}
-    assert of_citus <= set(citus_schema.settings())
+    assert of_citus <= set(citus_schema.load_known_settings())
     # These settings must exist in every supported Citus series.
-    assert all(citus_schema.settings()[name] == {} for name in of_citus)
+    assert all(citus_schema.load_known_settings()[name] == {} for name in of_citus)
 
 
 # -- Layers

@@ -10,11 +10,11 @@ import copy
 import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.observe import _parse_table
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import collect_notes, describe, plan
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_name
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import collect_notes, describe_step, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_table_name
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
-from messages import expected
+from messages import parse_expected_messages
 
 CASES = Cases("citus/tables", "want", "have", "fresh", "steps", "refused", "notes", "keys", "settings")
 WANT = """
@@ -72,18 +72,24 @@ def load_case(case):
                 {"name": f"{name}_pkey", "primary": place == 0, "columns": columns}
                 for place, columns in enumerate(table.get("unique", []))
             ]
-            found = {**TABLE, "oid": oid, "quoted": qualify_name(name), **table, **(LOCAL if name in fresh else {})}
-            tables[qualify_name(name)] = {**found, "unique": unique}
+            found = {
+                **TABLE,
+                "oid": oid,
+                "quoted": qualify_table_name(name),
+                **table,
+                **(LOCAL if name in fresh else {}),
+            }
+            tables[qualify_table_name(name)] = {**found, "unique": unique}
     keys = [
         {
             "name": f"{one}_{to}_fkey",
-            "table": qualify_name(one),
+            "table": qualify_table_name(one),
             "columns": columns,
-            "to": qualify_name(to),
+            "to": qualify_table_name(to),
             "to_columns": to_columns,
         }
         for one, columns, to, to_columns in [*KEYS, *case.get("keys", [])]
-        if qualify_name(one) in tables and qualify_name(to) in tables
+        if qualify_table_name(one) in tables and qualify_table_name(to) in tables
     ]
     return {name: table for name, table in want.items() if table is not None}, {"tables": tables, "keys": keys}
 
@@ -100,17 +106,17 @@ def test_table_distribution_plan_has_the_expected_steps_or_refusals(path):
     if "refused" in case:
         with pytest.raises(Refused) as found:
             plan(want, have)
-        assert list(found.value.args) == expected(case["refused"])
+        assert list(found.value.args) == parse_expected_messages(case["refused"])
     else:
         steps = plan(want, have)
-        assert [describe(step) for step in steps] == expected(case["steps"])
+        assert [describe_step(step) for step in steps] == parse_expected_messages(case["steps"])
         for step, (_code, values) in zip(steps, case["steps"]):
             if step["do"] == "distribute":
                 placement = [(step["beside"] or "").removeprefix("public."), step["shards"]]
                 assert list(filter(None, placement)) == values[2:]
         for name, value in case.get("settings", {}).items():
             assert [step["settings"][f"citus.{name}"] for step in steps] == value
-        assert collect_notes(want, have) == expected(case.get("notes"))
+        assert collect_notes(want, have) == parse_expected_messages(case.get("notes"))
     assert (want, have) == untouched
 
 

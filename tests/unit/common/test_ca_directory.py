@@ -18,7 +18,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import certifi
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from certificates import Authority
 from cryptography import x509
-from messages import Message, codes_in
+from messages import Message, extract_codes
 
 ROOT = Path(__file__).resolve().parents[3]
 HOSTS = """
@@ -94,18 +94,18 @@ def test_git_ignores_private_keys(project):
 
 
 def test_ca_in_the_old_default_directory_stays_in_use_until_moved(project):
-    current, previous = Path(certificates.default_ca_dir(project / "mine", "citus")), project / "mine/pki/citus"
+    current, previous = Path(certificates.get_default_ca_dir(project / "mine", "citus")), project / "mine/pki/citus"
     previous.mkdir(parents=True)
-    assert certificates.default_ca_dir(project / "mine", "citus") == str(current)
+    assert certificates.get_default_ca_dir(project / "mine", "citus") == str(current)
     shutil.copy(next(project.rglob("ca.crt")), previous)
-    assert certificates.default_ca_dir(project / "mine", "citus") == str(previous)
+    assert certificates.get_default_ca_dir(project / "mine", "citus") == str(previous)
     assert "[TLS_CA_DIR_DEPRECATED]" in ansible(
         project, "ansible-playbook", "-i", "mine", "cistern.core.citus_validate"
     )
 
     [warning] = certificates.find_ca_warnings(previous, "citus_ca_dir", is_default=True)
     subprocess.run(warning.rpartition(": ")[2], shell=True, check=True)
-    assert certificates.default_ca_dir(project / "mine", "citus") == str(current)
+    assert certificates.get_default_ca_dir(project / "mine", "citus") == str(current)
     assert {path.name for path in current.iterdir()} == {".gitignore", "ca.crt"}
     assert [*certificates.find_ca_warnings(current, "citus_ca_dir", is_default=True)] == []
 
@@ -118,7 +118,7 @@ def test_certificates_are_signed_with_a_vault_encrypted_ca_key(project):
     assert [*certificates.find_ca_errors(key.parent, "redis_ca_dir")] == []
 
     # The other tasks of the role need root.
-    tasks = role_files.read("certificates", "tasks/certificate.yml")
+    tasks = role_files.read_role_file("certificates", "tasks/certificate.yml")
     request = {"privatekey_content": plain, "common_name": "cache1"}
     (project / "request.json").write_text(json.dumps({"request": request, "certificates_server": {"days": 1}}))
     output = run_tasks(
@@ -153,7 +153,7 @@ def test_creates_ca_only_if_no_host_has_a_certificate(tmp_path, has_ca, reports,
     if has_ca:
         (tmp_path / "ca.crt").write_text(Authority.unknown().pem())
     found = certificates.check_presence(tmp_path, "citus_ca_dir", reports.items(), "/etc/ssl/ca.crt")
-    assert [*map(codes_in, found)] == [errors, warnings]
+    assert [*map(extract_codes, found)] == [errors, warnings]
 
 
 @pytest.mark.parametrize(

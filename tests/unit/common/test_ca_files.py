@@ -5,8 +5,8 @@ import time
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
-from issued_certificates import create_authority, issue_certificate, openssl
-from messages import Message, codes_in
+from issued_certificates import create_authority, issue_certificate, run_openssl
+from messages import Message, extract_codes
 
 OPENSSL_REQ = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -days 9 -subj /CN=one"
 
@@ -90,7 +90,7 @@ def test_rejects_ca_outside_its_validity_period(directory, monkeypatch, days, co
     now = time.time() + days * 24 * 3600
     monkeypatch.setattr(time, "time", lambda: now)
     found = [*certificates.find_ca_errors(directory, "citus_ca_dir")]
-    assert codes_in(found) == ([code] if code else [])
+    assert extract_codes(found) == ([code] if code else [])
     # An expired CA can stay in trusted/ while servers move to a new one.
     (directory / "ca.crt").rename(directory / "trusted/old.crt")
     assert [*certificates.find_ca_errors(directory, "citus_ca_dir")] == []
@@ -100,7 +100,9 @@ def test_rejects_ca_outside_its_validity_period(directory, monkeypatch, days, co
 def test_warns_90_days_before_the_ca_expires(directory, monkeypatch, days, is_warned):
     now = time.time() + days * 24 * 3600
     monkeypatch.setattr(time, "time", lambda: now)
-    assert codes_in([*certificates.find_ca_warnings(directory, "citus_ca_dir")]).count("TLS_CA_EXPIRING") == is_warned
+    assert (
+        extract_codes([*certificates.find_ca_warnings(directory, "citus_ca_dir")]).count("TLS_CA_EXPIRING") == is_warned
+    )
     (directory / "ca.crt").write_text("damaged")
     assert [*certificates.find_ca_warnings(directory, "citus_ca_dir")] == []
 
@@ -132,10 +134,10 @@ def test_intermediate_ca_requires_its_chain(directory):
     (directory / "issued").mkdir()
     issue_certificate(directory, "ca")
     with pytest.raises(subprocess.CalledProcessError):
-        openssl(directory, "verify", "-CAfile", "ca.crt", "issued/redis1.crt")
+        run_openssl(directory, "verify", "-CAfile", "ca.crt", "issued/redis1.crt")
     with open(directory / "ca.crt", "a") as file:
         file.write((directory / "root.crt").read_text())
-    openssl(directory, "verify", "-CAfile", "ca.crt", "issued/redis1.crt")
+    run_openssl(directory, "verify", "-CAfile", "ca.crt", "issued/redis1.crt")
     assert [*certificates.find_ca_errors(directory, "citus_ca_dir")] == []
 
 

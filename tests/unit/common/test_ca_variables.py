@@ -17,8 +17,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from cryptography import x509
-from issued_certificates import create_authority, issue_certificate, openssl
-from messages import Message, codes_in
+from issued_certificates import create_authority, issue_certificate, run_openssl
+from messages import Message, extract_codes
 from test_ca_directory import ROOT, ansible
 
 PASSWORD = "long enough for a test"
@@ -32,7 +32,7 @@ def source(tmp_path_factory):
     create_authority(directory, "other")
     create_authority(directory, "intermediate", by="root")
     issue_certificate(directory, "root", host="a")
-    openssl(directory, "pkey", "-in", "root.key", "-aes256", "-passout", "pass:right", "-out", "encrypted.key")
+    run_openssl(directory, "pkey", "-in", "root.key", "-aes256", "-passout", "pass:right", "-out", "encrypted.key")
     return directory
 
 
@@ -52,11 +52,15 @@ def validate(role, directory, **hosts):
     }
     play = {f"{role}_password": PASSWORD, f"{role}_ca_dir": str(directory)}
     play |= {"redis_tls": "required", "redis_mode": "replication", "redis_deployment": "cache"}
-    known = local_role.resolve(role, "a", variables, {role: [*hosts], "citus_coordinator": ["a"]}, **play).inventory
+    known = local_role.resolve_host_variables(
+        role, "a", variables, {role: [*hosts], "citus_coordinator": ["a"]}, **play
+    ).inventory
     if role == "citus":
-        return citus_inventory.check([node.read(known, name) for name in hosts], schema.options(), {})[0]
-    instances = [instance.read(known, name) for name in hosts]
-    return redis_inventory.validate_inventory(instances, redis_schema.load_options(), redis_schema.load())[0]
+        return citus_inventory.validate_inventory(
+            [node.read_node(known, name) for name in hosts], schema.load_options(), {}
+        )[0]
+    instances = [instance.read_instance(known, name) for name in hosts]
+    return redis_inventory.validate_inventory(instances, redis_schema.load_options(), redis_schema.load_directives())[0]
 
 
 for_each_role = pytest.mark.parametrize("role", ["redis", "citus"])
@@ -115,14 +119,14 @@ def test_rejects_ca_variable_that_differs_from_the_ca_directory(pem, tmp_path, r
     (tmp_path / "trusted").mkdir()
     (tmp_path / path).write_text(pem[f"{name}.crt"])
     own = {"certificate": pem["root.crt"]}
-    assert codes_in(validate(role, tmp_path, a=own, b=own)) == codes
+    assert extract_codes(validate(role, tmp_path, a=own, b=own)) == codes
 
 
 @for_each_role
 @pytest.mark.parametrize(("name", "codes"), [("root", []), ("other", ["TLS_CERT_UNTRUSTED"])])
 def test_issued_certificates_are_checked_against_the_ca_variable(pem, source, role, name, codes):
     own = {"certificate": pem[f"{name}.crt"]}
-    assert codes_in(validate(role, source, a=own, b=own)) == codes
+    assert extract_codes(validate(role, source, a=own, b=own)) == codes
 
 
 @pytest.mark.parametrize(("name", "is_rejected"), [("root", False), ("other", True)])
@@ -133,12 +137,14 @@ def test_deployments_that_share_a_sentinel_need_the_same_ca_certificate(pem, tmp
     }
     hosts["watch"] = {"redis_ca_key": pem["root.key"]}
     play = {"redis_password": PASSWORD, "redis_mode": "sentinel", "redis_tls": "required"}
-    known = local_role.resolve("redis", "a", hosts, {"redis": ["a", "b"], "redis_sentinel": ["watch"]}, **play)
-    *servers, sentinel = (instance.read(known.inventory, host) for host in hosts)
-    errors, _warnings = redis_inventory.validate_inventory(
-        servers, redis_schema.load_options(), redis_schema.load(), [sentinel]
+    known = local_role.resolve_host_variables(
+        "redis", "a", hosts, {"redis": ["a", "b"], "redis_sentinel": ["watch"]}, **play
     )
-    assert [code for code in codes_in(errors) if "TLS" in code] == ["TLS_SENTINEL_CA_MISMATCH"] * is_rejected
+    *servers, sentinel = (instance.read_instance(known.inventory, host) for host in hosts)
+    errors, _warnings = redis_inventory.validate_inventory(
+        servers, redis_schema.load_options(), redis_schema.load_directives(), [sentinel]
+    )
+    assert [code for code in extract_codes(errors) if "TLS" in code] == ["TLS_SENTINEL_CA_MISMATCH"] * is_rejected
 
 
 def test_application_receives_the_ca_certificate_but_not_the_ca_key(pem, tmp_path):
@@ -185,7 +191,7 @@ def test_vaulted_ca_key_signs_without_being_written_to_disk(pem, tmp_path):
         "certificates_server": server,
     }
     # Creating the key directory needs root.
-    tasks = copy.deepcopy(role_files.read("certificates", "tasks/certificate.yml"))
+    tasks = copy.deepcopy(role_files.read_role_file("certificates", "tasks/certificate.yml"))
     tasks = [task for task in tasks if "ansible.builtin.file" not in task]
     for task in tasks:
         task.get("community.crypto.openssl_privatekey", {}).pop("group", None)

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import check
-from messages import codes_in
+from messages import extract_codes
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 RISK, MISTAKE = "[REDIS_SETTING_EVICTS_KEYS] text", "[VAR_UNKNOWN] text"
@@ -23,7 +23,7 @@ OPERATIONS = {"restore", "removal", "switchover", "failover.py"}
 )
 def test_heading_matches_the_kind_of_error(errors, codes):
     result = check.build_failure_result(errors)
-    assert result["failed"] and codes_in(result["msg"]) == codes
+    assert result["failed"] and extract_codes(result["msg"]) == codes
 
 
 def test_every_data_safety_refusal_is_listed():
@@ -33,6 +33,6 @@ def test_every_data_safety_refusal_is_listed():
         if OPERATIONS.isdisjoint(path.relative_to(PLUGINS).parts)
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call) and getattr(node.func, "id", None) in ("Risk", "LosesData")
-        for code in codes_in(ast.unparse(node))
+        for code in extract_codes(ast.unparse(node))
     }
     assert len(codes) > 20 and codes - check.DATA_SAFETY_CODES == set()

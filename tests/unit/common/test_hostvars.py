@@ -4,7 +4,7 @@ import pytest
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
-from local_role import resolve
+from local_role import resolve_host_variables
 from messages import Message
 
 
@@ -18,7 +18,9 @@ from messages import Message
     ],
 )
 def test_variable_with_a_template_error_is_reported_with_a_hint(text, hint):
-    inventory = resolve("redis", "redis1", {"redis1": {"redis_password": trust_as_template(text)}}).inventory
+    inventory = resolve_host_variables(
+        "redis", "redis1", {"redis1": {"redis_password": trust_as_template(text)}}
+    ).inventory
     inventory.source.create_evaluator = lambda variables: Templar(DataLoader(), variables).template
     error = inventory.read("redis1", "redis", ("redis_",), ())["broken"]["redis_password"]
     assert error == Message("VAR_TEMPLATE_ERROR", hint) and ("!unsafe" in error) == (hint == "!unsafe")
@@ -39,7 +41,7 @@ HOSTS = {"a": {}, "b": {}, "c": {"redis_password": "of the inventory"}, "s": {}}
     ],
 )
 def test_redis_instances_come_from_the_inventory_group_or_the_play(groups, play, expected):
-    variables = resolve("redis", "a", HOSTS, groups, ansible_play_hosts_all=["a", "b"], **play)
+    variables = resolve_host_variables("redis", "a", HOSTS, groups, ansible_play_hosts_all=["a", "b"], **play)
     assert variables["groups"]["redis"] == expected
 
 
@@ -49,10 +51,10 @@ def test_redis_instances_come_from_the_inventory_group_or_the_play(groups, play,
 )
 def test_rejects_invalid_group_names(names, code):
     with pytest.raises(AnsibleError, match=code):
-        resolve("redis", "a", HOSTS, cistern_groups=names)["groups"]
+        resolve_host_variables("redis", "a", HOSTS, cistern_groups=names)["groups"]
 
 
 def test_play_variables_reach_peers_outside_the_play_but_not_other_deployments():
     hosts = {"a": {"redis_deployment": "x"}, "b": {"redis_deployment": "x"}, "c": {"redis_deployment": "y"}}
-    inventory = resolve("redis", "a", hosts, ansible_play_hosts_all=["a"], redis_port=7000).inventory
+    inventory = resolve_host_variables("redis", "a", hosts, ansible_play_hosts_all=["a"], redis_port=7000).inventory
     assert [inventory[name]["redis_port"] for name in hosts] == [7000, 7000, 6379]

@@ -21,8 +21,10 @@ def contend(tmp_path, monkeypatch):
         waits = []
         monkeypatch.setattr(time, "monotonic", lambda: sum(waits))
         monkeypatch.setattr(time, "sleep", lambda seconds: (waits.append(seconds), meanwhile()))
-        lease.acquire(tmp_path, other, DURATION)
-        result = locking.contend(lambda replace: {"lease": lease.acquire(tmp_path, ME, DURATION, replace)}, ME, print)
+        lease.acquire_lease(tmp_path, other, DURATION)
+        result = locking.acquire_deployment_lock(
+            lambda replace: {"lease": lease.acquire_lease(tmp_path, ME, DURATION, replace)}, ME, print
+        )
         assert len([*tmp_path.glob("*.json")]) == 1
         return result.get("overlapped"), sum(waits)
 
@@ -45,17 +47,17 @@ def test_lock_abandoned_by_a_remote_run_expires(contend):
 
 
 def test_lock_is_refused_while_a_remote_run_renews_its_lease(contend, tmp_path):
-    assert contend(REMOTE, lambda: lease.acquire(tmp_path, REMOTE, DURATION)) == (REMOTE, locking.POLL_SECONDS)
+    assert contend(REMOTE, lambda: lease.acquire_lease(tmp_path, REMOTE, DURATION)) == (REMOTE, locking.POLL_SECONDS)
 
 
 def test_lock_is_refused_if_another_run_finished_during_the_wait(contend, tmp_path):
-    assert contend(REMOTE, lease.lease_path(tmp_path, REMOTE).unlink) == (REMOTE, locking.POLL_SECONDS)
+    assert contend(REMOTE, lease.get_lease_path(tmp_path, REMOTE).unlink) == (REMOTE, locking.POLL_SECONDS)
 
 
 @pytest.mark.parametrize("content", ["", "[]", "{}", '{"renewed": 1e18, "duration": 60}'])
 def test_corrupt_lock_file_is_replaced(tmp_path, content):
     (tmp_path / "other.json").write_text(content)
-    assert lease.acquire(tmp_path, ME, DURATION)["holder"] == ME
+    assert lease.acquire_lease(tmp_path, ME, DURATION)["holder"] == ME
 
 
 @pytest.mark.parametrize(

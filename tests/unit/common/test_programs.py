@@ -22,7 +22,9 @@ PROGRAMS = {
 
 
 def test_jobs_installed_on_hosts_share_no_python_files():
-    paths = [{file["path"] for file in base.program_files(path, name)} for name, path in set(PROGRAMS.values())]
+    paths = [
+        {file["path"] for file in base.build_program_file_specs(path, name)} for name, path in set(PROGRAMS.values())
+    ]
     assert not any(one & other for one, other in itertools.combinations(paths, 2))
 
 

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.severity impor
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import load_catalogue
 
 MODULE_UTILS = Path(__file__).resolve().parents[3] / "plugins/module_utils"
-ALERTS = queries.alerts()
+ALERTS = queries.load_alerts()
 # No exporter reports the identity of a node.
 WITHOUT_ALERT = {"CITUS_NODE_IDENTITY_MISMATCH", "CITUS_NODE_FOREIGN"}
 

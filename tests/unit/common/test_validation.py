@@ -162,7 +162,7 @@ def test_validates_threshold_names_types_and_ranges(name, value, problem):
 
 @pytest.mark.parametrize(("value", "number"), [("7", 7), (7.9, 7), (None, 5), ("x", 5), ([], 5)])
 def test_integer_conversion_falls_back_to_the_default(value, number):
-    assert variables.to_integer(value, 5) == number
+    assert variables.parse_integer_or_default(value, 5) == number
 
 
 def test_type_names_in_errors_use_yaml_terms():

@@ -6,7 +6,7 @@ import pytest
 from ansible.template import trust_as_template
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files, validation, variable_names
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema
-from local_role import resolve
+from local_role import resolve_host_variables
 from messages import Message
 
 UNEVALUABLE = trust_as_template("{{ undefined_elsewhere.key + 1 }}")
@@ -15,7 +15,7 @@ UNEVALUABLE = trust_as_template("{{ undefined_elsewhere.key + 1 }}")
 def validate(name, **variables):
     """Return the errors for a host that sets `name` to a value that raises when it is evaluated."""
     role = name.partition("_")[0]
-    inventory = resolve(role, "a", {"a": {name: UNEVALUABLE, **variables}}).inventory
+    inventory = resolve_host_variables(role, "a", {"a": {name: UNEVALUABLE, **variables}}).inventory
     host = types.SimpleNamespace(**inventory.read("a", role, (f"{role}_",), ()))
     options = {key: {**option, "required": False} for key, option in role_files.load_options(role).items()}
     return list(validation.validate_variables(host, options, "group_vars"))
@@ -80,7 +80,10 @@ def test_directives_suggested_for_variables_of_other_roles_are_valid():
     assert not variable_names.FOREIGN_VARIABLES.keys() & schema.load_options().keys()
     for name in variable_names.FOREIGN_DIRECTIVES.values():
         found = str(
-            [each.message for each in directives.find_problems({name: "1"}, schema.load(), "7.0", together=False)]
+            [
+                each.message
+                for each in directives.find_problems({name: "1"}, schema.load_directives(), "7.0", together=False)
+            ]
         )
         assert "REDIS_DIRECTIVE_" not in found, name
 
@@ -101,4 +104,4 @@ def test_cistern_ignore_variables_suppresses_unknown_variable_errors(name, ignor
     ],
 )
 def test_validates_the_variables_that_all_roles_share(variables, errors):
-    assert resolve("redis", "a", {"a": variables}).inventory.find_shared_problems() == errors
+    assert resolve_host_variables("redis", "a", {"a": variables}).inventory.find_shared_problems() == errors

@@ -23,7 +23,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report 
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import variables as doctor_variables
 from case_files import Cases
 from doctor_evidence import LIMITS, assert_finding, evaluate_changes, make_healthy_deployment
-from messages import expected
+from messages import parse_expected_messages
 
 ROOT = Path(__file__).resolve().parents[3]
 PAGE = ROOT / "docs/doctor.md"
@@ -253,8 +253,8 @@ def test_severity_of_a_doctor_finding_depends_on_the_server_state(have, outcome)
 )
 def test_invalid_doctor_variables_are_rejected(values, error):
     host = doctor_variables.Host("redis1", values, {}, {})
-    errors = doctor_variables.check([host, host], role_files.load_options("doctor"), LIMITS)
-    assert errors == expected([error] if error else [])
+    errors = doctor_variables.validate_doctor_variables([host, host], role_files.load_options("doctor"), LIMITS)
+    assert errors == parse_expected_messages([error] if error else [])
 
 
 @pytest.mark.parametrize(
@@ -270,8 +270,8 @@ def test_invalid_doctor_variables_are_rejected(values, error):
 def test_doctor_json_output_directory_must_be_writable(path, may_write, error, monkeypatch):
     monkeypatch.setattr(doctor_variables.os, "access", lambda *_words: may_write)
     host = doctor_variables.Host("redis1", {"doctor_json": path}, {}, {})
-    errors = doctor_variables.check([host], role_files.load_options("doctor"), LIMITS)
-    assert errors == expected([error] if error else [])
+    errors = doctor_variables.validate_doctor_variables([host], role_files.load_options("doctor"), LIMITS)
+    assert errors == parse_expected_messages([error] if error else [])
 
 
 def test_doctor_accepts_fractional_thresholds():

@@ -2,7 +2,7 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
-from doctor_cluster import HOSTS, PORTS, endpoint, make_healthy_cluster
+from doctor_cluster import HOSTS, PORTS, format_endpoint, make_healthy_cluster
 from doctor_evidence import STOPPED, assert_finding, evaluate_changes
 from messages import Message
 
@@ -16,7 +16,7 @@ def stopped(*hosts):
     gone = {f"id-{host}": {"flags": ["fail"], "linked": False} for host in hosts}
     have = {host: {"redis": {"node": {"knows": gone}}} for host in HOSTS}
     for host in hosts:
-        silent = {each: {"connects": False} for each in (f"127.0.0.1 {PORTS[host]}", endpoint(host))}
+        silent = {each: {"connects": False} for each in (f"127.0.0.1 {PORTS[host]}", format_endpoint(host))}
         have[host] = {"redis": {**STOPPED, "node": "gone", "endpoints": silent}}
     return have
 
@@ -117,7 +117,7 @@ def test_doctor_reports_broken_replication_link_in_a_cluster():
 
 def test_doctor_reports_bus_vulnerability_only_if_the_bus_is_exposed():
     """The distribution has fixed all other vulnerabilities, so an upgrade would not help."""
-    closed = [each["id"] for each in advisories.load()["advisories"] if each["id"] != "CVE-2026-92925"]
+    closed = [each["id"] for each in advisories.load_advisories()["advisories"] if each["id"] != "CVE-2026-92925"]
     package = {"version": "5:8.0.2-3+deb13u3", "offered": "", "closed": closed}
     have = {HOSTS[0]: {"redis": {"package": package}}}
     assert diagnose(have) == {}

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import doctor a
 
 
 def variables(groups=None, **own):
-    return local_role.resolve("doctor", "a", {"a": {"ansible_host": "192.0.2.1", **own}}, groups)
+    return local_role.resolve_host_variables("doctor", "a", {"a": {"ansible_host": "192.0.2.1", **own}}, groups)
 
 
 def test_expected_paths_and_unit_name_include_the_redis_instance_name():
@@ -106,6 +106,6 @@ def test_doctor_checks_only_the_env_file_path_if_its_variables_are_invalid(host_
 
 def test_hosts_share_a_machine_if_address_and_ssh_port_match():
     hostvars = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1", "ansible_port": 2222}, "c": {}}
-    doctor = model.Doctor(local_role.resolve("doctor", "a", hostvars))
+    doctor = model.Doctor(local_role.resolve_host_variables("doctor", "a", hostvars))
     found = [doctor.describe_host(host)["machine"] for host in hostvars]
     assert found == ["192.0.2.1 22", "192.0.2.1 2222", "c 22"]

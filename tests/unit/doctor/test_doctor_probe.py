@@ -26,7 +26,7 @@ def read_by_dotenv(text):
 
 
 def test_doctor_parses_env_files_written_by_the_role():
-    read, wrong = doctor_dotenv.parse("\n".join(["# a comment", *env.format_lines(VALUES), ""]))
+    read, wrong = doctor_dotenv.parse_env_file("\n".join(["# a comment", *env.format_lines(VALUES), ""]))
     assert wrong == []
     assert {key: read[key] for key in VALUES} == {key: env.format_value(value) for key, value in VALUES.items()}
 
@@ -44,14 +44,14 @@ def test_doctor_parses_env_files_written_by_the_role():
     ],
 )
 def test_doctor_parses_hand_written_env_files_like_python_dotenv(text):
-    assert doctor_dotenv.parse(text) == (read_by_dotenv(text), [])
+    assert doctor_dotenv.parse_env_file(text) == (read_by_dotenv(text), [])
 
 
 @pytest.mark.parametrize(
     ("text", "wrong"), [("A=1\nnonsense\nB=2", [2]), ("A='open\nB=2", [1]), ("\n\nA='x' y\n", [3])]
 )
 def test_doctor_reports_the_numbers_of_invalid_env_file_lines(text, wrong):
-    assert doctor_dotenv.parse(text)[1] == wrong
+    assert doctor_dotenv.parse_env_file(text)[1] == wrong
 
 
 def test_doctor_checks_only_the_env_file_mode_without_python_dotenv(tmp_path, monkeypatch):

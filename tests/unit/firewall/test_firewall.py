@@ -41,7 +41,7 @@ def test_firewall_admits_peers_and_the_configured_networks():
         host("c", "db.example.com", firewall_source_addresses=["192.0.2.3", "192.0.2.4"]),
         host("d", "192.0.2.9"),
     ]
-    assert port_rules.check(hosts, OPTIONS) == []
+    assert port_rules.validate_firewall_variables(hosts, OPTIONS) == []
     peers = ["192.0.2.2", "192.0.2.3", "192.0.2.4"]
     # The cluster bus has no authentication, so only nodes may reach it.
     assert allowed_sources(hosts) == {
@@ -63,10 +63,12 @@ def test_machine_protects_only_the_ports_of_hosts_with_the_firewall_enabled():
 
 def test_firewall_rejects_an_out_of_range_port_unless_it_is_unused():
     spare = {"variable": "redis_tls_port", "port": 66535, "spare": True}
-    assert port_rules.check([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []
-    assert port_rules.check([host("a", "192.0.2.1", {**REDIS, "port": 65536}, spare)], OPTIONS) == [
-        Message("VAR_OUT_OF_RANGE", "redis_port", "a", [65536, 65535])
-    ]
+    assert (
+        port_rules.validate_firewall_variables([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []
+    )
+    assert port_rules.validate_firewall_variables(
+        [host("a", "192.0.2.1", {**REDIS, "port": 65536}, spare)], OPTIONS
+    ) == [Message("VAR_OUT_OF_RANGE", "redis_port", "a", [65536, 65535])]
 
 
 def test_shared_port_gets_one_rule_with_all_allowed_sources():
@@ -116,7 +118,7 @@ def test_shared_port_gets_one_rule_with_all_allowed_sources():
 )
 def test_rejects_invalid_firewall_variables(more, error):
     hosts = [host("a", "192.0.2.1", CITUS, **more), host("b", "b.example.com")]
-    assert port_rules.check(hosts, OPTIONS) == [Message(*error)]
+    assert port_rules.validate_firewall_variables(hosts, OPTIONS) == [Message(*error)]
 
 
 # -- The firewall script on the host

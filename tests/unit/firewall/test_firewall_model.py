@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model.firewall import SPECS, UNIT_FILE
-from local_role import render_file, resolve
+from local_role import render_file, resolve_host_variables
 
 PORT_RULES = [{"port": 6379, "description": "a, redis_port", "networks": {"ip": ["192.0.2.8"]}}]
 HOSTS = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1"}, "app": {}}
@@ -12,7 +12,7 @@ HOSTS = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1"},
 def resolve_host(host, port_rules=PORT_RULES, **registers):
     check = {"machines": {name: {"is_owner": name == "a", "protected_ports": port_rules} for name in "ab"}}
     results = {name: {"__firewall_check": check, **registers.get(name, {})} for name in HOSTS}
-    return resolve("firewall", host, HOSTS, {"redis": ["a", "b"]}, results)
+    return resolve_host_variables("firewall", host, HOSTS, {"redis": ["a", "b"]}, results)
 
 
 @pytest.mark.parametrize(
@@ -25,7 +25,10 @@ def resolve_host(host, port_rules=PORT_RULES, **registers):
     ],
 )
 def test_firewall_is_enabled_if_any_server_sets_the_variable(host, variables, expected):
-    assert SPECS["is_enabled"](resolve("firewall", "a", {**HOSTS, host: variables}, {"redis": ["a", "b"]})) is expected
+    assert (
+        SPECS["is_enabled"](resolve_host_variables("firewall", "a", {**HOSTS, host: variables}, {"redis": ["a", "b"]}))
+        is expected
+    )
 
 
 def test_firewall_ruleset_is_rendered_in_nftables_syntax():
@@ -41,7 +44,7 @@ def test_firewall_state_is_read_once_per_machine():
         None,
     ]
     assert SPECS["observation"](resolve_host("a", [])) == {"needs_changes": {"firewall_left": {}}}
-    assert SPECS["observation"](resolve("firewall", "a", HOSTS)) == {}
+    assert SPECS["observation"](resolve_host_variables("firewall", "a", HOSTS)) == {}
 
 
 @pytest.mark.parametrize(("programs", "expected"), [(None, True), ([UNIT_FILE], True), ([], False)])

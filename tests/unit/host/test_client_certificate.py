@@ -43,7 +43,7 @@ def test_certificate_and_key_are_replaced_together(authority, tmp_path):
     pair = {"certificate": current["sslcert"], "key": current["sslkey"]}
     text = Path(renewed["sslcert"]).read_text()
     Path(f"{pair['key']}.new").write_text(Path(renewed["sslkey"]).read_text())
-    certificate.install({**pair, "certificate_content": text}, pwd.getpwuid(os.geteuid()).pw_name)
+    certificate.install_certificate_and_key({**pair, "certificate_content": text}, pwd.getpwuid(os.geteuid()).pw_name)
     assert renewal_reason(current, authority, name="") == Message("TLS_CERT_EXPIRING", 30)
     assert Path(pair["certificate"]).read_text() == text and not (tmp_path / "has/client.key.new").exists()
 

@@ -43,7 +43,7 @@ def observe_file(want):
 def test_comparison_by_checksum_agrees_with_comparison_by_content(want, change, differs):
     missing = {**want, **change}
     assert files.differs_from_fingerprint(missing, None) == (not change.get("absent", False))
-    files.write(want)
+    files.write_managed_file(want)
     have = files.compute_fingerprint(observe_file(want))
     assert "text" not in have and "✓" not in str(have)
     assert files.differs_from_fingerprint({**want, **change}, have) == differs
@@ -52,7 +52,7 @@ def test_comparison_by_checksum_agrees_with_comparison_by_content(want, change, 
 
 def test_written_file_matches_its_desired_state(want):
     assert files.list_differences(want, observe_file(want)) == ["missing"]
-    files.write(want)
+    files.write_managed_file(want)
     assert files.list_differences(want, observe_file(want)) == []
 
 
@@ -61,28 +61,28 @@ def test_written_file_matches_its_desired_state(want):
     [({"content": "other"}, ["content"]), ({"mode": "0600"}, ["mode"]), ({"owner": "nobody"}, ["owner"])],
 )
 def test_file_comparison_names_the_differing_attribute(want, change, attributes):
-    files.write(want)
+    files.write_managed_file(want)
     assert files.list_differences({**want, **change}, observe_file(want)) == attributes
 
 
 def test_file_entry_without_content_creates_a_directory(want):
     directory = {**want, "content": None, "mode": "0750"}
-    files.write(directory)
+    files.write_managed_file(directory)
     assert os.path.isdir(directory["path"]) and files.list_differences(directory, observe_file(directory)) == []
 
 
 def test_failed_write_keeps_the_old_file_and_leaves_no_temporary_file(want, monkeypatch):
-    files.write(want)
+    files.write_managed_file(want)
     monkeypatch.setattr(os, "replace", lambda *_names: (_ for _ in ()).throw(OSError("disk")))
     with pytest.raises(OSError, match="disk"):
-        files.write({**want, "content": "new"})
+        files.write_managed_file({**want, "content": "new"})
     assert observe_file(want)["text"] == "text ✓\n"
     assert os.listdir(os.path.dirname(want["path"])) == ["file"]
 
 
 def test_file_diff_applies_the_masking_function(want):
-    files.write(want)
-    shown = files.diff(
+    files.write_managed_file(want)
+    shown = files.build_file_diff(
         {**want, "content": "secret"}, observe_file(want), show=lambda text: text.replace("secret", "(hidden)")
     )
     assert shown["after"] == "(hidden)" and shown["before"] == "text ✓\n"
@@ -91,8 +91,8 @@ def test_file_diff_applies_the_masking_function(want):
 def test_created_parent_directories_are_traversable_under_any_umask(tmp_path):
     before = os.umask(0o077)
     try:
-        directories.make(str(tmp_path / "a" / "b" / "c"))
-        directories.make(str(tmp_path / "a" / "b" / "c"))
+        directories.make_directory(str(tmp_path / "a" / "b" / "c"))
+        directories.make_directory(str(tmp_path / "a" / "b" / "c"))
     finally:
         os.umask(before)
     for name in ("a", "a/b", "a/b/c"):
@@ -113,8 +113,8 @@ def test_reports_directory_that_a_user_cannot_traverse(tmp_path):
 
 def test_interrupted_atomic_write_keeps_the_old_file(tmp_path):
     path = tmp_path / "file"
-    atomic.write(path, "one\r\n", 0o600)
-    with pytest.raises(RuntimeError, match="killed"), atomic.replacing(path, 0o644) as file:
+    atomic.write_atomically(path, "one\r\n", 0o600)
+    with pytest.raises(RuntimeError, match="killed"), atomic.open_for_atomic_replace(path, 0o644) as file:
         file.write(b"tw")
         raise RuntimeError("killed")
     assert path.read_bytes() == b"one\r\n" and stat.S_IMODE(path.stat().st_mode) == 0o600
@@ -123,7 +123,7 @@ def test_interrupted_atomic_write_keeps_the_old_file(tmp_path):
 
 def test_temporary_file_is_hidden_and_lacks_the_target_suffix(tmp_path):
     """The node exporter reads every *.prom file in a directory, and a module reads every *.jsonl file."""
-    with atomic.replacing(tmp_path / "a.prom", 0o644, modified=9):
+    with atomic.open_for_atomic_replace(tmp_path / "a.prom", 0o644, modified=9):
         (name,) = os.listdir(tmp_path)
         assert name.startswith(".") and not name.endswith(".prom")
         assert stat.S_IMODE((tmp_path / name).stat().st_mode) == 0o600

@@ -18,7 +18,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployme
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from case_files import Cases
-from messages import expected
+from messages import parse_expected_messages
 
 CASES = Cases("host/checks", "redis", "citus", "watched", "sentinels", "errors", "warnings")
 EMPTY_MACHINE = {
@@ -75,7 +75,7 @@ def claims_of_redis(case):
     instances, options = hosts_by_group["redis"], redis_schema.load_options()
     by_name = {each.name: each for each in instances}
     sentinel_hosts = [by_name.get(each.name, each) for each in hosts_by_group["sentinels"]]
-    deployments = redis_deployments.select_linked(
+    deployments = redis_deployments.select_replicated_deployments(
         redis_deployments.build_deployments(instances, sentinel_hosts, options)
     )
     claims = host_claims.build_redis_claims(instances, sentinel_hosts, deployments, options)
@@ -89,7 +89,7 @@ def check_redis(case, reported):
 
 def claims_of_citus(case):
     nodes = [make_host(citus_node.Node, name, host, coordinates=False) for name, host in case["citus"].items()]
-    return host_claims.build_citus_claims(nodes, citus_schema.options()), nodes
+    return host_claims.build_citus_claims(nodes, citus_schema.load_options()), nodes
 
 
 def check_citus(case, reported):
@@ -122,7 +122,10 @@ def test_host_check_reports_the_expected_resource_conflicts(path):
     check = next(each for group, each in groups.items() if group in case)
     hosts = {name: host for group in (*groups, "sentinels") for name, host in (case.get(group) or {}).items()}
     reported = {name: found(host["found"]) for name, host in hosts.items() if "found" in host}
-    assert check(case, reported) == (expected(case.get("errors")), expected(case.get("warnings")))
+    assert check(case, reported) == (
+        parse_expected_messages(case.get("errors")),
+        parse_expected_messages(case.get("warnings")),
+    )
 
 
 class HostVars(dict):

@@ -126,7 +126,7 @@ def test_parses_addresses_from_proc_net_tcp(text, address):
 
 def test_finds_bind_addresses_that_the_machine_lacks():
     wanted = ["127.0.0.1", "203.0.113.11", "a.example.net", "0.0.0.0"]
-    assert addresses.find_unbindable(wanted) == ["203.0.113.11"]
+    assert addresses.find_unbindable_addresses(wanted) == ["203.0.113.11"]
     assert (
         "127.0.0.1" not in addresses.list_local_addresses() and "203.0.113.11" not in addresses.list_local_addresses()
     )
@@ -148,7 +148,7 @@ def test_resolves_names_concurrently_with_a_timeout(monkeypatch, tmp_path):
     monkeypatch.setattr(names, "HOSTS", str(hosts))
     monkeypatch.setattr(socket, "getaddrinfo", slowly)
     finished = []
-    found = names.resolve(["a.example.net", "slow.example.net", "none.example.net"], seconds=1)
+    found = names.resolve_host_names(["a.example.net", "slow.example.net", "none.example.net"], seconds=1)
     assert finished == []
     released.set()
     assert found == {
@@ -159,7 +159,7 @@ def test_resolves_names_concurrently_with_a_timeout(monkeypatch, tmp_path):
 
 
 def test_endpoint_key_ignores_case_and_trailing_dot():
-    assert redis_topology.endpoint_key("Redis-1.Example.NET.", 6379) == redis_topology.endpoint_key(
+    assert redis_topology.normalize_endpoint("Redis-1.Example.NET.", 6379) == redis_topology.normalize_endpoint(
         "redis-1.example.net", "6379"
     )
 
@@ -169,7 +169,7 @@ def test_bind_name_that_resolves_to_no_local_address_is_unusable(monkeypatch):
     answers = {
         name: {"addresses": each, "why": names.TIMED_OUT if name == "slow.net" else ""} for name, each in dns.items()
     }
-    monkeypatch.setattr(names, "resolve", lambda _names: answers)
+    monkeypatch.setattr(names, "resolve_host_names", lambda _names: answers)
     binds = [{"addresses": [*dns, "127.0.0.1"]}]
     found = claims.observe(
         {"ours": [], "ports": [], "directories": [], "units": [], "binds": binds, "clusters": None, "names": []}

@@ -45,4 +45,4 @@ def test_apt_packages_for_missing_libraries_are_used_only_with_the_system_python
     packages = {"json": "python3-json", "no_such_library": "python3-missing"}
     for is_system, expected in ((True, ["python3-missing"]), (False, [])):
         monkeypatch.setattr(libraries, "_is_system_python", lambda answer=is_system: answer)
-        assert libraries.find_installable(packages) == expected
+        assert libraries.find_missing_library_packages(packages) == expected

@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import facts
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
-from local_role import resolve
+from local_role import resolve_host_variables
 from messages import Message
 
 INSTALLED = {"facts": {"programs": [facts.FIREWALL, facts.EXPORTERS]}}
@@ -13,13 +13,17 @@ MONITORING = Message("MONITORING_OPT_IN_MISSING", "cistern_monitoring", "true", 
 
 def find_refusals(result, variables, **others):
     hosts = {"a": {"ansible_host": "192.0.2.1", **variables}, **others}
-    inventory = resolve("redis", "a", hosts, {"redis": list(hosts)}, {"a": {"observed": result}}).inventory
+    inventory = resolve_host_variables(
+        "redis", "a", hosts, {"redis": list(hosts)}, {"a": {"observed": result}}
+    ).inventory
     return opt_in.find_refusals(inventory, list(hosts), ["observed"])
 
 
 @pytest.mark.parametrize(("value", "members"), [(None, []), (False, []), ("false", []), (True, ["m"]), ("yes", ["m"])])
 def test_monitoring_group_is_ignored_unless_cistern_monitoring_is_set(value, members):
-    variables = resolve("redis", "a", {"a": {"cistern_monitoring": value}, "m": {}}, {"monitoring": ["m"]})
+    variables = resolve_host_variables(
+        "redis", "a", {"a": {"cistern_monitoring": value}, "m": {}}, {"monitoring": ["m"]}
+    )
     assert variables["groups"]["monitoring"] == members
 
 

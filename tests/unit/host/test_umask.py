@@ -45,7 +45,7 @@ def test_module_sets_umask_022_at_start(strict_umask, monkeypatch, name):
 def test_writing_a_file_creates_traversable_parent_directories(strict_umask, tmp_path, content):
     user, group = pathlib.Path(tmp_path).owner(), pathlib.Path(tmp_path).group()
     path = tmp_path / "srv" / "data" / "cache"
-    files.write({"path": str(path), "content": content, "owner": user, "group": group, "mode": "0750"})
+    files.write_managed_file({"path": str(path), "content": content, "owner": user, "group": group, "mode": "0750"})
     for directory in (tmp_path / "srv", tmp_path / "srv" / "data"):
         assert stat.S_IMODE(directory.stat().st_mode) == 0o755
     assert stat.S_IMODE(path.stat().st_mode) == 0o750
@@ -54,7 +54,7 @@ def test_writing_a_file_creates_traversable_parent_directories(strict_umask, tmp
 def test_existing_parent_directory_keeps_its_mode(strict_umask, tmp_path):
     existing = tmp_path / "there"
     existing.mkdir(mode=0o700)
-    directories.make(str(existing / "new"))
+    directories.make_directory(str(existing / "new"))
     assert stat.S_IMODE(existing.stat().st_mode) == 0o700
 
 

@@ -26,7 +26,9 @@ POLICY = """redis-server:
 def test_distinguishes_security_updates_from_other_updates(monkeypatch, suite, security):
     installed = "5:7.0.15-1~deb12u7"
     monkeypatch.setattr(facts, "_run_apt_policy", lambda names: POLICY.format(installed=installed, suite=suite))
-    monkeypatch.setattr(facts.packages, "query_installed", lambda names: {"redis-server": {"version": installed}})
+    monkeypatch.setattr(
+        facts.packages, "query_installed_packages", lambda names: {"redis-server": {"version": installed}}
+    )
     found = {"version": installed, "offered": "5:7.0.15-1~deb12u10", "security": security}
     not_installed = {"version": "", "offered": "", "security": False}
     assert facts.query_package_versions(["redis-server", "unknown"]) == {

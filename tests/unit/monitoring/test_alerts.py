@@ -16,7 +16,7 @@ from grafana_foundation_sdk.models.dashboard import Dashboard
 from promtool import check_metrics
 
 ROOT = Path(__file__).resolve().parents[3]
-ALERTS, RECORDS = queries.alerts(), queries.records()
+ALERTS, RECORDS = queries.load_alerts(), queries.load_recording_rules()
 PAGES = {path.stem: path for path in ROOT.glob("docs/alerts/*.md")}
 SUITES = {path.stem: yaml.safe_load(path.read_text(encoding="utf-8")) for path in ROOT.glob("tests/alerts/*.yml")}
 SEVERITIES = {"critical", "warning", "info", "none"}
@@ -26,7 +26,7 @@ PUBLIC_RECORDS = {"redis_backup_age_seconds", "redis_backup_verified_age_seconds
 
 
 def used_thresholds():
-    found = [re.findall(r"cistern:threshold:(\w+)", rule["expr"]) for rule in queries.rules()]
+    found = [re.findall(r"cistern:threshold:(\w+)", rule["expr"]) for rule in queries.iter_rules()]
     return {name for names in found for name in names}
 
 
@@ -37,14 +37,14 @@ def recorded_thresholds():
 
 
 def test_alert_rules_promtool_suites_and_dashboards_exist():
-    assert len(ALERTS) >= 50 and len(RECORDS) >= 30 and len(SUITES) >= 6 and len(queries.dashboards()) == 4
+    assert len(ALERTS) >= 50 and len(RECORDS) >= 30 and len(SUITES) >= 6 and len(queries.load_dashboards()) == 4
 
 
 # -- Alerts
 
 
 def test_alert_and_recording_rule_names_are_unique():
-    names = [rule.get("alert") or rule["record"] for rule in queries.rules()]
+    names = [rule.get("alert") or rule["record"] for rule in queries.iter_rules()]
     assert sorted(names) == sorted(set(names))
 
 
@@ -75,7 +75,7 @@ def test_promtool_cases_cover_exactly_the_existing_alerts():
 
 def test_every_rule_file_has_a_promtool_suite():
     tested = {Path(file).stem for suite in SUITES.values() for file in suite["rule_files"]}
-    assert {rule["file"] for rule in queries.rules()} <= tested
+    assert {rule["file"] for rule in queries.iter_rules()} <= tested
 
 
 # -- Thresholds
@@ -101,13 +101,13 @@ def test_promtool_thresholds_match_the_role_defaults():
 def test_role_records_every_inventory_series_that_rules_use():
     text = (ROOT / "roles/monitoring/templates/etc/prometheus/rules/thresholds.yml.j2").read_text(encoding="utf-8")
     written = set(re.findall(r"'(cistern:\w+)'", text))
-    used = {name for rule in queries.rules() for name in re.findall(r"\bcistern:\w+\b(?!:)", rule["expr"])}
+    used = {name for rule in queries.iter_rules() for name in re.findall(r"\bcistern:\w+\b(?!:)", rule["expr"])}
     assert used == written and "cistern:redis_backup_declared" in used
 
 
 @pytest.mark.parametrize("metrics", [redis_metrics, citus_metrics], ids=["redis", "citus"])
 def test_backup_jobs_export_every_metric_that_rules_use(metrics):
-    found = [re.findall(rf"\b{metrics.PREFIX}(\w+)", rule["expr"]) for rule in queries.rules()]
+    found = [re.findall(rf"\b{metrics.PREFIX}(\w+)", rule["expr"]) for rule in queries.iter_rules()]
     used = {name for names in found for name in names}
     assert used and used <= set(metrics.METRICS)
 
@@ -118,7 +118,7 @@ def test_citus_exporter_queries_provide_every_metric_that_rules_use():
     exported = {
         f"{name}_{column}" for name, each in exporter_queries.items() for metric in each["metrics"] for column in metric
     }
-    used = {name for rule in queries.rules() for name in re.findall(r"(?<![\w:])citus_\w+", rule["expr"])}
+    used = {name for rule in queries.iter_rules() for name in re.findall(r"(?<![\w:])citus_\w+", rule["expr"])}
     assert used and used <= exported
 
 
@@ -145,8 +145,8 @@ def test_recording_rule_follows_the_naming_convention_and_is_used(name):
     assert name in PUBLIC_RECORDS or re.fullmatch(
         r"(instance|deployment|replica|family|device):[a-z_]+:[a-z]+(5m)?", name
     )
-    others = [rule["expr"] for rule in queries.rules() if rule.get("record") != name]
-    assert any(name in expr for expr in [*others, *(expr for title, expr in queries.queries() if title != name)])
+    others = [rule["expr"] for rule in queries.iter_rules() if rule.get("record") != name]
+    assert any(name in expr for expr in [*others, *(expr for title, expr in queries.iter_queries() if title != name)])
 
 
 # -- Runbooks
@@ -180,11 +180,11 @@ def test_alert_table_in_the_docs_matches_the_rules():
 # -- Dashboards
 
 
-@pytest.mark.parametrize("name", queries.dashboards())
+@pytest.mark.parametrize("name", queries.load_dashboards())
 def test_dashboard_panels_have_titles_queries_and_known_variables(name):
-    dashboard = queries.dashboards()[name]
+    dashboard = queries.load_dashboards()[name]
     known = {variable["name"] for variable in dashboard["templating"]["list"]} | {"__rate_interval"}
-    panels = [panel for board, panel in queries.panels() if board == name]
+    panels = [panel for board, panel in queries.iter_panels() if board == name]
     assert dashboard["uid"] == name and "datasource" in known
     assert len({panel["id"] for panel in dashboard["panels"]}) == len(dashboard["panels"])
     for panel in panels:
@@ -193,10 +193,10 @@ def test_dashboard_panels_have_titles_queries_and_known_variables(name):
         assert {word for target in panel["targets"] for word in re.findall(r"\$(\w+)", target["expr"])} <= known
 
 
-@pytest.mark.parametrize("name", queries.dashboards())
+@pytest.mark.parametrize("name", queries.load_dashboards())
 def test_dashboard_panels_do_not_overlap(name):
     taken = {}
-    for panel in queries.dashboards()[name]["panels"]:
+    for panel in queries.load_dashboards()[name]["panels"]:
         place = panel["gridPos"]
         assert place["x"] + place["w"] <= 24
         for x in range(place["x"], place["x"] + place["w"]):
@@ -221,11 +221,11 @@ def find_lost_fields(original, round_tripped, at=""):
         yield at
 
 
-@pytest.mark.parametrize("name", queries.dashboards())
+@pytest.mark.parametrize("name", queries.load_dashboards())
 def test_dashboard_uses_only_fields_of_the_grafana_model(name):
     """Grafana silently ignores a misspelled field, but a round trip through its model drops it."""
     plugins.register_default_plugins()
-    original = queries.dashboards()[name]
+    original = queries.load_dashboards()[name]
     round_tripped = json.loads(JSONEncoder(sort_keys=True).encode(Dashboard.from_json(original)))
     assert list(find_lost_fields(original, round_tripped)) == []
     panel = next(panel for panel in original["panels"] if panel["type"] != "row")
@@ -239,4 +239,4 @@ def test_dashboard_uses_only_fields_of_the_grafana_model(name):
 
 def test_extracts_series_selectors_from_a_query():
     expr = 'sum by (deployment) (rate(a_total{job="redis", x=~"b|c(d)"}[5m])) / on () group_left () level:b:max > 0'
-    assert queries.selectors(expr) == ['a_total{job="redis", x=~"b|c(d)"}', "level:b:max"]
+    assert queries.extract_selectors(expr) == ['a_total{job="redis", x=~"b|c(d)"}', "level:b:max"]

@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inv
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import Host, format_connect_host
 from case_files import Cases
 from deep_merge import deep_merge
-from messages import Message, expected
+from messages import Message, parse_expected_messages
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("monitoring/inventory", "all", "hosts", "errors", "hidden")
@@ -45,8 +45,8 @@ def hosts(case):
 @CASES.each
 def test_monitoring_validation_reports_the_expected_errors(path):
     case = CASES.read(path)
-    errors = monitoring_inventory.check(hosts(case), OPTIONS, THRESHOLDS)
-    assert errors == expected(case["errors"])
+    errors = monitoring_inventory.validate_monitoring_variables(hosts(case), OPTIONS, THRESHOLDS)
+    assert errors == parse_expected_messages(case["errors"])
     for word in case.get("hidden", []):
         assert word not in " ".join(errors)
 
@@ -60,7 +60,7 @@ def test_monitoring_case_files_exist():
 )
 def test_error_that_affects_all_hosts_omits_the_host_list(number, named):
     all_hosts = hosts({"all": {"monitoring_bind": "localhost"}})[:number]
-    [error] = monitoring_inventory.check(all_hosts, OPTIONS, THRESHOLDS)
+    [error] = monitoring_inventory.validate_monitoring_variables(all_hosts, OPTIONS, THRESHOLDS)
     assert error == Message("VAR_INVALID_ADDRESS", "monitoring_bind", "localhost")
     assert [name for name in USUAL if name in error] == named
 

@@ -6,7 +6,7 @@ import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import SPECS
-from local_role import render_file, resolve
+from local_role import render_file, resolve_host_variables
 from messages import Message
 
 TARGETS = [{"targets": ["10.0.0.1:9100"], "labels": {"instance": "a"}}]
@@ -33,7 +33,7 @@ CHECK = {
 def resolve_host(host, results=None, **play):
     hosts = {name: {"inventory_dir": "/srv/prod"} for name in ("a", "b", "app")}
     registers = {name: {"__monitoring_check": CHECK, **(results or {})} for name in hosts}
-    return resolve("monitoring", host, hosts, {}, registers, **play)
+    return resolve_host_variables("monitoring", host, hosts, {}, registers, **play)
 
 
 @pytest.fixture(scope="module")

@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from messages import Message, messages_in
+from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -17,7 +17,7 @@ def test_monitoring_remove_rejects_target_that_is_not_a_host(tmp_path, target):
     command = [Path(sys.executable).with_name("ansible-playbook"), "playbooks/monitoring_remove.yml", "-i", inventory]
     run = subprocess.run([*command, "-e", f"cistern_target={target}"], cwd=ROOT, capture_output=True, text=True)
     error = Message("MONITORING_REMOVE_TARGET_INVALID", "cistern_target", *target.split())
-    assert run.returncode == 2 and error in messages_in(run.stdout + run.stderr)
+    assert run.returncode == 2 and error in extract_messages(run.stdout + run.stderr)
     assert "changed=0" in run.stdout and "unreachable=0" in run.stdout
 
 
@@ -28,4 +28,4 @@ def test_monitoring_playbooks_fail_unless_cistern_monitoring_is_set(tmp_path, pl
     command = [Path(sys.executable).with_name("ansible-playbook"), f"playbooks/{playbook}.yml", "-i", inventory]
     run = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     error = Message("MONITORING_NOT_ENABLED", "cistern_monitoring", "watch1")
-    assert run.returncode == 2 and error in messages_in(run.stdout + run.stderr)
+    assert run.returncode == 2 and error in extract_messages(run.stdout + run.stderr)

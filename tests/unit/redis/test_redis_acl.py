@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import directiv
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from messages import Message
 
-SCHEMA = redis_schema.load()
+SCHEMA = redis_schema.load_directives()
 HASH = "ab" * 32
 PASSWORD_NOT_PRESENT = Message("ACL_PASSWORD_NOT_PRESENT")
 INVALID_HASH = Message("ACL_PASSWORD_HASH_INVALID")

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisori
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 
 TLS_CVE, LUA_CVE, OLD_CVE, BUS_CVE = "CVE-2026-81934", "CVE-2025-49844", "CVE-2025-21605", "CVE-2026-92925"
-ALL = [each["id"] for each in advisories.load()["advisories"]]
+ALL = [each["id"] for each in advisories.load_advisories()["advisories"]]
 ALL_BUT_TLS = [name for name in ALL if name != TLS_CVE]
 BEFORE_8_2 = ["CVE-2025-48367", "CVE-2025-32023"]
 
@@ -33,12 +33,12 @@ BEFORE_8_2 = ["CVE-2025-48367", "CVE-2025-32023"]
     ],
 )
 def test_lists_unfixed_vulnerabilities_of_a_package(version, closed, unfixed):
-    assert [each["id"] for each in advisories.find_unfixed(version, closed)] == unfixed
+    assert [each["id"] for each in advisories.find_unfixed_vulnerabilities(version, closed)] == unfixed
 
 
 def test_cluster_bus_vulnerability_is_reported_only_if_the_bus_is_exposed():
     package = ("5:8.0.2-3+deb13u3", [name for name in ALL if name not in (OLD_CVE, BUS_CVE)])
-    assert advisories.find_unfixed(*package, bus=False) == []
+    assert advisories.find_unfixed_vulnerabilities(*package, bus=False) == []
     nodes = [{"host": "a", "guarded": False}, {"host": "b", "guarded": True}]
     cluster = {"mode": "cluster", "tls": "off", "nodes": nodes}
     assert advisories.list_exposed_bus_hosts({"cache": cluster, "other": {"mode": "standalone"}}) == ["a"]
@@ -68,7 +68,7 @@ def instance(tls, found):
 def test_refuses_to_enable_tls_on_a_package_with_the_tls_vulnerability(tls, found, refused):
     [(refuse, text, names)] = advisories.find_vulnerabilities(instance(tls, found))
     assert (refuse, names) == (refused, ["a"]) and TLS_CVE in text and "--only-upgrade" in text
-    assert refused or str(advisories.load()["date"]) in text
+    assert refused or str(advisories.load_advisories()["date"]) in text
 
 
 NOT_INSTALLED = {"packages": {}, "offered": "5:7.0.15-1~deb12u9", "closed": ALL_BUT_TLS}
@@ -145,7 +145,7 @@ def test_checks_sentinel_only_hosts_for_vulnerabilities(facts, found, errors, wa
     instances = [Instance(name, (name, 22), deployment, {}, {}, {}) for name in "ab"]
     facts = {"memory_mb": 4096, "closed": ALL_BUT_TLS, **facts}
     alone = [Instance(name, (name, 22), common, {}, {}, {}, facts=facts, sentinel=found) for name in "st"]
-    checked = inventory.validate_inventory(instances, schema.load_options(), schema.load(), alone)
+    checked = inventory.validate_inventory(instances, schema.load_options(), schema.load_directives(), alone)
     reported = [[text for text in texts if TLS_CVE in text] for texts in checked]
     assert [len(texts) for texts in reported] == [errors, warnings], checked
     assert all("[s, t]" in text for texts in reported for text in texts)

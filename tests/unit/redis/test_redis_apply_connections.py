@@ -41,9 +41,9 @@ def test_reconnects_to_a_sentinel_after_its_restart(link, monkeypatch):
     old, new = link.client, Server()
     monkeypatch.setattr(sentinel.unit_start, "run", lambda *_words: None)
     monkeypatch.setattr(sentinel.systemd, "run_systemctl", lambda *_words: None)
-    monkeypatch.setattr(sentinel, "_edit", lambda _want, _have: "")
-    monkeypatch.setattr(sentinel, "_log", lambda _want: "")
-    monkeypatch.setattr(sentinel, "_reconnect", lambda _want: new)
+    monkeypatch.setattr(sentinel, "_update_config_file", lambda _want, _have: "")
+    monkeypatch.setattr(sentinel, "_get_log_path", lambda _want: "")
+    monkeypatch.setattr(sentinel, "_reconnect_to_sentinel", lambda _want: new)
     monkeypatch.setattr(sentinel, "check_quorum", lambda client, _name: "" if client in (old, new) else "nobody")
     have = {"monitors": {"cache": {}}, "version": "7.0.15", "running_version": "7.0.15"}
     want = {"unit": "redis-sentinel.service", "files": []}

@@ -130,7 +130,7 @@ def test_client_retries_a_failed_command_only_once(server):
 def test_client_does_not_continue_a_transaction_on_a_new_connection(server):
     client = start_client(server, b"+OK\r\n" + THEN_CLOSES, b"+OK\r\n")
     with pytest.raises(OSError):
-        client.together(("INFO",), ("CONFIG", "SET", "maxmemory", "1"))
+        client.execute_transaction(("INFO",), ("CONFIG", "SET", "maxmemory", "1"))
     assert [word for word in (b"INFO", b"CONFIG") if any(word in each for each in server[2])] == []
     assert client.execute_command("PING") == "OK"
 
@@ -152,9 +152,9 @@ def test_client_runs_a_transaction_completely_or_not_at_all(server, answers, ref
     commands = ["CLIENT", "PAUSE", "1"], ["SET", "a", "b"]
     if refused:
         with pytest.raises(redis_server.RedisError, match=f"^{refused}$"):
-            client.together(*commands)
+            client.execute_transaction(*commands)
     else:
-        client.together(*commands)
+        client.execute_transaction(*commands)
     assert sent.encode() in seen[-1]
     # After a failed transaction, this uses a new connection.
     assert client.execute_command("PING") == "PONG"
@@ -211,7 +211,7 @@ def test_job_client_sends_only_auth_and_select_and_does_not_retry(server):
     port, replies, seen, thread = server
     replies += [b"+OK\r\n", b"+OK\r\n", b"+PONG\r\n", None]
     thread.start()
-    client = redis_connection.connect(["127.0.0.1"], port, "secret", "job", db=2)
+    client = redis_connection.connect_to_first_address(["127.0.0.1"], port, "secret", "job", db=2)
     with pytest.raises(redis_connection.redis.ConnectionError):
         client.execute_command("INCR", "a")
     assert [request.split()[2] for request in seen] == [b"AUTH", b"SELECT", b"PING", b"INCR"]
@@ -219,9 +219,9 @@ def test_job_client_sends_only_auth_and_select_and_does_not_retry(server):
 
 def test_pipeline_returns_strings_and_raises_the_first_error(server):
     client = start_client(server, b"+OK\r\n:7\r\n$-1\r\n", b"-ERR first\r\n-ERR second\r\n", b"+PONG\r\n")
-    assert client.many([("A",), ("B",), ("C",)]) == ["OK", "7", ""]
+    assert client.execute_pipeline([("A",), ("B",), ("C",)]) == ["OK", "7", ""]
     with pytest.raises(redis_server.RedisError, match="^first$"):
-        client.many([("A",), ("B",)])
+        client.execute_pipeline([("A",), ("B",)])
     assert client.execute_command("PING") == "PONG"
 
 

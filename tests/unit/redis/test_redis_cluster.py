@@ -19,7 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Lo
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, moves, placement
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import find_unknown_nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import NodesUnreachable, plan
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import compare_clusters
 from case_files import Cases
@@ -81,7 +81,7 @@ def build_state(case):
 
 def guarded_plan(want, have, confirm=()):
     steps = plan(want, have)
-    hazards.guard(steps, want, have, confirm)
+    hazards.refuse_unconfirmed_risks(steps, want, have, confirm)
     return steps
 
 
@@ -104,7 +104,7 @@ def test_cluster_plan_has_the_expected_steps_or_refusals(path):
         assert isinstance(caught.value, LosesData) == case.get("loses_data", False)
         return
     steps = guarded_plan(want, have)
-    assert [describe(step, hosts) for step in steps] == messages.expected(case["steps"])
+    assert [describe_step(step, hosts) for step in steps] == messages.parse_expected_messages(case["steps"])
     for step, entry in zip(steps, case["steps"]):
         # A message also matches if it contains additional nodes.
         assert {hosts[node] for node in step.get("nodes", [])} <= set(re.findall(r"r\d+", str(entry)))
@@ -224,7 +224,9 @@ def test_does_not_promote_a_replica_with_too_little_memory():
     want, have = with_data({})
     have["nodes"][endpoint_of("r4")]["maxmemory"] = 50 << 20
     with messages.raises(LosesData, "CLUSTER_INSUFFICIENT_MEMORY", "cistern_confirm=r4"):
-        hazards.guard([{"do": "fail over", "at": endpoint_of("r4"), "of": endpoint_of("r1")}], want, have)
+        hazards.refuse_unconfirmed_risks(
+            [{"do": "fail over", "at": endpoint_of("r4"), "of": endpoint_of("r1")}], want, have
+        )
 
 
 def test_replicas_that_become_primaries_receive_the_function_libraries():

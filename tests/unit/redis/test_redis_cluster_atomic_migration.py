@@ -63,11 +63,11 @@ class Server:
         self.task["state"] = following.get(self.task["state"], self.task["state"])
         return found
 
-    def many(self, commands):
+    def execute_pipeline(self, commands):
         return [str(self.execute_command(*words)) for words in commands]
 
-    def together(self, *commands):
-        self.many(commands)
+    def execute_transaction(self, *commands):
+        self.execute_pipeline(commands)
 
     def close(self):
         pass

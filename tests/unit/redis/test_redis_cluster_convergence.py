@@ -245,7 +245,7 @@ class Scenario:
         for _round in range(ROUNDS):
             have = self.cluster.observe(self.want)
             steps = plan(self.want, have)
-            hazards.guard(steps, self.want, have)
+            hazards.refuse_unconfirmed_risks(steps, self.want, have)
             if not steps:
                 return True
             self.unserved.clear()

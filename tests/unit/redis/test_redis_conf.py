@@ -27,7 +27,7 @@ SPECIAL_VALUES = [
 
 @pytest.mark.parametrize("word", SPECIAL_VALUES)
 def test_rendered_value_is_parsed_back_unchanged_and_masked(word):
-    [line] = redis_directives.to_lines({"requirepass": word}, redis_schema.load())
+    [line] = redis_directives.format_config_lines({"requirepass": word}, redis_schema.load_directives())
     assert redis_conf.split_arguments(line) == ["requirepass", word]
     assert list(redis_conf.parse_directives(line + "\r\n")) == [("requirepass", [word], line + "\r")]
     assert redis_conf.mask_secrets(line + "\n") == "requirepass (hidden)\n"

@@ -52,7 +52,7 @@ def test_default_template_writes_each_line_once_in_a_valid_order(settings):
     settings = {**MANAGED, **settings}
     text = render_default(settings)
     lines = [line for _name, _arguments, line in conf.parse_directives(text)]
-    assert sorted(lines) == sorted(directives.to_lines(settings, schema.load()))
+    assert sorted(lines) == sorted(directives.format_config_lines(settings, schema.load_directives()))
     assert conf.HEADER_MARKER in text and conf_template.find_errors(text, settings, {}) == []
 
 
@@ -99,7 +99,7 @@ def test_included_file_overrides_every_baseline_directive(mode, tmp_path):
     old_names = {name: alias for alias, name in aliases.items()}
     (tmp_path / "outer").write_text(f"include {tmp_path}/*.conf\n")
     (tmp_path / "inner.conf").write_text("".join(f"{old_names.get(name, name)} 7\n" for name in settings))
-    lines = directives.to_lines(settings, schema.load())
+    lines = directives.format_config_lines(settings, schema.load_directives())
     text = baseline.apply_includes(
         render_default({**settings, **MANAGED, "include": f"{tmp_path}/outer"}), lines, aliases
     )
@@ -116,7 +116,8 @@ import json
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         args = self._task.args
-        results = {name: conf_template.build(self, name, {"settings": args["settings"]}, {}) for name in args["names"]}
+        variables = {"settings": args["settings"]}
+        results = {name: conf_template.build_validated_conf(self, name, variables, {}) for name in args["names"]}
         with open(args["output"], "w") as file:
             json.dump(results, file)
         return {}

@@ -1,15 +1,15 @@
 """Validation of redis.conf directives, and rendering them as lines."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.redis.conf import split_arguments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from case_files import Cases
-from messages import Message, expected, raises
+from messages import Message, parse_expected_messages, raises
 
-SCHEMA = redis_schema.load()
+SCHEMA = redis_schema.load_directives()
 CASES = Cases("redis/directives", "versions", "config", "errors")
 CASE_VERSIONS = [(name, version) for name, case in CASES.read_all().items() for version in case["versions"]]
 
@@ -25,7 +25,7 @@ def test_directive_validation_reports_the_expected_errors(name, version):
     """The errors of a case are [CODE, directive, value, ...], sorted by directive."""
     case = CASES.read(name)
     found = sorted(redis.find_problems(case["config"], SCHEMA, version), key=lambda one: str(one.key))
-    assert [with_context(one.key, one.message) for one in found] == expected(case["errors"])
+    assert [add_context(one.key, one.message) for one in found] == parse_expected_messages(case["errors"])
 
 
 # Valid and invalid values of each type, including the bounds. The version is 7.2 unless a row ends with another.
@@ -326,15 +326,15 @@ def test_rejects_invalid_version_string():
     ],
 )
 def test_renders_directives_as_conf_lines(config, lines):
-    assert redis.to_lines(config, SCHEMA) == lines
+    assert redis.format_config_lines(config, SCHEMA) == lines
 
 
 @pytest.mark.parametrize(
     "argument", ["", " ", "a b", '"', "'", "\\", "\\x41", "a\\", '\\"', "tab\t", "\x01", "#x", "é☃", "a\nb", "\udcff"]
 )
 def test_quoted_argument_is_parsed_back_unchanged(argument):
-    assert split_arguments(redis.quote(argument)) == [argument]
-    assert split_arguments(f"x {redis.quote(argument)} y") == ["x", argument, "y"]
+    assert split_arguments(redis.quote_argument(argument)) == [argument]
+    assert split_arguments(f"x {redis.quote_argument(argument)} y") == ["x", argument, "y"]
 
 
 @pytest.mark.parametrize(
@@ -352,13 +352,13 @@ def test_quoted_argument_is_parsed_back_unchanged(argument):
     ],
 )
 def test_parses_memory_sizes_like_the_server(size, number):
-    assert redis.size_in_bytes(size) == number
+    assert redis.parse_size(size) == number
 
 
 @pytest.mark.parametrize("size", ["", "mb", "1t", "1.5gb", "-1", "1 mb", True, "٣"])
 def test_rejects_invalid_memory_size(size):
     with raises(ValueError, "VAR_INVALID_SIZE", repr(size)):
-        redis.size_in_bytes(size)
+        redis.parse_size(size)
 
 
 @pytest.mark.parametrize(

@@ -183,7 +183,9 @@ def test_certificate_of_sentinel_only_host_is_checked_against_the_deployment_ca(
         Instance(name, (name, 22), values, {}, {}, **usual, authority=str(directory)) for name in ("cache1", "cache2")
     ]
     sentinel_hosts = [*servers, Instance("redis1", (address, 22), common, {}, {}, **usual, authority="elsewhere")]
-    errors, _warnings = inventory.validate_inventory(servers, schema.load_options(), schema.load(), sentinel_hosts)
+    errors, _warnings = inventory.validate_inventory(
+        servers, schema.load_options(), schema.load_directives(), sentinel_hosts
+    )
     assert [error for error in errors if "redis_ca_dir" in error] == ([expected_error] if expected_error else [])
 
 
@@ -194,5 +196,5 @@ def test_inventory_check_rejects_truncated_trusted_ca(directory):
     instance = Instance(
         "redis1", ("192.0.2.1", 22), values, {}, {}, **schema.load_baselines(), authority=str(directory)
     )
-    errors, _warnings = inventory.validate_inventory([instance], schema.load_options(), schema.load())
+    errors, _warnings = inventory.validate_inventory([instance], schema.load_options(), schema.load_directives())
     assert errors == [Message("TLS_CA_UNREADABLE", "redis_ca_dir", "trusted/new.crt")]

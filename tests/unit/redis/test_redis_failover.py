@@ -13,11 +13,11 @@ from ansible_collections.cistern.core.plugins.action.redis_failover import Actio
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import pause as redis_switchover_pause
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_guarded
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_and_check_data_safety
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe_step, plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import map_endpoints_to_hosts
 from case_files import Cases
-from messages import Message, expected, messages_in, raises
+from messages import Message, extract_messages, parse_expected_messages, raises
 
 CASES = Cases("redis/switchover", "want", "have", "steps", "refused")
 R1, R2, R3 = (f"192.0.2.1{number} 6379" for number in (1, 2, 3))
@@ -88,12 +88,12 @@ def test_switchover_plan_has_the_expected_steps_or_refusals(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as refusal:
-            plan_guarded(want, have)
-        assert messages_in(refusal.value) == expected(case["refused"])
+            plan_and_check_data_safety(want, have)
+        assert extract_messages(refusal.value) == parse_expected_messages(case["refused"])
     else:
         hosts = map_endpoints_to_hosts(want["deployment"])
-        steps = [describe(step, hosts) for step in plan_guarded(want, have)]
-        assert steps == expected(case["steps"])
+        steps = [describe_step(step, hosts) for step in plan_and_check_data_safety(want, have)]
+        assert steps == parse_expected_messages(case["steps"])
         # The steps must not involve any other host.
         assert sorted(re.findall(r"redis\d", str(steps))) == sorted(re.findall(r"redis\d", str(case["steps"])))
     assert (want, have) == untouched
@@ -112,9 +112,9 @@ def test_switchover_waits_until_sentinel_knows_the_priorities_of_all_candidates(
 
 def test_resume_step_reports_how_long_writes_were_paused():
     step = {"do": "resume", "endpoint": R1}
-    assert not re.search(r"\d", describe(step, {}))
-    assert describe(step, {}, 0) == Message("SWITCHOVER_RESUME_WRITES", "0.0")
-    assert describe(step, {}, 1.26) == Message("SWITCHOVER_RESUME_WRITES", "1.3")
+    assert not re.search(r"\d", describe_step(step, {}))
+    assert describe_step(step, {}, 0) == Message("SWITCHOVER_RESUME_WRITES", "0.0")
+    assert describe_step(step, {}, 1.26) == Message("SWITCHOVER_RESUME_WRITES", "1.3")
 
 
 # -- Request validation
@@ -138,7 +138,7 @@ def test_rejects_invalid_switchover_request_before_contacting_hosts(name, to, er
     action = ActionModule(task, mock.Mock(), None, None, None)
     with mock.patch.object(action, "_execute_module", return_value={}) as module:
         result = action.run()
-    assert messages_in(result.get("msg")) == expected(errors)
+    assert extract_messages(result.get("msg")) == parse_expected_messages(errors)
     assert result.get("failed", False) == bool(errors)
     assert module.called == (not errors)
 
@@ -165,7 +165,7 @@ class Servers:
     def command(self, endpoint, *words):
         self._do(endpoint, words)
 
-    def together(self, endpoint, *commands):
+    def execute_transaction(self, endpoint, *commands):
         for words in commands:
             self._do(endpoint, words)
 
@@ -175,7 +175,7 @@ class Servers:
     def state(self, endpoint):
         return self.have["nodes"][endpoint]
 
-    def reported_primary(self, _endpoint):
+    def query_reported_primary(self, _endpoint):
         return R1
 
     def master(self, _endpoint):
@@ -215,7 +215,7 @@ def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, cha
     servers = Servers(deep_merge(have, now), fails)
     with pytest.raises(Failed) as failure:
         redis_switchover.apply_steps(servers, plan({**want, "target": R2}, have), have, lambda _text: None)
-    assert messages_in(failure.value) == [error, Message("SWITCHOVER_PRIMARY_UNCHANGED")]
+    assert extract_messages(failure.value) == [error, Message("SWITCHOVER_PRIMARY_UNCHANGED")]
     assert (R1, "CLIENT PAUSE 3000 WRITE") in servers.done
     assert (R1, "CLIENT UNPAUSE") in servers.done
     assert [text for endpoint, text in servers.done if endpoint == R1 and "repl-ping" in text] == [

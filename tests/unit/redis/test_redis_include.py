@@ -102,7 +102,8 @@ def test_accepts_default_user_with_password_and_required_permissions():
     for line in (
         f"user default on #{SHA} ~* &* +@all",
         f"user default on nopass #{SHA} &__sentinel__:hello +@all -flushall -@geo",
-        f"user default on #{SHA} &* +@all -@dangerous " + " +".join(["", *redis_commands.list_required("sentinel")]),
+        f"user default on #{SHA} &* +@all -@dangerous "
+        + " +".join(["", *redis_commands.list_required_commands("sentinel")]),
         "  user default on >secret allkeys allchannels allcommands (+get ~x)\r",
     ):
         state = redis_acl_file.parse_default_user(f"user a on >b\n{line}\n", channels=False)

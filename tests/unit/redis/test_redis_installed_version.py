@@ -13,4 +13,4 @@ def test_unpacked_package_does_not_count_as_installed(user, version, tmp_path, m
     binary.chmod(0o755)
     monkeypatch.setattr(redis_server, "BINARY", str(binary))
     monkeypatch.setattr(redis_server, "USER", user)
-    assert redis_server.installed_version() == version
+    assert redis_server.read_installed_version() == version

@@ -18,7 +18,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from case_files import Cases
-from messages import Message, expected
+from messages import Message, parse_expected_messages
 
 HOST = ("says", "machine", "origins", "broken", "facts")
 CASES = Cases("redis/inventory", "common", "errors", "warnings", hosts=HOST, sentinel_hosts=HOST)
@@ -54,7 +54,7 @@ def test_inventory_check_handles_any_value_type_without_crashing(name, value, mo
     values, broken = variables.split_by_type_validity({"redis_mode": mode, name: value}, redis_schema.load_options())
     case = {"hosts": {"a": {"says": values, "broken": broken}, "b": {}, "c": {}}, "common": {"redis_mode": mode}}
     errors, _warnings = redis_inventory.validate_inventory(
-        instances(case), redis_schema.load_options(), redis_schema.load()
+        instances(case), redis_schema.load_options(), redis_schema.load_directives()
     )
     assert [text for text in errors if f"] {name}: " in text] or not broken
 
@@ -80,10 +80,10 @@ def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(pat
     others = instances(case, "sentinel_hosts", {"redis_password": USUAL["redis_password"]})
     sentinel_hosts = [known.get(sentinel_host.name, sentinel_host) for sentinel_host in others]
     errors, warnings = redis_inventory.validate_inventory(
-        found, redis_schema.load_options(), redis_schema.load(), sentinel_hosts
+        found, redis_schema.load_options(), redis_schema.load_directives(), sentinel_hosts
     )
-    assert errors == expected(case.get("errors"))
-    assert warnings == expected(case.get("warnings"))
+    assert errors == parse_expected_messages(case.get("errors"))
+    assert warnings == parse_expected_messages(case.get("warnings"))
     for message, entry in zip(errors + warnings, case.get("errors", []) + case.get("warnings", []), strict=True):
         # A message that applies to all hosts has no host list.
         assert not message.endswith("]") or message.endswith(str(entry[-1]))
@@ -107,7 +107,9 @@ def secrets_of(declared):
 @pytest.mark.parametrize("path", BACKUPS, ids=lambda path: path.stem)
 def test_backup_messages_contain_no_secrets(path):
     found = instances(CASES.read(path))
-    errors, warnings = redis_inventory.validate_inventory(found, redis_schema.load_options(), redis_schema.load())
+    errors, warnings = redis_inventory.validate_inventory(
+        found, redis_schema.load_options(), redis_schema.load_directives()
+    )
     secrets = {secret for each in found for secret in secrets_of(each.values.get("redis_backup", {}))}
     assert [(text, secret) for text in [*errors, *warnings] for secret in secrets if secret in text] == []
     assert "geheim" not in "".join([*errors, *warnings])
@@ -294,7 +296,7 @@ def test_assigns_the_sentinel_of_a_machine_to_one_inventory_host():
     )
     assert [each["host"] for each in declared["cache"]["sentinels"]] == ["a", "b", "c"]
     assert declared["alone"]["sentinels"] == [] and declared["alone"]["quorum"] == 0
-    assert list(redis_deployments.select_linked(declared)) == ["cache"]
+    assert list(redis_deployments.select_replicated_deployments(declared)) == ["cache"]
 
 
 def test_endpoints_use_the_announced_address_and_port():

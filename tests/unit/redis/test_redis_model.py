@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance 
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, instance, inventory, schema, tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import MANAGED_DIRECTIVES
-from local_role import resolve
+from local_role import resolve_host_variables
 from messages import Message
 
 PASSWORD = "a password of the tests"
@@ -21,8 +21,8 @@ def resolve_checked(hosts, host=None, registers=None, groups=None, **play):
         for number, (name, variables) in enumerate(hosts.items(), 1)
     }
     host, groups = host or next(iter(hosts)), groups or {"redis": list(hosts)}
-    known = resolve("redis", host, hosts, groups, **play).inventory
-    instances = [instance.read(known, name) for name in groups["redis"]]
+    known = resolve_host_variables("redis", host, hosts, groups, **play).inventory
+    instances = [instance.read_instance(known, name) for name in groups["redis"]]
     declared = deployments.build_deployments(instances, [], schema.load_options())
     check = {
         "deployments": declared,
@@ -34,7 +34,7 @@ def resolve_checked(hosts, host=None, registers=None, groups=None, **play):
         "claims": {},
     }
     registers = {name: {"__redis_check": check, **(registers or {}).get(name, {})} for name in hosts}
-    return resolve("redis", host, hosts, groups, registers, **play)
+    return resolve_host_variables("redis", host, hosts, groups, registers, **play)
 
 
 def replicated(names, deployment="cache", mode="replication"):
@@ -219,7 +219,7 @@ def test_run_summary_shows_the_primary_and_replicas_after_a_switchover():
     }
 
     def describe(problems=()):
-        lines = summary.describe(resolve_checked(replicated("ab"), registers=registers).inventory, problems)
+        lines = summary.format_run_summary(resolve_checked(replicated("ab"), registers=registers).inventory, problems)
         return [" ".join(line.split()) for line in lines]
 
     assert {"Primary a", "Replicas b", "Version 7.0.15"} <= {*describe()} and describe()[0].endswith("healthy")
@@ -242,7 +242,7 @@ def test_summary_does_not_report_health_for_changes_that_check_mode_has_not_made
     facts = {"packages": {"redis-server": {"version": "5:7.0.15-1"}}}
     registers = {"a": {"__redis_observed": {"facts": facts, "instance": {}, "needs_changes": {"instance": differs}}}}
     inventory = resolve_checked({"a": {}}, registers=registers, ansible_check_mode=True).inventory
-    assert summary.describe(inventory, [])[0].endswith(status)
+    assert summary.format_run_summary(inventory, [])[0].endswith(status)
 
 
 @pytest.mark.parametrize(("value", "users"), [(None, 1), (True, 1), (False, 0), ("false", 0)])

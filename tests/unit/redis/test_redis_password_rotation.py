@@ -42,7 +42,7 @@ def params(**more):
 def test_rotation_adds_the_new_password_to_managed_users_and_is_idempotent():
     server = Server(default=[OLD], chat=[OTHER], theirs=[OTHER], **{"cistern-exporter": [OTHER]})
     steps = redis_password.plan(server, params())
-    assert list(map(redis_password.describe, steps)) == [
+    assert list(map(redis_password.describe_step, steps)) == [
         Message("ACL_ADD_PASSWORD", "default"),
         Message("ACL_ADD_PASSWORD", "chat"),
     ]
@@ -50,7 +50,7 @@ def test_rotation_adds_the_new_password_to_managed_users_and_is_idempotent():
     # masterauth changes later: a primary that failed to add the new password would reject its replicas.
     assert server.settings["masterauth"] == "the old one"
     steps = redis_password.plan(server, params(phase="use"))
-    assert list(map(redis_password.describe, steps)) == [Message("REDIS_SET_REPLICATION_PASSWORD")]
+    assert list(map(redis_password.describe_step, steps)) == [Message("REDIS_SET_REPLICATION_PASSWORD")]
     redis_password.apply_steps(server, steps)
     assert redis_password.plan(server, params(phase="use")) == []
     assert server.users == {"default": [OLD, NEW], "chat": [OTHER, NEW], "theirs": [OTHER], "cistern-exporter": [OTHER]}
@@ -65,7 +65,7 @@ def test_rotation_creates_missing_users_and_adds_no_password_to_certificate_user
     module_params = params(users=[CHAT, by_certificate], link_password="of the links")
     assert redis_password.plan(server, {**module_params, "phase": "use"}) == []
     assert [
-        (redis_password.describe(step), step["command"]) for step in redis_password.plan(server, module_params)
+        (redis_password.describe_step(step), step["command"]) for step in redis_password.plan(server, module_params)
     ] == [(Message("ACL_CREATE_USER", "chat"), ["ACL", "SETUSER", "chat", "on", f"#{NEW}", "+get"])]
     assert redis_password.list_users_with_old_passwords(server, module_params) == ["feed"]
 
@@ -77,9 +77,11 @@ def test_rotation_ignores_the_old_password_of_a_disabled_default_user():
 
 def test_connects_with_every_port_and_password_the_instance_may_have(monkeypatch):
     tried = []
-    monkeypatch.setattr(redis_password.redis_server, "connect", lambda *where: tried.append(where))
+    monkeypatch.setattr(redis_password.redis_server, "connect_to_server", lambda *where: tried.append(where))
     text = "port 0\ntls-port 7379\nrequirepass former\nmasterauth links\n"
-    redis_password.connect({"addresses": ["10.0.0.1", "10.0.0.2"], "port": 6379, "password": "new"}, text)
+    redis_password.connect_with_either_password(
+        {"addresses": ["10.0.0.1", "10.0.0.2"], "port": 6379, "password": "new"}, text
+    )
     assert tried == [(["10.0.0.1"], [7379, 6379], ["new", "former", "links"])]
 
 

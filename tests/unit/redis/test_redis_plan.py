@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import (
     build_diffs,
-    describe,
+    describe_step,
     list_notices,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
@@ -23,7 +23,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.topology import
 from case_files import Cases
 from converged_instance import SETTINGS, make_converged_instance
 from deep_merge import deep_merge
-from messages import Message, expected, raises
+from messages import Message, parse_expected_messages, raises
 
 CASES = Cases("redis/instance", "want", "have", "deployment", "steps", "snapshot", "recovers_from", "refused")
 
@@ -94,11 +94,11 @@ def test_redis_instance_plan_has_the_expected_steps_or_refusals(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with raises((Refused, redis_acl_file.Unusable), *case["refused"]):
-            safety.guard(plan(want, have), STEP_HAZARDS, want, have)
+            safety.refuse_unconfirmed_risks(plan(want, have), STEP_HAZARDS, want, have)
     else:
         steps = plan(want, have)
-        safety.guard(steps, STEP_HAZARDS, want, have)
-        assert [describe(step) for step in steps] == expected(case["steps"])
+        safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
+        assert [describe_step(step) for step in steps] == parse_expected_messages(case["steps"])
         recovery = [Message("REDIS_PRIMARY_STALE", case["recovers_from"])] if "recovers_from" in case else []
         assert describe_recovery(want, have) == recovery
         assert any(step.get("carry") for step in steps) == case.get("snapshot", False)

@@ -17,14 +17,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.client import R
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply as restore_apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
-    describe,
+    describe_step,
     is_restore_target,
     plan,
     validate_capacity,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import map_endpoints_to_hosts
 from case_files import Cases
-from messages import Message, codes_in, expected, messages_in, raises
+from messages import Message, extract_codes, extract_messages, parse_expected_messages, raises
 
 CASES = Cases("redis/restore", "want", "have", "steps", "refused")
 R1, R2, R3 = (f"192.0.2.1{number} 6379" for number in (1, 2, 3))
@@ -95,7 +95,9 @@ def build_state(change=None):
 
 def describe_plan(want, have):
     sentinels = {endpoint: f"redis{endpoint[9]}" for endpoint in have["sentinels"]}
-    return [describe(step, want, map_endpoints_to_hosts(want["deployment"]), sentinels) for step in plan(want, have)]
+    return [
+        describe_step(step, want, map_endpoints_to_hosts(want["deployment"]), sentinels) for step in plan(want, have)
+    ]
 
 
 def test_restore_case_files_exist():
@@ -111,7 +113,7 @@ def test_redis_restore_plan_has_the_expected_steps_or_refusals(path):
         with raises(Refused, *case["refused"]):
             plan(want, have)
     else:
-        assert describe_plan(want, have) == expected(case["steps"])
+        assert describe_plan(want, have) == parse_expected_messages(case["steps"])
     assert (want, have) == untouched
 
 
@@ -252,7 +254,7 @@ class FakeDeployment:
     def command(self, endpoint, *words):
         self.do(self.hosts[endpoint], words)
 
-    def together(self, endpoint, *commands):
+    def execute_transaction(self, endpoint, *commands):
         for words in commands:
             self.do(self.hosts[endpoint], words)
 
@@ -561,7 +563,7 @@ def assert_not_rolled_back(world):
 )
 def test_restore_is_not_rolled_back_once_loading_has_started(run_restore, states):
     world, found = run_restore(before=lambda world: world.states.extend(states))
-    assert INCOMPLETE in messages_in(found) and assert_not_rolled_back(world)
+    assert INCOMPLETE in extract_messages(found) and assert_not_rolled_back(world)
     assert world.commands()[-1] == ("source", "end") and ("redis1", "REPLICAOF NO ONE") not in world.commands()
 
 
@@ -572,7 +574,7 @@ def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, resto
     monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(before=lambda world: world.states.extend(states))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1")
-    assert (world.has_original_state() and "RESTORE_ROLLED_BACK" in codes_in(found)) is restored_nothing
+    assert (world.has_original_state() and "RESTORE_ROLLED_BACK" in extract_codes(found)) is restored_nothing
     assert len(world.states) > 6
 
 
@@ -632,7 +634,7 @@ def drop_a_key(world):
 def test_failure_after_loading_reports_an_incomplete_restore(run_restore, monkeypatch, fails, before, outcome):
     monkeypatch.setattr(restore_apply, "TOTAL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(fails, before=before)
-    assert found == outcome and INCOMPLETE in messages_in(found) and assert_not_rolled_back(world)
+    assert found == outcome and INCOMPLETE in extract_messages(found) and assert_not_rolled_back(world)
 
 
 @pytest.mark.parametrize(
@@ -650,7 +652,7 @@ def test_failed_cleanup_after_a_restore_keeps_the_restored_data(run_restore, whe
 @pytest.mark.parametrize(("previous_status", "new_status"), [("ok", "ok"), ("err", "ok"), ("ok", "err")])
 def test_restore_waits_for_the_aof_rewrite(run_restore, monkeypatch, previous_status, new_status):
     """While the rewrite is only scheduled, aof_last_bgrewrite_status still describes the previous one."""
-    monkeypatch.setattr(restore_apply.redis_server, "save", lambda client: client.execute_command("BGSAVE"))
+    monkeypatch.setattr(restore_apply.redis_server, "save_snapshot", lambda client: client.execute_command("BGSAVE"))
 
     def busy(world):
         world.nodes[R1].busy, world.nodes[R1].status = [previous_status] * 3, new_status
@@ -683,7 +685,7 @@ def test_resumed_restore_keeps_the_original_rollback_point(run_restore):
 )
 def test_resumed_restore_that_fails_early_keeps_the_journal(run_restore, where):
     world, found = run_restore({where: Refused("no")}, {"have": INTERRUPTED})
-    assert messages_in(found) == [Message("RESTORE_FAILED", "no"), INCOMPLETE] and assert_not_rolled_back(world)
+    assert extract_messages(found) == [Message("RESTORE_FAILED", "no"), INCOMPLETE] and assert_not_rolled_back(world)
     assert world.journal() == INTERRUPTED["journal"]
     assert not [text for _name, text in world.commands() if text.startswith(("SET", "CONFIG", "REPLICAOF NO"))]
 
@@ -691,7 +693,7 @@ def test_resumed_restore_that_fails_early_keeps_the_journal(run_restore, where):
 def test_incomplete_restore_suggests_no_rollback_without_a_rollback_point(run_restore):
     interrupted = {**INTERRUPTED, "journal": {"snapshot": "3810fb4c", "way_back": ""}}
     _world, found = run_restore({("program", "fetch"): Refused("no")}, {"have": interrupted})
-    assert codes_in(found)[-1] == "RESTORE_INCOMPLETE"
+    assert extract_codes(found)[-1] == "RESTORE_INCOMPLETE"
 
 
 # -- Verification

@@ -260,7 +260,7 @@ def test_any_bytes_survive_quoting_for_the_temporary_server():
     every = [bytes([number]).decode("utf-8", "surrogateescape") for number in range(256)]
     texts = [*every, "".join(every), "schlüssel €", "# no comment", " a  b ", 'a"b', "a'b", "a\\x41\\n", "", '" x']
     for text in texts:
-        line = server._quote(text)
+        line = server._quote_argument(text)
         assert conf.split_arguments(f"requirepass {line}") == ["requirepass", text]
         # The line contains no line breaks and does not depend on the locale.
         assert line.isascii() and line.isprintable()

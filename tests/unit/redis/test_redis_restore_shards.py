@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import send as restore_send
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
-    describe,
+    describe_step,
     get_skip_reason,
     plan,
     validate_capacity,
@@ -92,7 +92,7 @@ def test_cluster_restore_plan_has_the_expected_steps_or_refusals(path):
         with messages.raises(Refused, *case["refused"]):
             plan(want, have)
     else:
-        assert [describe(step, want) for step in plan(want, have)] == messages.expected(
+        assert [describe_step(step, want) for step in plan(want, have)] == messages.parse_expected_messages(
             case["steps"]
         ) and not skip_reason
     assert (want, have) == untouched
@@ -101,7 +101,7 @@ def test_cluster_restore_plan_has_the_expected_steps_or_refusals(path):
 def test_cluster_restore_step_description_mentions_key_filters():
     want, _have = usual()
     step = {"do": "send", "part": 0}
-    assert describe(step, {**want, "exclude_patterns": ["session:.*"]}) != describe(step, want)
+    assert describe_step(step, {**want, "exclude_patterns": ["session:.*"]}) != describe_step(step, want)
 
 
 def test_cluster_restore_case_files_exist():

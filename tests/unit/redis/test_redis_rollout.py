@@ -4,7 +4,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployment_checks, deployments, rollout, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from deep_merge import deep_merge
-from messages import codes_in
+from messages import extract_codes
 
 ADDRESSES = {"a": "10.0.0.1", "b": "10.0.0.2", "c": "10.0.0.3"}
 PRIMARY, *REPLICAS = (f"{address} 6379" for address in ADDRESSES.values())
@@ -44,7 +44,7 @@ def find_codes(instance=None, sentinel=None, limit="abc", restarted="", **variab
     hosts = make_hosts(**variables)
     observed = {host: observe(host, instance or {}, sentinel or {}) for host in limit}
     declared = deployments.build_deployments(hosts, [], schema.load_options())
-    return codes_in(rollout.find_obstacles(hosts, declared, observed, {*ADDRESSES} - {*limit}, restarted))
+    return extract_codes(rollout.find_obstacles(hosts, declared, observed, {*ADDRESSES} - {*limit}, restarted))
 
 
 @pytest.mark.parametrize(
@@ -96,6 +96,6 @@ def test_tls_port_changes_only_while_sentinel_is_stopped():
 def test_rejects_duplicate_monitor_name_on_shared_sentinel():
     hosts = make_hosts() + make_hosts("s", redis_deployment="sessions", redis_sentinel_master_name="cache")
     declared = deployments.build_deployments(hosts, [], schema.load_options())
-    assert "SENTINEL_MONITOR_NAME_DUPLICATE" in codes_in(
+    assert "SENTINEL_MONITOR_NAME_DUPLICATE" in extract_codes(
         [*deployment_checks.validate_deployments(hosts, [], declared, schema.load_options())]
     )

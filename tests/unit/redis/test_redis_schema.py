@@ -1,12 +1,12 @@
 """Checks the directive schema against facts taken independently from the Redis and Valkey sources."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from messages import Message
 
-SCHEMA = redis_schema.load()
+SCHEMA = redis_schema.load_directives()
 
 # IMMUTABLE_CONFIG in src/config.c, and directives that CONFIG SET does not support.
 CPU_LISTS = ["aof-rewrite-cpulist", "bgsave-cpulist", "bio-cpulist", "server-cpulist"]
@@ -44,7 +44,7 @@ def test_schema_lists_the_directives_that_need_a_restart(version, names):
 def is_known(name, version):
     found = redis.find_problems({name: "x"}, SCHEMA, version, together=False)
     unsupported = {"REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_REMOVED", "REDIS_DIRECTIVE_VALKEY_ONLY"}
-    return not any(code_of(one.message) in unsupported for one in found)
+    return not any(extract_code(one.message) in unsupported for one in found)
 
 
 # Minimum and maximum, where they are narrower than the range of the type.
@@ -216,7 +216,7 @@ def test_schema_lists_the_directives_that_valkey_added():
     ],
 )
 def test_repeatable_directive_renders_one_line_per_item(name, values):
-    assert redis.to_lines({name: values}, SCHEMA) == [f"{name} {value}" for value in values]
+    assert redis.format_config_lines({name: values}, SCHEMA) == [f"{name} {value}" for value in values]
 
 
 def test_schema_lists_file_only_directives():

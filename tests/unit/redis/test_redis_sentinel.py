@@ -12,8 +12,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
     build_diffs,
-    describe,
     describe_pending_restart,
+    describe_step,
     list_notices,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
@@ -23,7 +23,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan i
 )
 from case_files import Cases
 from deep_merge import deep_merge
-from messages import Message, expected, raises
+from messages import Message, parse_expected_messages, raises
 
 CASES = Cases("redis/sentinel", "want", "have", "steps", "phases", "refused", "notes", "observed")
 CONTENT = """# Written by Cistern
@@ -113,8 +113,8 @@ def test_sentinel_plan_has_the_expected_steps_or_refusals(path):
             plan(want, have)
     else:
         steps = plan(want, have)
-        assert [describe(step) for step in steps] == expected(case["steps"])
-        for step, message in zip(steps, expected(case["steps"]), strict=True):
+        assert [describe_step(step) for step in steps] == parse_expected_messages(case["steps"])
+        for step, message in zip(steps, parse_expected_messages(case["steps"]), strict=True):
             # Matching values does not rule out additional settings or restart reasons.
             if "want" in step:
                 assert len(step["want"]) == len(message.values)
@@ -125,7 +125,7 @@ def test_sentinel_plan_has_the_expected_steps_or_refusals(path):
         phases = [step["phase"] for step in steps]
         assert phases == sorted(phases, key=PHASES.index)
         assert list(dict.fromkeys(phases)) == case.get("phases", ["change"] if steps else [])
-    assert list_notices(want, have) == expected(case.get("notes"))
+    assert list_notices(want, have) == parse_expected_messages(case.get("notes"))
     assert list_monitors_to_query(want, have) == case["observed"] if "observed" in case else True
     assert (want, have) == untouched
 
@@ -136,7 +136,7 @@ def test_announces_new_tls_port_only_after_restart():
     have["settings"] = conf.parse_config(running)["settings"]
     want["conf"]["content"] = running.replace("26379", "26380")
     restart = Message("UNIT_RESTART", ["tls-port", 26379, 26380], ["announce-port", 26379, 26380])
-    assert [describe(step) for step in plan(want, have)] == [restart]
+    assert [describe_step(step) for step in plan(want, have)] == [restart]
 
 
 # -- sentinel.conf

@@ -71,7 +71,7 @@ def server(tmp_path, monkeypatch):
 def receives_job_password(server):
     # The listener never replies.
     with pytest.raises(redis.ConnectionError):
-        connection.connect(["127.0.0.1"], server.port, PASSWORD, "cistern-backup")
+        connection.connect_to_first_address(["127.0.0.1"], server.port, PASSWORD, "cistern-backup")
     return PASSWORD.encode() in server.received
 
 

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persis
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
 from converged_instance import SETTINGS, make_converged_instance
 from deep_merge import deep_merge
-from messages import codes_in
+from messages import extract_codes
 
 EVICTS, BLOCKS = ["REDIS_SETTING_EVICTS_KEYS"], ["REDIS_SETTING_BLOCKS_WRITES"]
 WEAKENS, UNVERIFIED = ["REDIS_SETTING_REDUCES_DURABILITY"], ["REDIS_SETTING_UNVERIFIED"]
@@ -23,7 +23,7 @@ def limit(megabytes):
 
 
 def find_refusals(*arguments, **options):
-    return codes_in(describe_refusals(*arguments, **options))
+    return extract_codes(describe_refusals(*arguments, **options))
 
 
 def describe_refusals(old, change, running=True, keys=5, confirm=(), **observed):
@@ -36,7 +36,7 @@ def describe_refusals(old, change, running=True, keys=5, confirm=(), **observed)
         have["data"] |= {"has_data": bool(keys), "keys": keys, "memory_bytes": USED_BYTES}
     want, have = {**want, "confirm": confirm, "restart": False}, deep_merge(have, observed)
     try:
-        safety.guard(plan(want, have), STEP_HAZARDS, want, have)
+        safety.refuse_unconfirmed_risks(plan(want, have), STEP_HAZARDS, want, have)
     except LosesData as error:
         return str(error)
     return ""

@@ -3,10 +3,14 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state
-from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.decision import Peer, Situation, decide
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.decision import (
+    Peer,
+    Situation,
+    decide_start_action,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.peers import Peers
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.stopped_members import find_refusals
-from messages import codes_in
+from messages import extract_codes
 
 EMPTY = DataSet(age=0)
 RDB = DataSet(500, True, replication_id="x", offset=100, age=60)
@@ -62,7 +66,7 @@ CASES = {
 
 @pytest.mark.parametrize(("situation", "expected"), CASES.values(), ids=CASES)
 def test_start_guard_allows_delays_or_blocks_a_start_based_on_data_and_peers(situation, expected):
-    decision = decide(situation)
+    decision = decide_start_action(situation)
     assert f"{decision.action.name} {decision.peer or ''}".strip() == expected
 
 
@@ -85,7 +89,7 @@ def test_refuses_to_start_stopped_members_with_conflicting_data(first, second, p
         host: {"instance": {"stopped": {"primary": name, "data": data._asdict(), "unit": "u", "confirmed": confirmed}}}
         for host, name, data in (("a", "a", first), ("b", primary_of_second, second))
     }
-    assert codes_in(find_refusals({"cache": {"nodes": [{"host": host} for host in "abc"]}}, observed)) == codes
+    assert extract_codes(find_refusals({"cache": {"nodes": [{"host": host} for host in "abc"]}}, observed)) == codes
 
 
 def test_start_guard_override_applies_once_and_expires(tmp_path, monkeypatch):

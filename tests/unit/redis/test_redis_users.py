@@ -10,7 +10,7 @@ USERS = [{"name": "cistern-a", "rules": "+ping +info", "path": "/nowhere"}]
 
 
 def test_users_with_the_cistern_prefix_are_managed():
-    assert redis_users.list_managed(["default", "app", "cistern-b"], USERS) == ["cistern-a", "cistern-b"]
+    assert redis_users.list_managed_users(["default", "app", "cistern-b"], USERS) == ["cistern-a", "cistern-b"]
 
 
 def test_acl_user_line_contains_the_password_hash(tmp_path):

@@ -1,7 +1,7 @@
 """The test runner reports success only if every stage ran and passed."""
 
 import pytest
-from stages import Stage, run_stages, summarize
+from stages import Stage, print_summary, run_stages
 
 
 @pytest.mark.parametrize(
@@ -10,15 +10,15 @@ from stages import Stage, run_stages, summarize
 def test_stage_runner_exit_code_reflects_every_stage(command, exit_code):
     stages = [Stage("first", command), Stage("second", ["true"])]
     run_stages(stages, jobs=1)
-    assert summarize(stages) == exit_code
+    assert print_summary(stages) == exit_code
     assert stages[1].exit_code == 0
 
 
 def test_stage_runner_fails_if_a_stage_never_started():
     stages = [Stage("first", ["true"]), Stage("second", ["true"])]
     run_stages(stages[:1], jobs=1)
-    assert summarize(stages) == 1
+    assert print_summary(stages) == 1
 
 
 def test_stage_runner_fails_if_it_ran_no_stages():
-    assert summarize([]) == 1
+    assert print_summary([]) == 1

@@ -68,7 +68,7 @@ def test_load_test_writers_and_runs_do_not_share_keys():
     ids=["inside", "unordered", "at the beginning", "at the end", "nothing at all", "after the end"],
 )
 def test_longest_write_gap_includes_the_start_and_end_of_the_load_test(times, gap):
-    assert write_ledger.longest_gap(times, 100.0, 105.0) == gap
+    assert write_ledger.find_longest_gap(times, 100.0, 105.0) == gap
 
 
 def test_write_gap_counts_only_time_when_all_writers_are_paused():

@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.observe import 
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan, summarize_steps
 from case_files import Cases
 from deep_merge import deep_merge
-from messages import Message, expected
+from messages import Message, parse_expected_messages
 
 CASES = Cases("units/plan", "want", "have", "steps")
 TIMER, SERVICE, USERS = "/etc/systemd/system/a.timer", "/etc/systemd/system/a.service", "/etc/sysusers.d/a.conf"
@@ -55,7 +55,7 @@ def test_systemd_unit_plan_has_the_expected_steps(path):
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     want = {**want, "files": list(want["files"].values()), "units": list(want["units"].values())}
-    assert summarize_steps(plan(want, have)) == expected(case["steps"])
+    assert summarize_steps(plan(want, have)) == parse_expected_messages(case["steps"])
 
 
 def test_unit_case_files_exist():

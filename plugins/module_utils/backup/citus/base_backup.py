@@ -30,10 +30,10 @@ def find_base_backup(node, backups, at):
 def find_shrunk_points(points):
     """Find the restore points that follow a sharp drop in data size, and the points that retention must keep.
 
-    `points` belong to one cluster, newest first. See shrink.find_shrunk() for the result.
+    `points` belong to one cluster, newest first. See shrink.find_backups_after_size_drop() for the result.
     """
-    return shrink.find_shrunk(
-        points, lambda old, new: shrink.find_drop(_measure_restore_point(old), _measure_restore_point(new)), "name"
+    return shrink.find_backups_after_size_drop(
+        points, lambda old, new: shrink.find_size_drop(_measure_restore_point(old), _measure_restore_point(new)), "name"
     )
 
 

@@ -13,9 +13,9 @@ def main(job):
         job.pgbackrest.call("check")
         has_backup = _has_backup(job)
     except (BackupFailed, OSError) as error:
-        metrics.report(job, check={"ok": False, "at": at, "reachable": not isinstance(error, NotReachable)})
+        metrics.record_job_results(job, check={"ok": False, "at": at, "reachable": not isinstance(error, NotReachable)})
         raise
-    metrics.report(job, check={"ok": True, "at": at, "reachable": True})
+    metrics.record_job_results(job, check={"ok": True, "at": at, "reachable": True})
     if not has_backup:
         with job.locked(seconds=nodes.BACKUP_LOCK_TIMEOUT_SECONDS):
             # Another job may have taken the backup while this one waited for the lock.

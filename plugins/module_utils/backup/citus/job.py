@@ -23,7 +23,7 @@ class Job(job.Job):
         """Yield a connection to the application's database on this node. Database errors become BackupFailed."""
         where = {"port": self.port, "socket_dir": SOCKETS, "user": USER, "database": self.deployment}
         try:
-            with contextlib.closing(client.connect(where)) as connection:
+            with contextlib.closing(client.connect_to_local_server(where)) as connection:
                 yield connection
         except (client.Error, client.Absent) as error:
             raise BackupFailed(

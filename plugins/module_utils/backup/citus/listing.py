@@ -34,7 +34,7 @@ def open_repository(job, request):
     if source:
         os.makedirs(SOURCE, mode=0o700, exist_ok=True)
         for name, text in source.items():
-            atomic.write(os.path.join(SOURCE, name), text, 0o600)
+            atomic.write_atomically(os.path.join(SOURCE, name), text, 0o600)
         config = os.path.join(SOURCE, "conf")
     yield PgBackRest(config, request.get("stanza") or job.stanza)
 

@@ -3,7 +3,7 @@
 from ...host import atomic
 from .. import shrink
 from ..errors import BackupFailed
-from ..metrics import exposition, log_write_errors, period
+from ..metrics import compute_longest_interval, format_prometheus_metrics, log_write_errors
 
 PREFIX = "cistern_citus_backup_"
 # The deployment label, which must match the label of the server metrics.
@@ -33,7 +33,7 @@ METRICS = {
 }
 
 
-def report(job, **runs):
+def record_job_results(job, **runs):
     """Save the results of backup jobs in the state file, and write the Prometheus metrics file.
 
     The keywords are run, check, verify and point.
@@ -53,21 +53,26 @@ def report(job, **runs):
             ]
         except BackupFailed:
             facts["reachable"] = False
-    job.remember(**facts)
+    job.update_state(**facts)
     facts = {**known, **facts}
     if job.metrics:
         periods = {
-            "period_seconds": min(filter(None, (period(job.full), period(job.differential))), default=None),
-            "verify_period_seconds": period(job.verify) if job.verify else None,
-            "restore_point_period_seconds": period(job.restore_point) if job.coordinates else None,
+            "period_seconds": min(
+                filter(None, (compute_longest_interval(job.full), compute_longest_interval(job.differential))),
+                default=None,
+            ),
+            "verify_period_seconds": compute_longest_interval(job.verify) if job.verify else None,
+            "restore_point_period_seconds": compute_longest_interval(job.restore_point) if job.coordinates else None,
         }
         with log_write_errors(job.metrics):
-            text = exposition(PREFIX, METRICS, CLUSTER, values(facts, periods, job.coordinates))
-            atomic.write(job.metrics, text, 0o644)
+            text = format_prometheus_metrics(
+                PREFIX, METRICS, CLUSTER, compute_metric_values(facts, periods, job.coordinates)
+            )
+            atomic.write_atomically(job.metrics, text, 0o644)
     return (facts.get("backups") or [None])[-1] if facts["reachable"] else None
 
 
-def values(facts, periods, coordinates):
+def compute_metric_values(facts, periods, coordinates):
     """Compute each backup metric's value from the saved job results. Unknown values are None. Pure."""
     run, check, verify, point = (facts.get(name, {}) for name in ("run", "check", "verify", "point"))
     previous, newest = [*[{}, {}], *facts.get("backups", [])][-2:]
@@ -88,6 +93,6 @@ def values(facts, periods, coordinates):
         "restore_point_timestamp_seconds": point.get("made", 0) if coordinates else None,
         "restore_point_run_timestamp_seconds": point.get("at") if coordinates else None,
         "restore_point_success": int(point.get("ok", True)) if coordinates else None,
-        "restore_point_shrunk_ratio": shrink.ratio(point.get("drop")) if coordinates else None,
+        "restore_point_shrunk_ratio": shrink.compute_remaining_ratio(point.get("drop")) if coordinates else None,
         **periods,
     }

@@ -15,7 +15,7 @@ LOCKS_ALL_NODES_SINCE = 14
 LOCK_SECONDS = 300
 
 
-def connect(local, address, port, database):
+def connect_to_node(local, address, port, database):
     """Connect to another node with this node's certificate. `local` is a connection to this node."""
     import psycopg2
 
@@ -39,11 +39,11 @@ def connect_coordinator(job, local):
     """Return a connection to the coordinator, which is `local` on the coordinator itself."""
     if job.coordinates:
         return local
-    return connect(local, job.coordinator["address"], job.coordinator["port"], job.deployment)
+    return connect_to_node(local, job.coordinator["address"], job.coordinator["port"], job.deployment)
 
 
 @contextlib.contextmanager
-def cluster_backup_lock(job):
+def hold_cluster_backup_lock(job):
     """Hold the advisory lock on the coordinator that lets only one node run a backup at a time.
 
     Yield '', or a warning if the coordinator is unreachable.
@@ -102,7 +102,7 @@ def pause_worker_commits(connection, database):
     )
     with contextlib.ExitStack() as stack:
         for worker in workers if int(version.split(".")[0]) < LOCKS_ALL_NODES_SINCE else ():
-            other = connect(connection, worker["nodename"], worker["nodeport"], database)
+            other = connect_to_node(connection, worker["nodename"], worker["nodeport"], database)
             stack.callback(other.close)
             client.run(other, "SET LOCAL lock_timeout = '2s'")
             # Each distributed transaction writes this table before it commits. Closing the connection unlocks it.

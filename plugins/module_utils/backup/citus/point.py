@@ -50,18 +50,18 @@ def main(job):
         try:
             if requested_name:
                 # Reserve the name: even if this job fails, it may be in the WAL of some nodes.
-                job.remember(names=[*job.load_state().get("names", []), name])
+                job.update_state(names=[*job.load_state().get("names", []), name])
             with job.database() as connection:
                 record = create_restore_point(job, connection, name, at)
             if job.deployment in request.get("confirm", ()):
                 record["accepted"] = True
-            job.remember(points={**job.load_state().get("points", {}), name: record})
-            is_listed = annotate(job)
-            drop = retention.publish(job)
+            job.update_state(points={**job.load_state().get("points", {}), name: record})
+            is_listed = store_points_as_annotations(job)
+            drop = retention.publish_required_points(job)
         except (BackupFailed, OSError):
-            metrics.report(job, point={"ok": False, "at": at})
+            metrics.record_job_results(job, point={"ok": False, "at": at})
             raise
-        metrics.report(job, point={"ok": True, "at": at, "made": at, "name": name, "drop": drop})
+        metrics.record_job_results(job, point={"ok": True, "at": at, "made": at, "name": name, "drop": drop})
     seconds = time.time() - at
     deferral = (
         "" if is_listed else "; [BACKUP_POINT_LISTING_DEFERRED] it will be listed after the running backup finishes"
@@ -108,7 +108,7 @@ def create_restore_point(job, connection, name, at):
             f"[BACKUP_UNKNOWN_NODE] cannot create a restore point: node {', '.join(unknown)} is not in the inventory "
             "and has no backup"
         )
-    nodes.retry_on_lock_timeout(lambda: _create(job, connection, name))
+    nodes.retry_on_lock_timeout(lambda: _execute_create_restore_point(job, connection, name))
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
     sizes = nodes.query_all_nodes(connection, SIZES_QUERY)
     _wait_archived(connection, nodes.query_all_nodes(connection, SWITCH_WAL_QUERY))
@@ -127,7 +127,7 @@ def create_restore_point(job, connection, name, at):
     }
 
 
-def _create(job, connection, name):
+def _execute_create_restore_point(job, connection, name):
     with nodes.pause_worker_commits(connection, job.deployment) if job.pause_workers else contextlib.nullcontext():
         client.run(connection, "SELECT pg_catalog.citus_create_restore_point(%s)", [name])
 
@@ -154,7 +154,7 @@ def _wait_archived(connection, segments):
         time.sleep(0.5)
 
 
-def annotate(job):
+def store_points_as_annotations(job):
     """Store new restore points in the repository, as pgBackRest annotations of the newest full backup.
 
     Return False if there is no full backup yet or the stanza is locked.
@@ -170,5 +170,5 @@ def annotate(job):
         if error.code != LOCKED:
             raise
         return False
-    job.remember(points={})
+    job.update_state(points={})
     return True

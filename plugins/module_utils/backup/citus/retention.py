@@ -17,10 +17,10 @@ from .base_backup import find_base_backup, find_shrunk_points
 REQUIRED_POINTS = "cistern_required_points.json"
 
 
-def publish(job):
+def publish_required_points(job):
     """Write the list of restore points that must stay restorable to the coordinator's data directory.
 
-    Return the newest point's drop in data size (see shrink.find_shrunk()), or None.
+    Return the newest point's drop in data size (see shrink.find_backups_after_size_drop()), or None.
     """
     listed = [each for each in listing.list_points(job.pgbackrest.info()) if each["of"] == job.stanza]
     unlisted = [{"name": name, **record} for name, record in job.load_state().get("points", {}).items()]
@@ -29,32 +29,32 @@ def publish(job):
         return None
     shrunk, protected = find_shrunk_points(points)
     required = [each for each in points if each["name"] in protected or each in (points[0], *listed[:1])]
-    atomic.write(os.path.join(job.data_dir, REQUIRED_POINTS), json.dumps(required), 0o600, durable=True)
+    atomic.write_atomically(os.path.join(job.data_dir, REQUIRED_POINTS), json.dumps(required), 0o600, durable=True)
     return shrunk.get(points[0]["name"])
 
 
 def describe_shrink(job, name, drop):
     return (
-        f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe(drop)}. Backups and WAL from {drop['from']} "
-        "onwards do not expire. If the deletion was intended, run playbooks/citus_backup.yml "
-        f"-e cistern_target={job.deployment} -e cistern_confirm={job.deployment}"
+        f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe_size_drop(drop)}. "
+        f"Backups and WAL from {drop['from']} onwards do not expire. If the deletion was intended, "
+        f"run playbooks/citus_backup.yml -e cistern_target={job.deployment} -e cistern_confirm={job.deployment}"
     )
 
 
-def expire(job):
+def expire_old_backups(job):
     """Expire this node's old backups according to the retention setting `keep`.
 
     Return a message if expiry is deferred, otherwise ''.
     """
-    required = _read_required(job)
+    required = _read_required_points(job)
     if not required:
         return "[BACKUP_EXPIRY_DEFERRED] no backup expires until the coordinator reports a restore point"
     backups = listing.list_backups(job.pgbackrest.info()).get(job.stanza, [])
-    job.pgbackrest.call("expire", *retention_options(job.keep, backups, required, job.stanza))
+    job.pgbackrest.call("expire", *build_retention_options(job.keep, backups, required, job.stanza))
     return ""
 
 
-def retention_options(keep, backups, required, stanza):
+def build_retention_options(keep, backups, required, stanza):
     """Return pgBackRest retention options that keep enough backups to reach every required restore point.
 
     The counts are at least those in `keep`. `backups` are ordered oldest first.
@@ -73,7 +73,7 @@ def retention_options(keep, backups, required, stanza):
     return [f"--repo1-retention-full={full}", *([f"--repo1-retention-diff={differential}"] if differential else [])]
 
 
-def _read_required(job):
+def _read_required_points(job):
     with job.database() as local:
         try:
             with contextlib.closing(nodes.connect_coordinator(job, local)) as coordinator:

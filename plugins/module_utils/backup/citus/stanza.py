@@ -15,7 +15,7 @@ def main(job):
     try:
         text = _ensure_stanza(job, request.get("upgrade"))
     except (BackupFailed, OSError) as error:
-        metrics.report(job, check={"ok": False, "at": at, "reachable": not isinstance(error, NotReachable)})
+        metrics.record_job_results(job, check={"ok": False, "at": at, "reachable": not isinstance(error, NotReachable)})
         raise
     return {"text": text}
 

@@ -17,23 +17,25 @@ def take_backup(job):
     """Take a backup, apply retention and update the metrics. The caller holds the node's lock."""
     job_start = time.time()
     try:
-        with nodes.cluster_backup_lock(job) as note:
+        with nodes.hold_cluster_backup_lock(job) as note:
             backup_start = time.time()
             # pgBackRest turns a differential backup into a full one if there is no full backup yet.
             job.pgbackrest.call("backup", f"--type={KINDS[job.operation]}", "--no-expire-auto")
         if job.coordinates:
             with job.locked("point.lock"):
-                point.annotate(job)
-        deferred = retention.expire(job)
+                point.store_points_as_annotations(job)
+        deferred = retention.expire_old_backups(job)
     except (BackupFailed, OSError) as error:
-        metrics.report(job, run={"ok": False, "at": job_start, "reachable": not isinstance(error, NotReachable)})
+        metrics.record_job_results(
+            job, run={"ok": False, "at": job_start, "reachable": not isinstance(error, NotReachable)}
+        )
         raise
-    newest = metrics.report(
+    newest = metrics.record_job_results(
         job, run={"ok": True, "at": job_start, "seconds": time.time() - backup_start, "reachable": True}
     )
     size = f"{newest['info']['size'] / (1 << 20):.0f} MiB as {newest['label']}" if newest else "unknown"
     if newest and newest.get("error"):
-        metrics.report(job, run={"ok": False, "at": job_start})
+        metrics.record_job_results(job, run={"ok": False, "at": job_start})
         raise Damaged(
             f"[BACKUP_PAGE_CHECKSUM_ERRORS] backup {newest['label']} completed, but has pages with invalid checksums; "
             "check this node's disk"

@@ -51,7 +51,7 @@ class TemporaryServer:
         for name, text in (
             ("hba.conf", f"local all {USER} peer\n"),
             ("ident.conf", ""),
-            ("postgresql.conf", self._settings()),
+            ("postgresql.conf", self._render_settings()),
         ):
             with open(os.path.join(self._work, name), "w", encoding="utf-8") as file:
                 file.write(text)
@@ -73,7 +73,7 @@ class TemporaryServer:
         self._server.wait()
         shutil.rmtree(self._work, ignore_errors=True)
 
-    def _settings(self):
+    def _render_settings(self):
         settings = {
             "data_directory": self.directory,
             "hba_file": os.path.join(self._work, "hba.conf"),
@@ -106,7 +106,7 @@ class TemporaryServer:
     def database(self, name=None):
         """Return a context manager that yields a connection and closes it."""
         where = {"port": PORT, "socket_dir": self._work, "user": USER, "database": name or self._database}
-        return contextlib.closing(client.connect(where))
+        return contextlib.closing(client.connect_to_local_server(where))
 
     def settle(self, addresses):
         """Reset the recovery settings, disable subscriptions and update the node addresses.

@@ -19,20 +19,22 @@ def main(job):
         directory = job.path("verify")
     with job.locked("restore.lock"):
         try:
-            with nodes.cluster_backup_lock(job):
-                text = _verify_newest(job, directory)
+            with nodes.hold_cluster_backup_lock(job):
+                text = _verify_newest_restore_point(job, directory)
         except (BackupFailed, OSError) as error:
             reached = not isinstance(error, NotReachable)
-            metrics.report(job, verify={"at": at, **({"ok": False} if reached else {}), "reachable": reached})
+            metrics.record_job_results(
+                job, verify={"at": at, **({"ok": False} if reached else {}), "reachable": reached}
+            )
             raise
         finally:
             for path in (directory, f"{directory}.tablespaces"):
                 shutil.rmtree(path, ignore_errors=True)
-        metrics.report(job, verify={"ok": True, "at": at, "verified": at, "reachable": True})
+        metrics.record_job_results(job, verify={"ok": True, "at": at, "verified": at, "reachable": True})
     return {"text": f"{text}, in {time.time() - at:.1f} s"}
 
 
-def _verify_newest(job, directory):
+def _verify_newest_restore_point(job, directory):
     found = job.pgbackrest.info()
     backups = listing.list_backups(found).get(job.stanza, [])
     if not backups:

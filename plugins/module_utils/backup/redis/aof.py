@@ -20,7 +20,7 @@ _TIME = re.compile(rb"^#TS:(\d+)\r$", re.MULTILINE)
 _BLOCK = 1 << 20
 
 
-def copy(job, directory):
+def copy_aof(job, directory):
     """Copy the instance's append-only file (AOF) into a backup directory, and return its time range and size.
 
     The result is {aof_since, aof_until, aof_bytes}, or {} if AOF backups are disabled.
@@ -53,7 +53,7 @@ def copy(job, directory):
     shutil.copyfile(os.path.join(source, name), os.path.join(to, name))
     # The last command may be incomplete.
     _run_check_aof("--fix", os.path.join(to, name))
-    return {**_read_time_range(os.path.join(to, manifest[-1])), "aof_bytes": sum(map(_size, _list_files(to)))}
+    return {**_read_time_range(os.path.join(to, manifest[-1])), "aof_bytes": sum(map(_get_file_size, _list_files(to)))}
 
 
 def _read_manifest(directory, name):
@@ -66,7 +66,7 @@ def _list_files(directory):
     return [os.path.join(directory, name) for name in os.listdir(directory)]
 
 
-def _size(path):
+def _get_file_size(path):
     return os.path.getsize(path)
 
 
@@ -81,23 +81,23 @@ def _read_time_range(path):
     return {"aof_since": times[0], "aof_until": times[-1]} if times else {}
 
 
-def check(directory):
+def validate_aof(directory):
     """Raise Damaged if the backup directory contains a corrupt AOF."""
-    path = _manifest_path(directory)
+    path = _find_manifest_path(directory)
     if path:
         _run_check_aof(path)
 
 
-def truncate(directory, moment):
+def truncate_aof(directory, moment):
     """Truncate the backup's AOF after a Unix time, and return its appendfilename."""
-    path = _manifest_path(directory)
+    path = _find_manifest_path(directory)
     if not path:
         raise BackupFailed("[BACKUP_AOF_MISSING] this backup has no append-only file")
     _run_check_aof("--truncate-to-timestamp", str(int(moment)), path)
     return os.path.basename(path).removesuffix(".manifest")
 
 
-def _manifest_path(directory):
+def _find_manifest_path(directory):
     to = os.path.join(directory, DIRECTORY)
     names = [name for name in (os.listdir(to) if os.path.isdir(to) else ()) if name.endswith(".manifest")]
     return os.path.join(to, names[0]) if names else None

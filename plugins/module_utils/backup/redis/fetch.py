@@ -3,7 +3,7 @@
 import os
 import shutil
 
-from ...host.codes import with_context
+from ...host.codes import add_context
 from ..errors import BackupFailed, Damaged
 from ..timestamps import format_timestamp
 from . import aof, rdb
@@ -29,7 +29,7 @@ def main(job):
             with TemporaryServer(directory, manifest["memory"]) as shadow:
                 problems = list(find_differences(shadow, manifest))
             if problems:
-                raise Damaged(with_context(f"backup {found['id']}", "; ".join(problems)))
+                raise Damaged(add_context(f"backup {found['id']}", "; ".join(problems)))
             if moment:
                 manifest = _recover_to_time(directory, manifest, moment)
         except BaseException:
@@ -54,10 +54,10 @@ def _find_shard_snapshot(found, original_id):
 
 def _recover_to_time(directory, manifest, moment):
     """Replace the RDB file with the data as of a Unix time, by truncating, loading and saving the AOF."""
-    name = aof.truncate(directory, moment)
+    name = aof.truncate_aof(directory, moment)
     os.unlink(os.path.join(directory, DUMP))
     with TemporaryServer(directory, manifest["memory"], (aof.DIRECTORY, name)) as shadow:
         shadow.client(0).save()
         memory = shadow.client(0).info("memory")["used_memory"]
     shutil.rmtree(os.path.join(directory, aof.DIRECTORY), ignore_errors=True)
-    return {**manifest, "memory": memory, **rdb.check(os.path.join(directory, DUMP))}
+    return {**manifest, "memory": memory, **rdb.validate_rdb(os.path.join(directory, DUMP))}

@@ -22,7 +22,7 @@ class Job(job.Job):
         super().__init__(declared, credentials, state)
         where = json.loads(self.secret("repository.json"))
         if where["known_hosts"]:
-            atomic.write(self.path("known_hosts"), where["known_hosts"] + "\n", 0o600)
+            atomic.write_atomically(self.path("known_hosts"), where["known_hosts"] + "\n", 0o600)
         self.restic = Restic(where, credentials, state)
         # True for Redis Cluster, where all nodes also accept a shared password for the backup user.
         self.has_slots = bool(declared.get("slots"))
@@ -46,8 +46,8 @@ class Job(job.Job):
         directory = self.path("source")
         os.makedirs(directory, mode=0o700, exist_ok=True)
         for name in ("repository.password", "ssh.key"):
-            atomic.write(os.path.join(directory, name), source[name], 0o600)
-        atomic.write(os.path.join(directory, "known_hosts"), source["known_hosts"] + "\n", 0o600)
+            atomic.write_atomically(os.path.join(directory, name), source[name], 0o600)
+        atomic.write_atomically(os.path.join(directory, "known_hosts"), source["known_hosts"] + "\n", 0o600)
         found = Restic(source, directory, directory)
         found.timeout = self.restic.timeout
         return found, source["series"]

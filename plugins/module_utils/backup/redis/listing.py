@@ -34,7 +34,7 @@ def select_backup(found, wanted):
     named = [each for each in found if wanted and (each["id"].startswith(wanted) or each["was"].startswith(wanted))]
     if len(named) == 1 and until is None:
         return named[0]
-    regular = filter_usable(found)
+    regular = filter_usable_backups(found)
     if not regular:
         raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] the repository contains no backup of this deployment")
     if wanted == "latest":
@@ -69,12 +69,13 @@ def list_backups(snapshots):
 
     Each is {id, was, at, verified, kept, host, redis, *NUMBERS}.
     `was` is the original ID. `kept` marks a safety backup taken before a restore, which can be selected only by ID. A
-    cluster's shard snapshots are combined by sets.merge_shard_snapshots(). For `shrunk`, see shrink.find_shrunk().
+    cluster's shard snapshots are combined by sets.merge_shard_snapshots().
+    For `shrunk`, see shrink.find_backups_after_size_drop().
     """
     return _sort_and_mark_shrunk(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
 
 
-def merge(listings, preferred=None):
+def merge_backup_listings(listings, preferred=None):
     """Merge the backup lists of several hosts into one, recording the host that stores each backup.
 
     `listings` is {host: result of list_backups()}. The host is added as `stored_on`.
@@ -87,22 +88,22 @@ def merge(listings, preferred=None):
 
 def _sort_and_mark_shrunk(backups):
     found = sorted(backups, key=lambda each: (each["at"], each.get("taken", 0)), reverse=True)
-    shrunk = find_shrunk(found)[0]
+    shrunk = find_shrunk_backups(found)[0]
     return [{**each, "shrunk": shrunk.get(each["id"])} for each in found]
 
 
-def find_shrunk(found):
+def find_shrunk_backups(found):
     """Find the complete backups that follow a sharp drop in data, and the backups that retention must keep.
 
-    See shrink.find_shrunk() for the result.
+    See shrink.find_backups_after_size_drop() for the result.
     """
-    return shrink.find_shrunk(filter_usable(found), _find_drop_between_backups)
+    return shrink.find_backups_after_size_drop(filter_usable_backups(found), _find_drop_between_backups)
 
 
 def _find_drop_between_backups(older, newer):
     # INFO omits empty databases.
     emptied = dict.fromkeys(older.get("databases", ()), 0) if "databases" in newer else {}
-    return shrink.find_drop(_measure_backup(older, {}), _measure_backup(newer, emptied))
+    return shrink.find_size_drop(_measure_backup(older, {}), _measure_backup(newer, emptied))
 
 
 def _measure_backup(backup, emptied):
@@ -119,7 +120,7 @@ def _measure_backup(backup, emptied):
     }
 
 
-def filter_usable(found):
+def filter_usable_backups(found):
     """Return the complete backups, excluding safety backups taken before a restore."""
     return [each for each in found if not each["kept"] and not each.get("lacks")]
 

@@ -6,8 +6,8 @@ Every instance reports all backups in the repository, so the metrics survive the
 from ...host import atomic
 from .. import shrink
 from ..errors import BackupFailed
-from ..metrics import exposition, log_write_errors, period
-from .listing import filter_usable, list_backups
+from ..metrics import compute_longest_interval, format_prometheus_metrics, log_write_errors
+from .listing import filter_usable_backups, list_backups
 
 PREFIX = "cistern_redis_backup_"
 METRICS = {
@@ -30,25 +30,28 @@ METRICS = {
 }
 
 
-def report(job, run=None, verify=None):
+def record_job_results(job, run=None, verify=None):
     """Save the results of backup jobs and write the Prometheus metrics file. Return the newest backup, or None."""
     known = job.load_state()
     facts = {"run": {**known.get("run", {}), **(run or {})}, "verify": verify or known.get("verify", {})}
     if facts["run"].get("reachable", True):
         try:
-            facts["snapshots"] = filter_usable(list_backups(job.restic.snapshots(job.series)))
+            facts["snapshots"] = filter_usable_backups(list_backups(job.restic.snapshots(job.series)))
         except BackupFailed:
             facts["run"]["reachable"] = False
     facts = {**known, **facts}
-    job.remember(**facts)
+    job.update_state(**facts)
     if job.metrics:
-        periods = {"period_seconds": period(job.schedule), "verify_period_seconds": period(job.verify)}
+        periods = {
+            "period_seconds": compute_longest_interval(job.schedule),
+            "verify_period_seconds": compute_longest_interval(job.verify),
+        }
         with log_write_errors(job.metrics):
-            atomic.write(job.metrics, text(job.deployment, facts, periods), 0o644)
+            atomic.write_atomically(job.metrics, format_metrics(job.deployment, facts, periods), 0o644)
     return (facts.get("snapshots") or [None])[0]
 
 
-def text(deployment, facts, periods):
+def format_metrics(deployment, facts, periods):
     """Return the content of the metrics file. Pure."""
     run, verify, snapshots = facts.get("run", {}), facts.get("verify", {}), facts.get("snapshots", [])
     newest, previous = [*snapshots[:2], {}, {}][:2]
@@ -58,7 +61,7 @@ def text(deployment, facts, periods):
         "timestamp_seconds": newest.get("at"),
         "keys": newest.get("keys"),
         "previous_keys": previous.get("keys"),
-        "shrunk_ratio": shrink.ratio(newest.get("shrunk")) if newest else None,
+        "shrunk_ratio": shrink.compute_remaining_ratio(newest.get("shrunk")) if newest else None,
         "bytes": newest.get("bytes"),
         "snapshots": len(snapshots),
         "verified_timestamp_seconds": max([0, *own, *(each.get("verified", 0) for each in snapshots)]),
@@ -71,4 +74,4 @@ def text(deployment, facts, periods):
         "verify_success": int(verify.get("ok", True)),
         "repository_reachable": int(run.get("reachable", True)),
     }
-    return exposition(PREFIX, METRICS, deployment, values)
+    return format_prometheus_metrics(PREFIX, METRICS, deployment, values)

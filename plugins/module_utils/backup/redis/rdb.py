@@ -17,12 +17,12 @@ PING_SECONDS = 0.05
 SPARE_BYTES = 256 << 20
 
 
-def fetch(job, client, path):
+def download_rdb(job, client, path):
     """Download an RDB snapshot of the instance with `redis-cli --rdb`, and return the PING latency meanwhile.
 
     The result is {mean, worst, answers}: two latencies in seconds, and the number of PINGs.
     redis-cli uses SYNC, so the file is a consistent snapshot. With repl-diskless-sync (the default since 7.0), the
-    server writes nothing to its disk. Use check() to validate the file.
+    server writes nothing to its disk. Use validate_rdb() to validate the file.
     """
     host = client.connection_pool.connection_kwargs["host"]
     authorities = trust.find_ca_file(host, job.port)
@@ -52,7 +52,7 @@ def fetch(job, client, path):
 def _monitor_transfer(copier, client, path):
     """Measure PING latency until the RDB download ends, and raise BackupFailed if the download stalls.
 
-    See fetch() for the result.
+    See download_rdb() for the result.
     """
     latencies, size, since = [], -1, time.monotonic()
     while copier.poll() is None:
@@ -82,7 +82,7 @@ def require_free_space(path, expected):
         )
 
 
-def check(path):
+def validate_rdb(path):
     """Validate an RDB file with redis-check-rdb and return its statistics. Raises Damaged if it is corrupt.
 
     The result is {keys, expires, rdb (format version), bytes}.

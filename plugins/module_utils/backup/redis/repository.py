@@ -24,7 +24,7 @@ def main(job):
                 f"start with an empty one, delete {job.path('facts.json')} on each host of the deployment and run "
                 "playbooks/redis_backup.yml"
             )
-        job.remember(repository=job.shown)
+        job.update_state(repository=job.shown)
     return {"text": text}
 
 

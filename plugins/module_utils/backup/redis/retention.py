@@ -1,17 +1,17 @@
 """Protect backups from expiry after a sharp drop in the amount of data, and warn about the drop. Pure."""
 
 from .. import shrink
-from .listing import filter_usable, find_shrunk
+from .listing import filter_usable_backups, find_shrunk_backups
 
 
-def keep_options(found):
+def build_keep_options(found):
     """Return `restic forget` options that keep the backups from before and after a sharp drop in data.
 
     `found` is the result of listing.list_backups(). The newest backup whose drop the operator accepted is also kept.
     Without it, later backups would count as shrunk again.
     """
-    protected = find_shrunk(found)[1]
-    accepted = [each for each in filter_usable(found) if each.get("accepted")][:1]
+    protected = find_shrunk_backups(found)[1]
+    accepted = [each for each in filter_usable_backups(found) if each.get("accepted")][:1]
     required = [each for each in found if each["id"] in protected] + accepted
     return [word for each in required for word in ("--keep-tag", _build_keep_tag(each))]
 
@@ -32,7 +32,7 @@ def describe_shrink(deployment, backup):
     if not drop:
         return ""
     return (
-        f"[BACKUP_SHRUNK] Backup {backup['id']} has {shrink.describe(drop)}. Backup {drop['from']} does not expire. "
-        f"If the deletion was intended, run playbooks/redis_backup.yml -e cistern_target={deployment} "
-        f"-e cistern_confirm={deployment}"
+        f"[BACKUP_SHRUNK] Backup {backup['id']} has {shrink.describe_size_drop(drop)}. "
+        f"Backup {drop['from']} does not expire. If the deletion was intended, "
+        f"run playbooks/redis_backup.yml -e cistern_target={deployment} -e cistern_confirm={deployment}"
     )

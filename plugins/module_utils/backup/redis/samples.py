@@ -24,32 +24,36 @@ def sample_keys(connect, keyspace):
         for _each in range(max(1, COUNT * keys // total)):
             key = client.randomkey()
             if key is not None and (client.memory_usage(key, samples=5) or 0) <= MAX_VALUE_BYTES:
-                found[(number, key)] = digest(client, key)
+                found[(number, key)] = compute_key_digest(client, key)
     return found
 
 
-def digest(client, key):
+def compute_key_digest(client, key):
     """Return the hash of a key's value and its expiry time, or ('', 0) if the key is missing or not comparable."""
     found, ttl_ms = value.hash_value(client.execute_command, key), client.pttl(key)
     return (found, round(time.time() + ttl_ms / 1000, 1) if ttl_ms >= 0 else 0) if found else ("", 0)
 
 
-def filter_unchanged(connect, drawn):
+def filter_unchanged_samples(connect, drawn):
     """Return the sampled keys whose value and expiry are unchanged. A backup taken meanwhile must contain them."""
-    return {(number, key): was for (number, key), was in drawn.items() if is_same(digest(connect(number), key), was)}
+    return {
+        (number, key): was
+        for (number, key), was in drawn.items()
+        if is_same_sample(compute_key_digest(connect(number), key), was)
+    }
 
 
-def is_same(one, other):
+def is_same_sample(one, other):
     """Whether two samples have the same value and expiry time, with a tolerance of 2 seconds."""
     return one[0] == other[0] and bool(one[0]) and abs(one[1] - other[1]) < 2
 
 
-def to_json(drawn):
+def serialize_samples(drawn):
     """Convert samples to a JSON-serializable list. Keys may contain arbitrary bytes."""
     return [[number, key.decode("latin-1"), *of] for (number, key), of in drawn.items()]
 
 
-def from_json(listed):
+def deserialize_samples(listed):
     return {(number, key.encode("latin-1")): (digest, expires) for number, key, digest, expires in listed}
 
 

@@ -23,6 +23,6 @@ def main(job):
             raise BackupFailed(str(error)) from error
         finally:
             take.delete_local_copy(job)
-        metrics.report(job)
+        metrics.record_job_results(job)
     name = sets.format_set_id(moment)
     return {"text": f"[RESTORE_SAVE_CURRENT_DATA] saved the current {keys} keys as backup {name}", "id": name}

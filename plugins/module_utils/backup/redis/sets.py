@@ -43,7 +43,7 @@ def _merge_cluster_backup(copies):
         own = uncovered & set(redis_slots.expand_ranges(parse_slots_tag(each)))
         if own:
             uncovered -= own
-            parts.append({**each, SLOTS: redis_slots.to_ranges(own)})
+            parts.append({**each, SLOTS: redis_slots.convert_to_ranges(own)})
     name = format_set_id(int(copies[0]["set"]))
     return {
         "id": name,
@@ -55,14 +55,14 @@ def _merge_cluster_backup(copies):
         "accepted": all(each["accepted"] for each in parts),
         "redis": max(each.get("redis", "") for each in parts),
         "host": f"{len(parts)} shards",
-        **_aggregate_numbers(parts),
+        **_aggregate_shard_statistics(parts),
         "parts": parts,
         "copies": [each["id"] for each in copies],
-        "lacks": redis_slots.to_ranges(uncovered),
+        "lacks": redis_slots.convert_to_ranges(uncovered),
     }
 
 
-def _aggregate_numbers(parts):
+def _aggregate_shard_statistics(parts):
     """Aggregate the key counts, sizes and AOF time ranges of a cluster backup's shard snapshots.
 
     A value that any snapshot lacks is omitted. The AOF range is the intersection of the snapshots' ranges.

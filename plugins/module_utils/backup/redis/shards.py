@@ -12,10 +12,10 @@ from ...redis.cluster import nodes as cluster_nodes
 from ...redis.connection import redis
 from ...redis.election import (
     Election,
-    elect,
-    endpoint_key,
+    elect_instance_to_scan,
     is_synchronized,
     make_sync_probe,
+    normalize_endpoint,
     observe_shard,
     select_shard_nodes,
 )
@@ -51,7 +51,7 @@ def elect_backup_source(job, client):
     if not shard or not shard.slots:
         return Election(False, "primary", f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} serves no slots")
     in_sync = make_sync_probe(job.cluster_password, job.user)
-    return elect(replication, job.host, select_shard_nodes(job.nodes, shard), in_sync)
+    return elect_instance_to_scan(replication, job.host, select_shard_nodes(job.nodes, shard), in_sync)
 
 
 def observe(job):
@@ -62,7 +62,7 @@ def observe(job):
     moving, texts = [], {}
     for node in job.nodes:
         try:
-            client = connection.connect(
+            client = connection.connect_to_first_address(
                 [node["address"]], node["port"], job.cluster_password, job.user, seconds=QUERY_TIMEOUT_SECONDS
             )
             texts[node["host"]] = client.execute_command("CLUSTER", "NODES").decode()
@@ -125,7 +125,7 @@ def find_primaries(job):
     """Return the nodes of the deployment that serve slots."""
     known_nodes = cluster_nodes.parse_cluster_nodes(wait_for_migrations(job).text.splitlines())[0]
     serving = {each["endpoint"] for each in known_nodes.values() if each["slots"]}
-    found = [node for node in job.nodes if endpoint_key(node["address"], node["port"]) in serving]
+    found = [node for node in job.nodes if normalize_endpoint(node["address"], node["port"]) in serving]
     if len(found) < len(serving):
         raise BackupFailed(
             "[BACKUP_UNKNOWN_NODE] a node that is not in the inventory serves slots; run playbooks/doctor.yml"

@@ -22,7 +22,7 @@ def main(job):
             open_database = take.make_connector(job)
             client = open_database(0)
             keys = count_keys(client)
-            drawn = samples.filter_unchanged(open_database, samples.sample_keys(open_database, keys))
+            drawn = samples.filter_unchanged_samples(open_database, samples.sample_keys(open_database, keys))
             at = time.time()
             manifest = take.write_manifest(job, client, path, at, (keys, count_keys(client)), drawn)
             snapshot = take.upload_snapshot(job, manifest, at, KEPT)
@@ -30,7 +30,7 @@ def main(job):
             raise BackupFailed(str(error)) from error
         finally:
             take.delete_local_copy(job)
-        metrics.report(job)
+        metrics.record_job_results(job)
     return {
         "text": f"[RESTORE_SAVE_CURRENT_DATA] saved the current {manifest['keys']} keys as backup {snapshot[:8]}",
         "id": snapshot[:8],

@@ -6,16 +6,16 @@ import shutil
 import time
 
 from ...host import atomic
-from ...host.codes import text_of
+from ...host.codes import strip_code
 from ...redis import connection
 from ...redis.cluster import slots as redis_slots
 from ...redis.connection import redis
-from ...redis.election import elect, is_reachable
+from ...redis.election import elect_instance_to_scan, is_reachable
 from ..errors import BackupFailed, NotReachable
 from ..metrics import find_last_scheduled_time
 from . import aof, metrics, rdb, retention, samples, sets, shards
 from .keyspace import count_keys
-from .listing import ACCEPTED, VERIFIED, filter_usable, list_backups
+from .listing import ACCEPTED, VERIFIED, filter_usable_backups, list_backups
 
 DUMP, MANIFEST = "dump.rdb", "manifest.json"
 SCHEDULED, MANUAL = "scheduled", "manual"
@@ -42,15 +42,17 @@ def main(job):
             text, latency = (
                 _take_backup(job, start, set_fields, job.deployment in request.get("confirm", ()))
                 if election.mine
-                else (f"[BACKUP_SKIPPED] skipped on this instance: {text_of(election.why)}", {})
+                else (f"[BACKUP_SKIPPED] skipped on this instance: {strip_code(election.why)}", {})
             )
         except (BackupFailed, OSError, redis.RedisError) as error:
-            metrics.report(job, run={"ok": False, "at": start, "reachable": not isinstance(error, NotReachable)})
+            metrics.record_job_results(
+                job, run={"ok": False, "at": start, "reachable": not isinstance(error, NotReachable)}
+            )
             raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
         finally:
             delete_local_copy(job)
         run = {"ok": True, "at": start, "seconds": time.time() - start, "took": election.mine, "reachable": True}
-        newest = metrics.report(job, run={**run, **latency})
+        newest = metrics.record_job_results(job, run={**run, **latency})
     warning = retention.describe_shrink(job.deployment, newest) if election.mine else ""
     return {"text": text, "took": election.mine, "snapshot": newest, "warning": warning}
 
@@ -70,7 +72,9 @@ def _find_unused_cluster_backup_id(job, moment):
     With a used ID, the new snapshots would replace those of the existing backup.
     """
     complete = [
-        int(each["id"], 16) for each in filter_usable(list_backups(job.restic.snapshots(job.series))) if "parts" in each
+        int(each["id"], 16)
+        for each in filter_usable_backups(list_backups(job.restic.snapshots(job.series)))
+        if "parts" in each
     ]
     return max((each + 1 for each in complete if moment <= each < moment + REPEAT_SECONDS), default=moment)
 
@@ -79,16 +83,16 @@ def _elect_source(job):
     if job.has_slots:
         return shards.elect_backup_source(job, make_connector(job)(0))
     replication = make_connector(job)(0).info("replication")
-    election = elect(replication, job.host, job.nodes)
+    election = elect_instance_to_scan(replication, job.host, job.nodes)
     if election.mine and election.role == "primary" and job.sentinels:
         # If the first candidate is down, the next one takes the backup.
         reachable = [node for node in job.nodes if node["host"] == job.host or is_reachable(node)]
-        election = elect(replication, job.host, reachable) if len(reachable) > 1 else election
+        election = elect_instance_to_scan(replication, job.host, reachable) if len(reachable) > 1 else election
     if election.mine and election.role == "primary" and job.sentinels:
         # Sentinel would see the SYNC client as a replica and never forget it.
         raise BackupFailed(
-            f"[BACKUP_NO_REPLICA_AVAILABLE] {text_of(election.why)}; a primary monitored by Sentinel is never backed "
-            "up directly, so wait until a replica is in sync"
+            f"[BACKUP_NO_REPLICA_AVAILABLE] {strip_code(election.why)}; "
+            "a primary monitored by Sentinel is never backed up directly, so wait until a replica is in sync"
         )
     return election
 
@@ -98,7 +102,7 @@ def make_connector(job):
     password = job.secret("redis.password").rstrip("\n")
 
     def open_database(number):
-        client = connection.connect(job.addresses, job.port, password, job.user, number, seconds=60)
+        client = connection.connect_to_first_address(job.addresses, job.port, password, job.user, number, seconds=60)
         if job.has_slots:  # Cluster replicas serve reads only after READONLY.
             client.execute_command("READONLY")
         return client
@@ -140,10 +144,10 @@ def create_snapshot(job, *tags, **more):
         before = count_keys(client)
         drawn = samples.sample_keys(open_database, before)
         at = time.time()
-        latency = rdb.fetch(job, client, path)
+        latency = rdb.download_rdb(job, client, path)
         keys = (before, count_keys(client))
-        drawn = samples.filter_unchanged(open_database, drawn)
-        return at, keys, drawn, {"latency": latency, **aof.copy(job, job.path("copy"))}
+        drawn = samples.filter_unchanged_samples(open_database, drawn)
+        return at, keys, drawn, {"latency": latency, **aof.copy_aof(job, job.path("copy"))}
 
     if job.has_slots:
         (at, keys, drawn, found), shard_fields = shards.copy_without_migration(job, client, copy)
@@ -177,11 +181,11 @@ def write_manifest(job, client, path, at, keys, drawn, **more):
         "seconds": round(time.time() - at, 1),
         **_describe_server(client),
         "keyspace": dict(zip(("before", "after"), keys)),
-        "sample": samples.to_json(drawn),
+        "sample": samples.serialize_samples(drawn),
         **more,
-        **rdb.check(path),
+        **rdb.validate_rdb(path),
     }
-    atomic.write(job.path("copy", MANIFEST), json.dumps(manifest, indent=1), 0o600)
+    atomic.write_atomically(job.path("copy", MANIFEST), json.dumps(manifest, indent=1), 0o600)
     return manifest
 
 
@@ -197,7 +201,7 @@ def upload_snapshot(job, manifest, at, *tags):
     words = ["backup", "--host", job.series]
     words += [word for tag in ("redis", *tags, *manifest_tags) for word in ("--tag", tag)]
     when = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(at))
-    printed = job.restic.objects(*words, "--time", when, *sorted(os.listdir(job.path("copy"))), cwd=job.path("copy"))
+    printed = job.restic.call_json(*words, "--time", when, *sorted(os.listdir(job.path("copy"))), cwd=job.path("copy"))
     return next(each["snapshot_id"] for each in printed if each.get("message_type") == "summary")
 
 
@@ -205,9 +209,9 @@ def _apply_retention(job, *tags):
     """Apply the deployment's retention rules to the scheduled backups of all its hosts.
 
     Manual backups are kept for a week. The last verified backup, safety backups and the backups that
-    retention.keep_options() protects are always kept.
+    retention.build_keep_options() protects are always kept.
     """
-    protected = retention.keep_options(list_backups(job.restic.snapshots(job.series)))
+    protected = retention.build_keep_options(list_backups(job.restic.snapshots(job.series)))
     rules = [word for name, count in job.keep.items() for word in (f"--keep-{name}", str(count))]
     for tag, keep, more in ((MANUAL, MANUAL_KEEP, []), (SCHEDULED, rules, ["--prune"])):
         tag_filter = ",".join(("redis", tag, *tags))

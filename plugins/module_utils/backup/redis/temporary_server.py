@@ -51,7 +51,7 @@ class TemporaryServer:
             self._server.stdin.write(f'{lines}{self._render_aof_config()}logfile ""\ndatabases 16384\n')
             self._server.stdin.close()
         try:
-            self._wait()
+            self._wait_until_loaded()
         except BaseException:
             self.__exit__()
             raise
@@ -72,7 +72,7 @@ class TemporaryServer:
     def _socket(self):
         return os.path.join(self._directory, "socket")
 
-    def _wait(self):
+    def _wait_until_loaded(self):
         until = time.monotonic() + LOAD_SECONDS
         while time.monotonic() < until:
             if self._server.poll() is not None:

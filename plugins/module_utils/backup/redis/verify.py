@@ -5,9 +5,9 @@ import os
 import shutil
 import time
 
-from ...host.codes import text_of, with_context
+from ...host.codes import add_context, strip_code
 from ...redis.connection import redis
-from ...redis.election import elect
+from ...redis.election import elect_instance_to_scan
 from ..errors import BackupFailed, Damaged, NotReachable
 from . import aof, metrics, rdb, samples, sets, shards, take
 from .keyspace import count_keys
@@ -29,27 +29,27 @@ def main(job):
                 election, run_verification = shards.elect_backup_source(job, take.make_connector(job)(0)), _verify_shard
             else:
                 election, run_verification = (
-                    elect(take.make_connector(job)(0).info("replication"), job.host, job.nodes),
-                    _verify_newest,
+                    elect_instance_to_scan(take.make_connector(job)(0).info("replication"), job.host, job.nodes),
+                    _verify_newest_backup,
                 )
             text = (
                 run_verification(job)
                 if election.mine
-                else f"[BACKUP_SKIPPED] skipped on this instance: {text_of(election.why)}"
+                else f"[BACKUP_SKIPPED] skipped on this instance: {strip_code(election.why)}"
             )
         except (BackupFailed, OSError, redis.RedisError) as error:
             # Only corruption counts as a failed verification. Other errors show in the age of the last success.
             found = {"ok": False, "at": start, "why": str(error)} if isinstance(error, Damaged) else None
-            metrics.report(job, verify=found, run={"reachable": not isinstance(error, NotReachable)})
+            metrics.record_job_results(job, verify=found, run={"reachable": not isinstance(error, NotReachable)})
             raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
         finally:
             shutil.rmtree(job.path("verify"), ignore_errors=True)
         verify = {"ok": True, "at": start, "seconds": time.time() - start} if election.mine else None
-        newest = metrics.report(job, verify=verify, run={"reachable": True})
+        newest = metrics.record_job_results(job, verify=verify, run={"reachable": True})
     return {"text": text, "took": election.mine, "snapshot": newest}
 
 
-def _verify_newest(job):
+def _verify_newest_backup(job):
     found = job.restic.snapshots(job.series)
     newest = select_backup(list_backups(found), "latest")
     manifest = _verify_snapshot(job, newest)
@@ -82,7 +82,7 @@ def _verify_snapshot(job, snapshot):
     with TemporaryServer(job.path("verify"), manifest["memory"]) as shadow:
         problems = list(find_differences(shadow, manifest))
     if problems:
-        raise Damaged(with_context(f"backup {snapshot['id']}", "; ".join(problems)))
+        raise Damaged(add_context(f"backup {snapshot['id']}", "; ".join(problems)))
     return manifest
 
 
@@ -102,8 +102,8 @@ def download_snapshot(restic, snapshot, directory):
     with open(os.path.join(directory, take.MANIFEST), encoding="utf-8") as file:
         manifest = json.load(file)
     # Check the RDB file first: redis-check-aof reports a newer format as corruption.
-    found = rdb.check(os.path.join(directory, take.DUMP))
-    aof.check(directory)
+    found = rdb.validate_rdb(os.path.join(directory, take.DUMP))
+    aof.validate_aof(directory)
     # restic has already verified each block's checksum.
     for name in ("keys", "bytes", "rdb"):
         if found[name] != manifest[name]:
@@ -133,13 +133,13 @@ def find_differences(shadow, manifest):
                 f"[BACKUP_DATABASE_SIZE_MISMATCH] database {number} has {actual.get(number, 0)} keys, expected "
                 f"{' to '.join(map(str, sorted(counts)))}"
             )
-    sampled = samples.from_json(manifest["sample"])
+    sampled = samples.deserialize_samples(manifest["sample"])
     now = time.time()
     wrong = {
         (number, key): original
         for (number, key), original in sampled.items()
         if not (original[1] and original[1] < now + 2)
-        and not samples.is_same(samples.digest(shadow.client(number), key), original)
+        and not samples.is_same_sample(samples.compute_key_digest(shadow.client(number), key), original)
     }
     if wrong and shadow.version == manifest["redis"]:
         yield (

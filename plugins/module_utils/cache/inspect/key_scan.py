@@ -72,7 +72,7 @@ class Scan:
         cursor = 0
         while True:
             page_start = time.perf_counter()
-            cursor, keys = self._query(client, cursor)
+            cursor, keys = self._scan_page(client, cursor)
             self.keys += len(keys)
             self.pages += 1
             self._measure_server_time(page_start)
@@ -99,7 +99,7 @@ class Scan:
             self.busy += used
         self._measured_at, self._stats = now, (self.by, spent, pages)
 
-    def _query(self, client, cursor):
+    def _scan_page(self, client, cursor):
         if self.by == "script":
             try:
                 return self._scan_with_script(client, cursor)

@@ -14,7 +14,7 @@ class Tally:
     """Accumulates statistics per cache key family from scanned keys. `families` is a key_patterns.Families."""
 
     def __init__(self, policy, families):
-        self._find_family = families.of
+        self._find_family = families.find_family
         self._families = {name: _FamilyStats(family) for name, family in policy["families"].items()}
         self._unknown = _UnknownKeyStats()
 
@@ -54,7 +54,7 @@ class _KeyStats:
         if ttl < 0:
             self.without += 1
 
-    def sample(self, violation, key):
+    def record_sample(self, violation, key):
         found = self.samples.setdefault(violation, [])
         if len(found) < SAMPLES:
             found.append(key)
@@ -80,12 +80,12 @@ class _FamilyStats(_KeyStats):
         self.count(key, ttl, size)
         self.types[kind] = self.types.get(kind, 0) + 1
         if kind != self.family["type"] and self.family["type"] != "any":
-            self.sample("wrong_type", key)
+            self.record_sample("wrong_type", key)
         if ttl < 0:
-            self.sample("without_ttl", key)
+            self.record_sample("without_ttl", key)
         elif ttl > self.limit + TOLERANCE:
             self.over += 1
-            self.sample("over_ttl", key)
+            self.record_sample("over_ttl", key)
         else:
             self.tenths[min(TENTHS - 1, ttl * TENTHS // self.limit)] += 1
 

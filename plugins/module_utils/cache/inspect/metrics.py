@@ -10,7 +10,7 @@ OF_FAMILY = {
 }
 
 
-def text(found, policy, now, shard=""):
+def format_metrics(found, policy, now, shard=""):
     """Return the results of a cache key scan in the Prometheus text format, summed over all databases.
 
     `found` is the result of survey.scan_databases(), and `now` is a Unix time. In Redis Cluster, `shard` labels the

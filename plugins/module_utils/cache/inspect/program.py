@@ -9,10 +9,10 @@ import os
 import time
 
 from ...host import atomic
-from ...host.codes import with_context
+from ...host.codes import add_context
 from ...redis import connection
 from ...redis.connection import redis
-from ...redis.election import elect, observe_shard, select_shard_nodes
+from ...redis.election import elect_instance_to_scan, observe_shard, select_shard_nodes
 from . import metrics
 from .survey import scan_databases
 
@@ -25,10 +25,10 @@ def main(_operation, _arguments):
     try:
         message = run(job)
     except redis.ConnectionError as error:
-        remove(job["file"])
+        remove_file_if_exists(job["file"])
         # Other alerts cover a server that is down.
         message = f"[CACHE_SERVER_UNAVAILABLE] no metrics were written: {error}"
-    print(with_context(job["policy"]["deployment"], message), flush=True)
+    print(add_context(job["policy"]["deployment"], message), flush=True)
 
 
 def read_job():
@@ -46,14 +46,14 @@ def run(job):
     """Scan the keys and write the metrics file, if this instance is elected to do so. Return a log message."""
 
     def connect(number):
-        return connection.connect(job["addresses"], job["port"], job["password"], job["user"], number)
+        return connection.connect_to_first_address(job["addresses"], job["port"], job["password"], job["user"], number)
 
     client = connect(0)
     shard = observe_shard(client)
     nodes = select_shard_nodes(job["nodes"], shard)
-    election = elect(client.info("replication"), job["host"], nodes)
+    election = elect_instance_to_scan(client.info("replication"), job["host"], nodes)
     if not election.mine:
-        remove(job["file"])
+        remove_file_if_exists(job["file"])
         return f"[CACHE_SCAN_SKIPPED] {election.why}"
     # Use plain commands, so that the user needs no permission to run scripts.
     found = scan_databases(
@@ -61,10 +61,10 @@ def run(job):
     )
     # The shard label must not depend on which instance is scanned or is the primary.
     name = min([job["host"], *(node["host"] for node in nodes)]) if shard else ""
-    atomic.write(job["file"], metrics.text(found, job["policy"], time.time(), name))
+    atomic.write_atomically(job["file"], metrics.format_metrics(found, job["policy"], time.time(), name))
     return f"[CACHE_SCAN_KEYS] {election.why}: {found['scan']['keys']} keys in {found['scan']['seconds']:.1f} s"
 
 
-def remove(path):
+def remove_file_if_exists(path):
     if os.path.exists(path):
         os.unlink(path)

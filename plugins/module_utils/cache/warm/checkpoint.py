@@ -7,7 +7,7 @@ import time
 from ...host import atomic
 
 
-def write(path, positions):
+def write_json_file(path, positions):
     """Atomically replace a file with JSON."""
     write_text(path, json.dumps(positions))
 
@@ -21,10 +21,10 @@ def write_text(path, text, mode=0o644):
     if not mode & 0o004 and os.geteuid() == 0:
         directory = os.stat(os.path.dirname(path))
         owner = (directory.st_uid, directory.st_gid)
-    atomic.write(path, text, mode, owner=owner)
+    atomic.write_atomically(path, text, mode, owner=owner)
 
 
-def read(path):
+def read_json_file(path):
     """Return the content of a JSON file, or {} if it is missing or invalid."""
     try:
         with open(path, encoding="utf-8") as file:
@@ -43,31 +43,31 @@ class Checkpoint:
     def __init__(self, path, server="", now=time.time):
         self._path, self.server, self._now, self._began = path, server, now, {}
 
-    def position(self, name, digest, shortest):
+    def get_resume_position(self, name, digest, shortest):
         """Return the source position at which warming resumes, or None to start over.
 
         `shortest` is the minimum TTL in seconds.
         """
-        positions = self._get_valid_entry(read(self._path), name, digest)
+        positions = self._get_valid_entry(read_json_file(self._path), name, digest)
         return tuple(positions["position"]) if positions and self._now() - positions["began"] <= shortest else None
 
-    def first(self, name):
+    def get_first_keys(self, name):
         """Return the first keys that were warmed for a cache key family, to check that the cache still has them.
 
         If one is missing, the saved position cannot be trusted.
         """
-        return read(self._path).get(name, {}).get("first", [])
+        return read_json_file(self._path).get(name, {}).get("first", [])
 
-    def begin(self, name):
+    def begin_family(self, name):
         """Discard the saved position of a cache key family, and record when its warming starts.
 
         Key expiry is calculated from that time.
         """
-        self.drop(name)
+        self.discard_position(name)
         self._began[name] = self._now()
 
-    def keep(self, name, digest, position, first=()):
-        positions = read(self._path)
+    def save_position(self, name, digest, position, first=()):
+        positions = read_json_file(self._path)
         before = self._get_valid_entry(positions, name, digest) or {
             "source": digest,
             "server": self.server,
@@ -78,8 +78,8 @@ class Checkpoint:
         # Key names can be secret, for example session IDs.
         write_text(self._path, json.dumps(positions), mode=0o600)
 
-    def drop(self, name):
-        positions = read(self._path)
+    def discard_position(self, name):
+        positions = read_json_file(self._path)
         if positions.pop(name, None) is not None:
             write_text(self._path, json.dumps(positions), mode=0o600)
 

@@ -77,7 +77,7 @@ class Packer:
         if value is None:
             raise EmptyRow
         if self.type == "string":
-            text = (value if isinstance(value, str) else _to_json(value)).encode()
+            text = (value if isinstance(value, str) else _encode_json(value)).encode()
             lives = b"%d" % self.draw_ttl_ms()
             command = b"%b$%d\r\n%b\r\n$%d\r\n%b\r\n$2\r\nPX\r\n$%d\r\n%b\r\n%b" % (
                 self._head, len(key), key, len(text), text, len(lives), lives, self._tail
@@ -118,7 +118,7 @@ def _make_key_builder(pattern):
 def _format_key_part(name, value):
     if isinstance(value, bool) or not isinstance(value, (str, int)):
         raise InvalidRow(
-            f"[CACHE_ROW_KEY_WRONG_TYPE] has {_to_json(value)} as {name}, which must be a string or an integer"
+            f"[CACHE_ROW_KEY_WRONG_TYPE] has {_encode_json(value)} as {name}, which must be a string or an integer"
         )
     text = str(value)
     if not text or ":" in text:
@@ -126,7 +126,7 @@ def _format_key_part(name, value):
     return text
 
 
-def _to_json(value):
+def _encode_json(value):
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
@@ -138,21 +138,21 @@ def _encode_elements(kind, value):
         except ValueError as error:
             raise InvalidRow(f"[CACHE_ROW_VALUE_INVALID_JSON] has a value that is not valid JSON: {error}") from error
     if isinstance(value, list) and kind in ("list", "set"):
-        return [_to_text(each) for each in value]
+        return [_convert_to_string(each) for each in value]
     if not isinstance(value, dict) or kind in ("list", "set"):
         if kind in ("list", "set"):
             raise InvalidRow("[CACHE_ROW_VALUE_NOT_ARRAY] has a value that is not a JSON array")
         wanted = {"hash": "of fields", "zset": "of members and their scores"}
         raise InvalidRow(f"[CACHE_ROW_VALUE_NOT_OBJECT] has a value that is not a JSON object {wanted[kind]}")
     if kind == "hash":
-        return [_to_text(each) for pair in value.items() for each in pair]
+        return [_convert_to_string(each) for pair in value.items() for each in pair]
     if not all(isinstance(score, (int, float)) and not isinstance(score, bool) for score in value.values()):
         raise InvalidRow("[CACHE_ROW_SCORE_INVALID] has a score that is not a number")
-    return [_to_text(each) for member, score in value.items() for each in (score, member)]
+    return [_convert_to_string(each) for member, score in value.items() for each in (score, member)]
 
 
-def _to_text(value):
-    return value if isinstance(value, str) else _to_json(value)
+def _convert_to_string(value):
+    return value if isinstance(value, str) else _encode_json(value)
 
 
 def count_missing_keys(connection, keys):
@@ -168,11 +168,11 @@ class RateLimiter:
         self._rate, self._now, self._sleep = rate, now, sleep
         self._began, self._count = now(), 0
 
-    def batch(self, most=1000):
+    def compute_batch_size(self, most=1000):
         """Return the batch size, which is at most a tenth of the keys allowed per second."""
         return max(1, min(most, self._rate // 10)) if self._rate else most
 
-    def sent(self, count):
+    def throttle_after_send(self, count):
         """Account for `count` sent keys, and sleep as needed to maintain the rate."""
         if not self._rate:
             return
@@ -195,18 +195,18 @@ class MemoryBudget:
         self._connection, self._share, self._now = connection, share, now
         self._budget, self._refreshed_at, self.evicted, self.text = 0, None, None, ""
 
-    def due(self, cost):
+    def needs_refresh(self, cost):
         """Return whether the memory budget must be refreshed from INFO before writing `cost` bytes."""
         return self._refreshed_at is None or self._budget < cost or self._now() - self._refreshed_at > 1
 
-    def look(self):
+    def refresh(self):
         info = self._connection.info("memory")
         limit, used = int(info["maxmemory"]), int(info["used_memory"]) - int(info.get("mem_not_counted_for_evict", 0))
         self._refreshed_at = self._now()
         self._budget = (int(limit * self._share) - used) // 2 if limit else 1 << 62
         self.text = f"{used >> 10} KB of {limit >> 10} KB are in use, and cache_warm_maxmemory_ratio is {self._share}"
 
-    def take(self, cost):
+    def try_reserve(self, cost):
         """Deduct `cost` bytes from the budget and return whether they fit."""
         self._budget -= cost
         return self._budget >= 0

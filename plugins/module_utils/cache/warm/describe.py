@@ -1,6 +1,6 @@
 """Messages about cache warming."""
 
-from ...host.codes import code_of, text_of
+from ...host.codes import extract_code, strip_code
 
 # Labels for the counters of rows that were not written.
 UNWRITTEN_LABELS = {
@@ -68,7 +68,7 @@ def describe_result(report):
     for key, text in UNWRITTEN_LABELS.items():
         counts += f", {report[key]} {text}" if report[key] else ""
     # A family that ended early is reported under the code of the cause.
-    cause = code_of(report["why"])
+    cause = extract_code(report["why"])
     code = f"[{cause}]" if cause else "[CACHE_WARM_FAMILY]"
     text = f"{code} {report['family']}: {counts}"
     if report["seconds"]:
@@ -78,8 +78,8 @@ def describe_result(report):
     if report["from"]:
         text += f", resumed at row {report['from'] + 1}"
     if report["wrong"]:
-        text += f"; examples: {'; '.join(map(text_of, report['wrong']))}"
+        text += f"; examples: {'; '.join(map(strip_code, report['wrong']))}"
     outcomes = {"full": "stopped", "warm": "skipped", "interrupted": "interrupted", "failed": "failed"}
     if report["state"] in outcomes:
-        text += f"; {outcomes[report['state']]}: {text_of(report['why'])}"
+        text += f"; {outcomes[report['state']]}: {strip_code(report['why'])}"
     return text

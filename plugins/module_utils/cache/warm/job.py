@@ -26,7 +26,7 @@ class Busy(Exception):
 
 
 @contextlib.contextmanager
-def hold_lock(directory, seconds=0):
+def hold_warming_lock(directory, seconds=0):
     """Hold the instance's cache warming lock and yield its file descriptor. Raises Busy after `seconds`."""
     descriptor = os.open(os.path.join(directory, "lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     if os.fstat(descriptor).st_uid == os.geteuid():
@@ -50,7 +50,7 @@ def hold_lock(directory, seconds=0):
         os.close(descriptor)
 
 
-def connect(job, seconds=30):
+def connect_to_instance(job, seconds=30):
     """Connect to the Redis instance. Raises OSError or redis_connection.ErrorReply with a coded message."""
     connection = None
     try:
@@ -90,12 +90,12 @@ def run(job, directory, on_report=None, stops=None, probe=False):
     result = {"reports": reports, "evicted": 0, "primary": True}
     get_stop_reason = make_stop_check(job, stops)
     report_all = (lambda _report: on_report(result)) if on_report else None
-    connection = connect(job)
+    connection = connect_to_instance(job)
     try:
-        result["primary"] = connection.primary()
+        result["primary"] = connection.is_primary()
         if not result["primary"]:
             return result
-        result["slots"] = Slots(connection).texts()
+        result["slots"] = Slots(connection).format_ranges()
         before = int(connection.info("stats")["evicted_keys"])
         checkpoints = checkpoint.Checkpoint(
             os.path.join(directory, "checkpoint.json"), connection.info("server")["run_id"]
@@ -120,15 +120,15 @@ def run(job, directory, on_report=None, stops=None, probe=False):
     return result
 
 
-def preview(job, samples):
+def preview_warming(job, samples):
     """Estimate for check mode how many rows each cache key family would load, and how many keys are missing.
 
     Return [{family, rows, certain, probed, missing, why}], or None on a replica.
     `samples` is {family: {rows, keys}} for source files that are not on this host.
     """
-    connection, found = connect(job), []
+    connection, found = connect_to_instance(job), []
     try:
-        if not connection.primary():
+        if not connection.is_primary():
             return None
         slots = Slots(connection)
         for name, family in job["families"].items():
@@ -142,9 +142,9 @@ def preview(job, samples):
                     source = sources.open_source(family, job["database"])
                     counts["rows"], counts["certain"] = source.count()
                     keys = list(read_first_keys(source, family))
-                if connection.idle():
+                if connection.is_idle():
                     connection.reconnect_if_closed()
-                keys = [key for key in keys if slots.have(key)]
+                keys = [key for key in keys if slots.owns_key(key)]
                 counts.update(probed=len(keys), missing=count_missing_keys(connection, keys))
             except sources.Failed as error:
                 counts["why"] = str(error)

@@ -8,7 +8,7 @@ import os
 import signal
 import sys
 
-from ...host.codes import with_context, with_default
+from ...host.codes import add_context, add_default_code
 from ...redis import connection as redis_connection
 from . import job as warm_job
 from . import watch
@@ -19,7 +19,7 @@ INFO, WARNING, ERROR = "<6>", "<4>", "<3>"
 LEVELS = {"full": WARNING, "interrupted": WARNING, "failed": ERROR}
 
 
-def log(level, text):
+def log_message(level, text):
     print(f"{level if 'JOURNAL_STREAM' in os.environ else ''}{text}", flush=True)
 
 
@@ -53,48 +53,50 @@ class Signals:
     def __init__(self):
         self.stops = False
         for number in (signal.SIGTERM, signal.SIGINT):
-            signal.signal(number, self._stop)
+            signal.signal(number, self._request_stop)
 
-    def _stop(self, *_):
+    def _request_stop(self, *_):
         self.stops = True
 
 
 def warm_and_log(job, directory, signals, why="", wait=0):
     """Warm the cache and log the result. Return False if warming failed or was interrupted."""
     if why:
-        log(INFO, f"[CACHE_WARM_START] {job['deployment']} {why}: warming {', '.join(job['families'])}")
+        log_message(INFO, f"[CACHE_WARM_START] {job['deployment']} {why}: warming {', '.join(job['families'])}")
     try:
         os.makedirs(directory, exist_ok=True)
-        with warm_job.hold_lock(directory, min(wait, job.get("seconds", wait))):
+        with warm_job.hold_warming_lock(directory, min(wait, job.get("seconds", wait))):
             result = warm_job.run(job, directory, stops=lambda: signals.stops, probe=bool(why))
     except (warm_job.Busy, redis_connection.ErrorReply, OSError) as error:
         # Busy is not a failure, because the other run warms the cache.
-        log(WARNING, with_context(f"{job['deployment']} was not warmed", with_default("[CACHE_WARM_FAILED]", error)))
+        log_message(
+            WARNING, add_context(f"{job['deployment']} was not warmed", add_default_code("[CACHE_WARM_FAILED]", error))
+        )
         return isinstance(error, warm_job.Busy)
     except Exception as error:  # noqa: BLE001 - a crash would put the watcher into a restart loop
-        log(
+        log_message(
             ERROR,
             f"[CACHE_WARM_INTERNAL_ERROR] {job['deployment']} was not warmed because of a bug in Cistern: "
             f"{type(error).__name__}: {error}",
         )
         return False
     if not result["primary"]:
-        log(INFO, f"[CACHE_WARM_REPLICA_SKIPPED] skipped warming {job['deployment']}: this server is a replica")
+        log_message(INFO, f"[CACHE_WARM_REPLICA_SKIPPED] skipped warming {job['deployment']}: this server is a replica")
         return True
     for report in result["reports"]:
-        log(LEVELS.get(report["state"], INFO), describe_result(report))
+        log_message(LEVELS.get(report["state"], INFO), describe_result(report))
     if result["evicted"]:
-        log(WARNING, f"[CACHE_WARM_KEYS_EVICTED] the server evicted {result['evicted']} keys during warming")
+        log_message(WARNING, f"[CACHE_WARM_KEYS_EVICTED] the server evicted {result['evicted']} keys during warming")
     return not any(report["state"] in ("failed", "interrupted") for report in result["reports"])
 
 
-def warm_once(*names):
+def warm_cache_once(*names):
     job, directory = read_job(names)
     signals = Signals()
     return warm_and_log(job, directory, signals) or signals.stops
 
 
-def warm_watch():
+def warm_cache_on_events():
     """Monitor Redis, and after each restart or failover warm the cache key families configured for that event.
 
     A family lists its events in `warm.after`.
@@ -113,10 +115,10 @@ def warm_watch():
         warm_and_log(wanted, directory, signals, descriptions[trigger], wait=warm_job.LOCK_WAIT_SECONDS)
         return not signals.stops
 
-    watch.watch(job, directory, warm_after, lambda: signals.stops)
+    watch.watch_for_restart_or_failover(job, directory, warm_after, lambda: signals.stops)
     return True
 
 
 def main(operation, arguments):
-    operations = {"warm": warm_once, "warm-watch": warm_watch}
+    operations = {"warm": warm_cache_once, "warm-watch": warm_cache_on_events}
     sys.exit(0 if operations[operation](*arguments) else 1)

@@ -1,7 +1,7 @@
 """Select the keys to warm on a server: all keys, or in Redis Cluster the keys of its slots."""
 
 from ...redis.cluster import nodes
-from ...redis.cluster.slots import COUNT, compute_key_slot, to_ranges
+from ...redis.cluster.slots import COUNT, compute_key_slot, convert_to_ranges
 
 
 class Slots:
@@ -15,11 +15,11 @@ class Slots:
             else frozenset()
         )
 
-    def texts(self):
+    def format_ranges(self):
         """Return the slot ranges in CLUSTER NODES syntax. A server outside a cluster has all slots."""
-        return to_ranges(self._own) if self.divided else to_ranges(range(COUNT))
+        return convert_to_ranges(self._own) if self.divided else convert_to_ranges(range(COUNT))
 
-    def have(self, key):
+    def owns_key(self, key):
         return not self.divided or compute_key_slot(key) in self._own
 
     def digest(self, source):
@@ -27,8 +27,8 @@ class Slots:
 
         It includes the slots because a change makes skipped rows relevant.
         """
-        return " ".join([source.digest, *to_ranges(self._own)])
+        return " ".join([source.digest, *convert_to_ranges(self._own)])
 
-    def moved(self, text):
+    def is_migration_error(self, text):
         """Return whether an error means that the key's slot has migrated or is migrating."""
         return self.divided and text.startswith(("MOVED ", "ASK "))

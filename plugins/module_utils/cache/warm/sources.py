@@ -63,7 +63,7 @@ class File:
                     row = json.loads(line)
                 except ValueError as error:
                     row = UnreadableRow(f"[CACHE_ROW_INVALID_JSON] is not valid JSON: {error}")
-                yield row if row.__class__ is dict else _mark_invalid(row), (count, offset)
+                yield row if row.__class__ is dict else _mark_row_invalid(row), (count, offset)
 
     def count(self):
         """Count the rows in the file. Return (count, True), where True means that the count is exact."""
@@ -75,7 +75,7 @@ class UnreadableRow(str):
     """An error message that is yielded in place of an unreadable row."""
 
 
-def _mark_invalid(row):
+def _mark_row_invalid(row):
     return row if isinstance(row, UnreadableRow) else UnreadableRow("[CACHE_ROW_NOT_OBJECT] is not a JSON object")
 
 
@@ -109,7 +109,7 @@ class Query:
 
     def rows(self, position=None):
         done = position[0] if position and self.is_resumable else 0
-        with self._connection() as connection, connection.cursor(name="cistern_cache_warm") as cursor:
+        with self._connect_read_only() as connection, connection.cursor(name="cistern_cache_warm") as cursor:
             cursor.itersize = ROWS_AT_ONCE
             cursor.execute(self.text, self._parameters)
             for count, values in enumerate(cursor, 1):
@@ -118,12 +118,12 @@ class Query:
 
     def count(self):
         """Estimate the query's row count with EXPLAIN. Return (count, False), where False means inexact."""
-        with self._connection() as connection, connection.cursor() as cursor:
+        with self._connect_read_only() as connection, connection.cursor() as cursor:
             cursor.execute(f"EXPLAIN (FORMAT JSON) {self.text}", self._parameters)
             return int(cursor.fetchone()[0][0]["Plan"]["Plan Rows"]), False
 
     @contextlib.contextmanager
-    def _connection(self):
+    def _connect_read_only(self):
         """Yield a connection that is read-only regardless of the role's privileges."""
         try:
             import psycopg2  # Not needed on hosts that warm from files.

@@ -4,7 +4,7 @@ import collections
 import time
 import typing
 
-from ...host.codes import with_context, with_default
+from ...host.codes import add_context, add_default_code
 from ...redis.connection import ErrorReply
 from .commands import (
     SCRIPT,
@@ -50,7 +50,7 @@ class FamilyWarmer:
         self._connection, self.report, self._family = connection, report, family
         self._checkpoint, self._on_report, self._stops, self._probe = checkpoint, on_report, stops, probe
         self._memory, self._pace = MemoryBudget(connection, options["memory"]), RateLimiter(options["rate"])
-        self._size = self._pace.batch(BATCH)
+        self._size = self._pace.compute_batch_size(BATCH)
         self._batch, self._cost, self._bytes = [], 0, 0
         # (command count, source position) of each batch whose replies have not been read.
         self._sent: collections.deque = collections.deque()
@@ -84,7 +84,7 @@ class FamilyWarmer:
             end = ended.args
         finally:
             self._drain_replies()
-        self._finish(*end)
+        self._record_final_state(*end)
         report["seconds"] = round(time.monotonic() - began, 3)
         return report
 
@@ -106,7 +106,7 @@ class FamilyWarmer:
             try:
                 if row.__class__ is UnreadableRow:
                     raise InvalidRow(row)
-                if slots.divided and not slots.have(packer.key(row)):
+                if slots.divided and not slots.owns_key(packer.key(row)):
                     report["others"] += 1
                     continue
                 command, cost = pack(row)
@@ -115,7 +115,7 @@ class FamilyWarmer:
                 continue
             except (InvalidRow, UnicodeEncodeError) as error:
                 self._record_failure(
-                    with_context(f"row {position[0]}", with_default("[CACHE_ROW_INVALID_ENCODING]", error))
+                    add_context(f"row {position[0]}", add_default_code("[CACHE_ROW_INVALID_ENCODING]", error))
                 )
                 continue
             if len(first) < CHECKPOINT_KEYS:
@@ -124,8 +124,8 @@ class FamilyWarmer:
             self._cost += cost
             self._bytes += len(command)
             if len(self._batch) >= self._size or self._bytes > BATCH_BYTES:
-                self._send(position)
-        self._send(position)
+                self._send_batch(position)
+        self._send_batch(position)
         self._read_replies()
 
     def _find_resume_position(self):
@@ -133,16 +133,16 @@ class FamilyWarmer:
         checkpoints, name = self._checkpoint, self.report["family"]
         if not checkpoints:
             return None
-        start = checkpoints.position(name, self._slots.digest(self._source), compute_min_ttl(self._family))
-        first = checkpoints.first(name) if start else []
+        start = checkpoints.get_resume_position(name, self._slots.digest(self._source), compute_min_ttl(self._family))
+        first = checkpoints.get_first_keys(name) if start else []
         if first and not count_missing_keys(self._connection, first):
             return start
-        checkpoints.begin(name)
+        checkpoints.begin_family(name)
         return None
 
     def _reconnect_if_idle(self):
         """Reconnect if the server's `timeout` closed the idle connection during a slow source query."""
-        if not self._connection.idle():
+        if not self._connection.is_idle():
             return
         self._read_replies()
         checkpoints = self._checkpoint
@@ -160,7 +160,7 @@ class FamilyWarmer:
         if why:
             raise Stopped(why)
 
-    def _send(self, position):
+    def _send_batch(self, position):
         """Send the current batch of commands to Redis, then read the replies to the previous batch.
 
         The server thus works while the next rows are encoded.
@@ -168,17 +168,17 @@ class FamilyWarmer:
         self._raise_if_stopped()
         if self._batch:
             self._reconnect_if_idle()
-            if self._memory.due(self._cost):
+            if self._memory.needs_refresh(self._cost):
                 self._read_replies()
-                self._memory.look()
-            if not self._memory.take(self._cost):
+                self._memory.refresh()
+            if not self._memory.try_reserve(self._cost):
                 raise _FamilyStopped("full", f"[CACHE_WARM_MEMORY_LIMIT] memory limit reached: {self._memory.text}")
             count = len(self._batch)
             self._connection.send(b"".join(self._batch))
             self._sent.append((count, position))
             self._batch, self._cost, self._bytes = [], 0, 0
             self._read_replies(left=1)
-            self._pace.sent(count)
+            self._pace.throttle_after_send(count)
         if time.monotonic() - self._saved_at > 0.5:
             self._save_progress()
 
@@ -217,7 +217,7 @@ class FamilyWarmer:
             self._position = position
 
     def _handle_error_reply(self, text):
-        if self._slots.moved(text):
+        if self._slots.is_migration_error(text):
             self.report["moved"] += 1
             return
         end = classify_fatal_error(text)
@@ -238,16 +238,16 @@ class FamilyWarmer:
         self._saved_at = time.monotonic()
         if self._checkpoint and self._position and getattr(self._source, "is_resumable", True):
             digest = self._slots.digest(self._source)
-            self._checkpoint.keep(self.report["family"], digest, self._position, self._first)
+            self._checkpoint.save_position(self.report["family"], digest, self._position, self._first)
         if self._on_report:
             self._on_report(self.report)
 
-    def _finish(self, state, why=""):
+    def _record_final_state(self, state, why=""):
         """Record the final warming state, and delete the checkpoint unless warming was interrupted."""
         if state == "interrupted":
             self._save_progress()
         elif self._checkpoint:
-            self._checkpoint.drop(self.report["family"])
+            self._checkpoint.discard_position(self.report["family"])
         self.report.update(state=state, why=why)
 
 

@@ -16,7 +16,7 @@ POLL_SECONDS = 2
 
 def observe_server(connection):
     """Return the Redis server's run ID and whether it is a primary, as {run_id, primary}."""
-    return {"run_id": connection.info("server")["run_id"], "primary": connection.primary()}
+    return {"run_id": connection.info("server")["run_id"], "primary": connection.is_primary()}
 
 
 def detect_trigger(before, now):
@@ -31,23 +31,23 @@ def detect_trigger(before, now):
     return "restart" if before["run_id"] != now["run_id"] else None
 
 
-def watch(job, directory, fill, stops=lambda: False, sleep=time.sleep):
+def watch_for_restart_or_failover(job, directory, fill, stops=lambda: False, sleep=time.sleep):
     """Poll the Redis server, and call `fill(trigger)` to warm the cache after each restart or failover.
 
     The last state is stored on disk, to detect reboots. It is updated only after `fill` returns True, so warming that
     was killed is repeated.
     """
     path, connection = os.path.join(directory, "seen.json"), None
-    before = checkpoint.read(path)
+    before = checkpoint.read_json_file(path)
     while not stops():
         try:
-            connection = connection or warm_job.connect(job)
+            connection = connection or warm_job.connect_to_instance(job)
             now = observe_server(connection)
             if now != before:
                 trigger = detect_trigger(before, now)
                 if trigger is None or fill(trigger):
                     before = now
-                    checkpoint.write(path, now)
+                    checkpoint.write_json_file(path, now)
         except (OSError, redis_connection.ErrorReply):
             # The server is down or loading. Other services report that.
             if connection:

@@ -7,7 +7,7 @@ import sys
 import time
 import uuid
 
-from ...host.codes import with_default
+from ...host.codes import add_default_code
 from ...redis import connection as redis_connection
 from . import checkpoint
 from . import job as warm_job
@@ -24,17 +24,17 @@ def get_state_path(directory, name):
     return os.path.join(directory, f"job-{name}.json")
 
 
-def start(job, directory):
+def start_background_job(job, directory):
     """Start a job and return its ID. Raises Busy if another job is running."""
     name = uuid.uuid4().hex
-    with warm_job.hold_lock(directory):
+    with warm_job.hold_warming_lock(directory):
         # Remove old results that were never collected.
         for each in os.listdir(directory):
             path = os.path.join(directory, each)
             if each.startswith("job-") and time.time() - os.stat(path).st_mtime > RESULT_RETENTION_SECONDS:
                 os.unlink(path)
         state = {"pid": 0, "ended": False, "reports": [], "evicted": 0, "primary": True}
-        checkpoint.write(get_state_path(directory, name), state)
+        checkpoint.write_json_file(get_state_path(directory, name), state)
         child = os.fork()
         if child:
             os.waitpid(child, 0)
@@ -45,33 +45,33 @@ def start(job, directory):
             os._exit(0)
         code = 1
         try:
-            _detach()
-            _run(job, directory, get_state_path(directory, name))
+            _detach_standard_streams()
+            _run_job_and_record_state(job, directory, get_state_path(directory, name))
             code = 0
         finally:
             os._exit(code)
 
 
-def _detach():
+def _detach_standard_streams():
     devnull = os.open(os.devnull, os.O_RDWR)
     for number in range(3):
         os.dup2(devnull, number)
     sys.stdin, sys.stdout, sys.stderr = open(0), open(1, "w"), open(2, "w")  # noqa: SIM115 - open until exit
 
 
-def _run(job, directory, path):
+def _run_job_and_record_state(job, directory, path):
     stops = []
     signal.signal(signal.SIGTERM, lambda *_: stops.append(True))
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
 
     def write_state(result, **more):
-        checkpoint.write(path, {"pid": os.getpid(), "ended": False, "why": "", **result, **more})
+        checkpoint.write_json_file(path, {"pid": os.getpid(), "ended": False, "why": "", **result, **more})
 
     try:
         write_state({"reports": [], "evicted": 0, "primary": True})
         write_state(warm_job.run(job, directory, write_state, lambda: bool(stops)), ended=True)
     except (OSError, redis_connection.ErrorReply) as error:
-        why = with_default("[CACHE_WARM_FAILED]", error)
+        why = add_default_code("[CACHE_WARM_FAILED]", error)
         write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
     except Exception as error:  # noqa: BLE001 - the output of a detached process is discarded
         why = f"[CACHE_WARM_INTERNAL_ERROR] {type(error).__name__}: {error}"
@@ -79,7 +79,7 @@ def _run(job, directory, path):
         raise
 
 
-def poll(directory, name, until):
+def poll_job_state(directory, name, until):
     """Wait until a warming job ends or the monotonic time `until` is reached, and return the job's state.
 
     Raises JobLost if the job is unknown or was killed.
@@ -87,13 +87,13 @@ def poll(directory, name, until):
     """
     path = get_state_path(directory, name)
     while True:
-        state = checkpoint.read(path)
+        state = checkpoint.read_json_file(path)
         if state.get("ended"):
             os.unlink(path)
             return state
         if not state:
             raise JobLost("[CACHE_WARM_JOB_UNKNOWN] the cache warming job does not exist")
-        if state["pid"] and not _is_running(state["pid"]) and not checkpoint.read(path).get("ended"):
+        if state["pid"] and not _is_running(state["pid"]) and not checkpoint.read_json_file(path).get("ended"):
             os.unlink(path)
             raise JobLost("[CACHE_WARM_KILLED] cache warming was killed; rerun to resume")
         if time.monotonic() >= until:
@@ -101,9 +101,9 @@ def poll(directory, name, until):
         time.sleep(0.1)
 
 
-def stop(directory, name):
+def request_job_stop(directory, name):
     """Signal a job to stop after its current batch."""
-    state = checkpoint.read(get_state_path(directory, name))
+    state = checkpoint.read_json_file(get_state_path(directory, name))
     if state.get("pid"):
         with contextlib.suppress(ProcessLookupError):
             os.kill(state["pid"], signal.SIGTERM)
@@ -112,16 +112,16 @@ def stop(directory, name):
 def stop_and_wait(directory, names):
     """Stop the jobs, and wait up to ten seconds for each."""
     for name in names:
-        stop(directory, name)
-        poll(directory, name, time.monotonic() + 10)
+        request_job_stop(directory, name)
+        poll_job_state(directory, name, time.monotonic() + 10)
 
 
-def list_running(directory):
+def list_running_jobs(directory):
     """Return the IDs of the running jobs."""
     if not os.path.isdir(directory):
         return []
     found = [name[4:-5] for name in os.listdir(directory) if name.startswith("job-")]
-    state = {name: checkpoint.read(get_state_path(directory, name)) for name in found}
+    state = {name: checkpoint.read_json_file(get_state_path(directory, name)) for name in found}
     return [name for name, each in state.items() if each.get("pid") and not each["ended"] and _is_running(each["pid"])]
 
 

@@ -31,7 +31,7 @@ def detect_membership_drift(params):
     """
     want = typing.cast("Want", {**params, "check": True})
     try:
-        with contextlib.closing(citus_sql.connect({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:
+        with contextlib.closing(citus_sql.connect_to_local_server({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:
             have = observe(connection, want)
         health = citus_health.evaluate_health(have, map_host_names(want))
         return {"differs": bool(plan_with_guard(want, have)), "notes": collect_notes(want, have), "health": health}

@@ -3,15 +3,20 @@
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_damage
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import map_host_names, plan
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, guard
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
+    HARMLESS,
+    Effect,
+    Hazard,
+    refuse_unconfirmed_risks,
+)
 
 
-def _assess(_step: Step, want: Want, have: Have):
+def _assess_metadata_damage(_step: Step, want: Want, have: Have):
     return find_damage(have["metadata"], map_host_names(want))
 
 
 # The coordinator overwrites the workers' metadata, which may be the last copy.
-CHANGES_METADATA = Hazard(Effect.DESTROYS_DATA, _assess)
+CHANGES_METADATA = Hazard(Effect.DESTROYS_DATA, _assess_metadata_damage)
 STEP_HAZARDS = {
     "coordinator": CHANGES_METADATA,
     "add": CHANGES_METADATA,
@@ -20,7 +25,7 @@ STEP_HAZARDS = {
     "drain": CHANGES_METADATA,
     "remove": CHANGES_METADATA,
     "forget": CHANGES_METADATA,
-    "move": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess),
+    "move": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_metadata_damage),
     "sync": HARMLESS,
     "wait": HARMLESS,
 }
@@ -28,5 +33,5 @@ STEP_HAZARDS = {
 
 def plan_with_guard(want: Want, have: Have) -> list[Step]:
     steps = plan(want, have)
-    guard(steps, STEP_HAZARDS, want, have)
+    refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps

@@ -235,7 +235,7 @@ def collect_notes(want: Want, have: Have) -> list[str]:
     return found
 
 
-def describe(step: Step, hosts) -> str:
+def describe_step(step: Step, hosts) -> str:
     """Describe a planned node change for the operator. `hosts` is {endpoint: inventory name}."""
     host = hosts.get(step.get("endpoint"), step.get("endpoint"))
     if step["do"] == "coordinator":

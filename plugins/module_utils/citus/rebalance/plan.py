@@ -12,12 +12,12 @@ from ansible_collections.cistern.core.plugins.module_utils.host.formatting impor
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
 
 
-def _assess(_step: Step, want: Want, have: Have):
+def _assess_metadata_damage(_step: Step, want: Want, have: Have):
     return find_damage(have["metadata"], map_host_names(want))
 
 
 STEP_HAZARDS = {
-    "start": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess),
+    "start": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_metadata_damage),
     # This step only reports a move of the job that "start" creates.
     "move": HARMLESS,
     "stop": HARMLESS,
@@ -62,7 +62,7 @@ def map_host_names(want: Want) -> dict[str, str]:
     return {format_endpoint(node): node["host"] for node in want["nodes"]}
 
 
-def describe(step: Step, hosts) -> str:
+def describe_step(step: Step, hosts) -> str:
     """Describe a planned rebalance step for the operator. `hosts` is {endpoint: inventory name}."""
     if step["do"] == "move":
         endpoint, to = (hosts.get(step[end], step[end]) for end in ("from", "to"))

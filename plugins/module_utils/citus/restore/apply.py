@@ -11,9 +11,14 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, Journal, Plan, is_open
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import (
+    FORMER,
+    Journal,
+    Plan,
+    is_admitting_clients,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, systemd, unit_start
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 USER, SOCKETS = "postgres", "/var/run/postgresql"
@@ -30,7 +35,7 @@ class Restore:
 
     def __init__(self, node, programs, plan: Plan, hba):
         self.node, self.programs, self.plan, self.hba = node, programs, plan, hba
-        self.journal = journals.read(programs.state)
+        self.journal = journals.read_journal(programs.state)
         self.unit = f"postgresql@{node['version']}-{node['cluster']}.service"
 
     def _start_journal(self, **entries):
@@ -38,7 +43,7 @@ class Restore:
 
         Otherwise, the data directory that an earlier restore replaced could be mistaken for this restore's.
         """
-        self.journal = journals.write(self.programs.state, Journal(**entries))  # type: ignore[typeddict-item]
+        self.journal = journals.write_journal(self.programs.state, Journal(**entries))  # type: ignore[typeddict-item]
 
     def _update_journal(self, **more):
         self._start_journal(**{**self.journal, **more})
@@ -78,7 +83,7 @@ class Restore:
         directory, tablespaces = self.journal["incoming"], self.journal["tablespaces"]
         owner = pwd.getpwnam(USER)
         for path in (directory, tablespaces):
-            directories.make(path)
+            directories.make_directory(path)
             os.chown(path, owner.pw_uid, owner.pw_gid)
             os.chmod(path, 0o700)
         found = self.programs.run(
@@ -114,7 +119,7 @@ class Restore:
             return
         # Record the current role: the restored data has older roles, and a rerun could no longer query it.
         self._update_journal(state="closed", role=self.plan.get("role") or self.journal.get("role", ""))
-        files.write(self.hba["closed"])
+        files.write_managed_file(self.hba["closed"])
         systemd.run_systemctl("stop", self.unit)
 
     def replace(self):
@@ -130,17 +135,17 @@ class Restore:
                 os.rename(incoming, data)
             self._update_journal(state="replaced")
         if self._state != "done":
-            self._start()
+            self._start_server()
 
     def prove(self):
         """Verify the restored cluster on its coordinator. Return the problems that persist until the timeout."""
         until = time.monotonic() + VERIFY_TIMEOUT_SECONDS
         while True:
             try:
-                with self._connect() as connection:
+                with self._connect_to_database() as connection:
                     problems = self._find_problems(connection)
             except citus_sql.Error as error:
-                problems = [with_default("[RESTORE_QUERY_FAILED]", citus_sql.format_error(error))]
+                problems = [add_default_code("[RESTORE_QUERY_FAILED]", citus_sql.format_error(error))]
             if not problems or time.monotonic() > until:
                 return problems
             time.sleep(1)
@@ -175,11 +180,11 @@ class Restore:
         Return messages about the replaced data directory and about any failure to resume backups.
         The restored data has old credentials, so the application's current role and `password` are set first.
         """
-        with self._connect("postgres") as connection:
+        with self._connect_to_database("postgres") as connection:
             role = self.plan.get("role") or self.journal.get("role", "")
             citus_roles.set_password(connection, self.node["roles"], role, password)
-        files.write(self.hba["open"])
-        self._reload()
+        files.write_managed_file(self.hba["open"])
+        self._reload_config()
         self._update_journal(state="done", role="")
         former = self.journal.get("former")
         notes = (
@@ -200,7 +205,7 @@ class Restore:
         if self._state in ("", "done"):
             return
         data, incoming = self.node["data_dir"].rstrip("/"), self.journal["incoming"]
-        if not is_open(self.journal):
+        if not is_admitting_clients(self.journal):
             # If the rollback is interrupted, this state lets the next run continue the restore instead.
             self._update_journal(state="closed")
             former = self.journal.get("former", "")
@@ -209,22 +214,22 @@ class Restore:
                 if os.path.isdir(data):
                     os.rename(data, incoming)
                 os.rename(former, data)
-            files.write(self.hba["open"])
-            self._start()
+            files.write_managed_file(self.hba["open"])
+            self._start_server()
             self._update_journal(state="fetched")
         self._discard_fetched()
-        journals.delete(self.programs.state)
+        journals.delete_journal(self.programs.state)
 
     # -- Server control
 
-    def _start(self):
+    def _start_server(self):
         log = f"/var/log/postgresql/postgresql-{self.node['version']}-{self.node['cluster']}.log"
         if systemd.observe(self.unit)["active"] != "active":
             unit_start.run("start", self.unit, log)
         until = time.monotonic() + READY_SECONDS
         while True:
             try:
-                with self._connect("postgres") as connection:
+                with self._connect_to_database("postgres") as connection:
                     if not citus_sql.fetch_value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
                         return
                     why = "it is in recovery"
@@ -234,18 +239,18 @@ class Restore:
                 raise Failed(f"[RESTORE_START_TIMEOUT] {self.unit} is not ready after {READY_SECONDS} s: {why}")
             time.sleep(0.2)
 
-    def _reload(self):
-        with self._connect("postgres") as connection:
+    def _reload_config(self):
+        with self._connect_to_database("postgres") as connection:
             citus_sql.run(connection, "SELECT pg_catalog.pg_reload_conf()")
 
-    def _connect(self, name=None):
+    def _connect_to_database(self, name=None):
         where = {
             "port": self.node["port"],
             "socket_dir": SOCKETS,
             "user": USER,
             "database": name or self.node["database"],
         }
-        return contextlib.closing(citus_sql.connect(where))
+        return contextlib.closing(citus_sql.connect_to_local_server(where))
 
 
 def _format_now():

@@ -51,6 +51,6 @@ STATES = ("fetching", "fetched", "closed", "replaced", "done")
 FORMER = "former"
 
 
-def is_open(journal: Journal) -> bool:
+def is_admitting_clients(journal: Journal) -> bool:
     """Whether clients are admitted: the restore has not blocked them yet, or has finished."""
     return journal.get("state") not in ("closed", "replaced")

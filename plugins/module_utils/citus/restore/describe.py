@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contrac
 PHASES = ("observe", "fetch", "close", "replace", "verify", "finish")
 
 
-def describe(phase, node, plan: Plan) -> str:
+def describe_phase(phase, node, plan: Plan) -> str:
     """Describe a restore phase for the operator. `node` is {version, cluster, ...}."""
     name, is_former = f"{node['version']}/{node['cluster']}", plan["point"] == FORMER
     return {

@@ -3,7 +3,7 @@
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import Journal, is_open
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import Journal, is_admitting_clients
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 
 NAME = "journal.json"
@@ -11,7 +11,7 @@ NAME = "journal.json"
 CLOSED = "restoring"
 
 
-def read(state) -> Journal:
+def read_journal(state) -> Journal:
     """Return the journal in the state directory, or {} if no restore was started."""
     try:
         with open(os.path.join(state, NAME), encoding="utf-8") as file:
@@ -20,20 +20,20 @@ def read(state) -> Journal:
         return {}
 
 
-def write(state, journal: Journal) -> Journal:
-    if not is_open(journal):
-        atomic.write(os.path.join(state, CLOSED), journal["point"], 0o600, durable=True)
-    atomic.write(os.path.join(state, NAME), json.dumps(journal), 0o600, durable=True)
-    if is_open(journal):
-        _remove(state, CLOSED)
+def write_journal(state, journal: Journal) -> Journal:
+    if not is_admitting_clients(journal):
+        atomic.write_atomically(os.path.join(state, CLOSED), journal["point"], 0o600, durable=True)
+    atomic.write_atomically(os.path.join(state, NAME), json.dumps(journal), 0o600, durable=True)
+    if is_admitting_clients(journal):
+        _remove_state_file(state, CLOSED)
     return journal
 
 
-def delete(state):
+def delete_journal(state):
     for name in (NAME, CLOSED):
-        _remove(state, name)
+        _remove_state_file(state, name)
 
 
-def _remove(state, name):
+def _remove_state_file(state, name):
     if os.path.exists(os.path.join(state, name)):
         os.unlink(os.path.join(state, name))

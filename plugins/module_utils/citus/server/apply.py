@@ -12,9 +12,9 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server import v
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
     USER,
-    config_dir,
     connect_local,
-    unit_name,
+    format_unit_name,
+    get_config_dir,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host import (
     certificate,
@@ -24,7 +24,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import (
     systemd,
     unit_start,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 
 READY_SECONDS, CREATE_SECONDS = 60, 600
@@ -39,37 +39,37 @@ def apply(step: Step, want: Want, have: Have) -> None:
         if step["path"] == want["conf"]["path"]:
             # Validate here too, because a new cluster did not exist at planning time.
             citus_server_candidate.validate_settings(want, [])
-            rollback.save(want, have)
-        files.write(_find_file(step, want))
+            rollback.back_up_settings(want, have)
+        files.write_managed_file(_find_file(step, want))
     elif do == "certificate":
-        certificate.install(want["tls"], USER)
+        certificate.install_certificate_and_key(want["tls"], USER)
     elif do == "start":
         _start_or_roll_back("start", want, have)
     elif do == "reload":
-        _reload(want, have)
+        _reload_or_roll_back(want, have)
     elif do == "restart":
         # After an upgrade, the installed libraries differ from the loaded ones.
         citus_server_candidate.validate_settings(want, [])
         _start_or_roll_back("restart", want, have)
 
 
-def _start(action, want: Want, have: Have):
-    unit_start.run(action, unit_name(want), _log_path(want))
+def _start_and_wait_ready(action, want: Want, have: Have):
+    unit_start.run(action, format_unit_name(want), _get_log_path(want))
     _wait_ready(want, have)
 
 
 def _start_or_roll_back(action, want: Want, have: Have):
     try:
-        _start(action, want, have)
+        _start_and_wait_ready(action, want, have)
     except RuntimeError as error:
-        if _is_starting_or_stopping(want) or not rollback.restore(want, have):
+        if _is_starting_or_stopping(want) or not rollback.restore_previous_settings(want, have):
             raise
         try:
-            _start("restart", want, have)
+            _start_and_wait_ready("restart", want, have)
         except RuntimeError as second_error:
             raise RuntimeError(
-                f"[CITUS_ROLLBACK_FAILED] The server starts with neither the new configuration ({text_of(error)}) "
-                f"nor the previous one ({text_of(second_error)})"
+                f"[CITUS_ROLLBACK_FAILED] The server starts with neither the new configuration ({strip_code(error)}) "
+                f"nor the previous one ({strip_code(second_error)})"
             ) from error
         raise _make_rollback_error(error) from error
 
@@ -82,16 +82,17 @@ def _is_starting_or_stopping(want: Want):
 
 def _make_rollback_error(error):
     return RuntimeError(
-        f"[CITUS_CONFIG_ROLLED_BACK] The new configuration failed; the server runs the previous one: {text_of(error)}"
+        "[CITUS_CONFIG_ROLLED_BACK] The new configuration failed; the server runs the previous one: "
+        f"{strip_code(error)}"
     )
 
 
-def kept_data_prefix(have: Have) -> str:
+def get_replaced_data_prefix(have: Have) -> str:
     """Return the path prefix for renaming a replaced data directory. The caller appends a timestamp."""
     return f"{have['data']['path']}.replaced-"
 
 
-def _log_path(want: Want):
+def _get_log_path(want: Want):
     return f"/var/log/postgresql/postgresql-{want['version']}-{want['cluster']}.log"
 
 
@@ -106,11 +107,11 @@ def _create_cluster(want: Want, have: Have):
         if have["unit"]["pid"]:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(have["unit"]["pid"], signal.SIGQUIT)
-        systemd.run_systemctl("stop", unit_name(want))
+        systemd.run_systemctl("stop", format_unit_name(want))
     if have["data"]["has_files"]:
-        os.rename(have["data"]["path"], f"{kept_data_prefix(have)}{int(time.time())}")
+        os.rename(have["data"]["path"], f"{get_replaced_data_prefix(have)}{int(time.time())}")
         os.mkdir(have["data"]["path"], 0o700)  # citus_data_dir may be a symbolic link to it.
-    path = config_dir(want)
+    path = get_config_dir(want)
     if os.path.isdir(path):
         # postgresql-common would start any directory that contains a postgresql.conf as a cluster at boot.
         with contextlib.suppress(FileNotFoundError):
@@ -119,7 +120,7 @@ def _create_cluster(want: Want, have: Have):
     command = ["pg_createcluster", want["version"], want["cluster"], "--datadir", want["data_dir"]]
     command += ["--port", str(want["port"]), "--locale", "C.UTF-8", "--encoding", "UTF8", "--start-conf", "auto"]
     command += ["--", "--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"]
-    directories.make(os.path.dirname(want["data_dir"]))
+    directories.make_directory(os.path.dirname(want["data_dir"]))
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=CREATE_SECONDS)
     if done.returncode:
         raise RuntimeError(f"[CITUS_CLUSTER_CREATE_FAILED] pg_createcluster: {(done.stderr or done.stdout).strip()}")
@@ -127,14 +128,14 @@ def _create_cluster(want: Want, have: Have):
     systemd.run_systemctl("daemon-reload")
 
 
-def _reload(want: Want, have: Have):
+def _reload_or_roll_back(want: Want, have: Have):
     """Reload the configuration. Roll it back if pg_hba.conf is invalid or new sessions fail."""
     with connect_local(want, have) as connection:
         wrong = citus_sql.fetch_rows(
             connection, "SELECT line_number AS line, error FROM pg_hba_file_rules WHERE error IS NOT NULL ORDER BY 1"
         )
         if wrong:
-            rollback.restore(want, have)
+            rollback.restore_previous_settings(want, have)
             errors = "; ".join(f"line {each['line']}: {each['error']}" for each in wrong)
             raise ConfigRejected(f"[CITUS_HBA_REJECTED] pg_hba.conf: {errors}")
         _reload_and_wait(connection)
@@ -142,7 +143,7 @@ def _reload(want: Want, have: Have):
             with connect_local(want, have):
                 pass
         except citus_sql.Error as error:
-            if not rollback.restore(want, have):
+            if not rollback.restore_previous_settings(want, have):
                 raise
             _reload_and_wait(connection)
             raise _make_rollback_error(error) from error
@@ -167,6 +168,6 @@ def _wait_ready(want: Want, have: Have):
         except (citus_sql.Error, citus_sql.Absent) as error:
             if time.monotonic() > until:
                 raise RuntimeError(
-                    f"[CITUS_START_TIMEOUT] {want['cluster']} is not ready after {READY_SECONDS} s: {text_of(error)}"
+                    f"[CITUS_START_TIMEOUT] {want['cluster']} is not ready after {READY_SECONDS} s: {strip_code(error)}"
                 ) from error
             time.sleep(0.2)

@@ -9,15 +9,15 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server import v
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Request, Running, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
-    config_dir,
     find_host_problems,
+    get_config_dir,
     observe,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, plan
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code, strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
 # Expected errors while inspecting or changing a node.
 FAILURES = (Refused, ConfigRejected, RuntimeError, OSError, citus_sql.Error, citus_sql.Absent, TimeoutExpired)
@@ -44,7 +44,9 @@ def inspect_node(params) -> tuple[Want, Have]:
     merged, _secret = files.merge_secret_content(params["files"])
     params = {**params, "files": merged, "database": {**params["database"], "password": params["password"]}}
     rotates = params["phase"] in ("observe", "change")
-    request: Request = typing.cast("Request", {**params, "tls": certificate.restrict_to_phase(params["tls"], rotates)})
+    request: Request = typing.cast(
+        "Request", {**params, "tls": certificate.restrict_rotation_to_phase(params["tls"], rotates)}
+    )
     have = observe(request)
     want = build_desired_state(params, have)
     on_disk = have["files"][want["conf"]["path"]]
@@ -69,7 +71,7 @@ def detect_server_drift(params):
     want, have = inspect_node({**params, "phase": "observe", "upgrades": {}})
     try:
         steps = plan(want, have)
-        guard(steps, STEP_HAZARDS, want, have)
+        refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
         found = {"differs": steps != [], "notes": collect_notes(want, have)}
     except Refused as refusal:
         found = {"differs": True, "notes": [], "refused": list(refusal.args)}
@@ -86,5 +88,5 @@ def detect_server_drift(params):
 
 def format_node_error(error, params):
     """Return the message for an error on a node, with its configuration directory."""
-    code, text = code_of(citus_sql.format_coded_error(error)), text_of(error)
-    return f"[{code}] {text[:1].upper()}{text[1:]}. The configuration directory is {config_dir(params)}."
+    code, text = extract_code(citus_sql.format_coded_error(error)), strip_code(error)
+    return f"[{code}] {text[:1].upper()}{text[1:]}. The configuration directory is {get_config_dir(params)}."

@@ -31,11 +31,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host.claims import po
 ETC, SOCKETS, USER = "/etc/postgresql", "/var/run/postgresql", "postgres"
 
 
-def unit_name(want: Request) -> str:
+def format_unit_name(want: Request) -> str:
     return f"postgresql@{want['version']}-{want['cluster']}.service"
 
 
-def config_dir(want: Request) -> str:
+def get_config_dir(want: Request) -> str:
     """Return the cluster's configuration directory."""
     return f"{ETC}/{want['version']}/{want['cluster']}"
 
@@ -45,19 +45,19 @@ def observe(want: Request) -> Have:
     facts = machine.observe(want["packages"], want["other_files"], want.get("claims"))
     paths = [want["conf"]["path"], *[file["path"] for file in want["files"]]]
     data = data_directory.observe(want["data_dir"])
-    clusters = postgresql.observe(f"{config_dir(want)}/postgresql.conf")
+    clusters = postgresql.observe(f"{get_config_dir(want)}/postgresql.conf")
     configured = data_directory.observe(clusters[0]["directory"] or want["data_dir"]) if clusters else None
     have: Have = {
         "facts": facts,
-        "version": installed_version(want["version"]),
+        "version": read_installed_version(want["version"]),
         "exists": bool(configured and (configured["is_initialized"] or data["is_initialized"])),
         "data": data,
         "configured_data": configured,
         "metadata": membership.EMPTY,
         "files": files.observe(paths),
-        "unit": systemd.observe(unit_name(want)),
+        "unit": systemd.observe(format_unit_name(want)),
         "tls": certificate.observe(want["tls"]),
-        "free_bytes": _free_bytes(want["data_dir"]),
+        "free_bytes": _read_free_bytes(want["data_dir"]),
         "running": None,
         "unread": False,
         "database": None,
@@ -66,7 +66,7 @@ def observe(want: Request) -> Have:
     }
     if not have["exists"]:
         # Leftover configuration files are moved away when the cluster is created.
-        have["files"].update({path: None for path in paths if path.startswith(f"{config_dir(want)}/")})
+        have["files"].update({path: None for path in paths if path.startswith(f"{get_config_dir(want)}/")})
     elif have["unit"]["active"] in ("active", "reloading"):
         with connect_local(want, have) as connection:
             running = have["running"] = _inspect_running_server(connection)
@@ -99,10 +99,10 @@ def find_host_problems(want: Request) -> list[str]:
 def connect_local(want: Request, have: Have, database="postgres"):
     """Return a context manager that yields a connection to the local server and closes it."""
     connection_args = {"port": find_current_port(want, have), "socket_dir": SOCKETS, "user": USER, "database": database}
-    return contextlib.closing(citus_sql.connect({**connection_args, **citus_sql.OBSERVE_TIMEOUT}))
+    return contextlib.closing(citus_sql.connect_to_local_server({**connection_args, **citus_sql.OBSERVE_TIMEOUT}))
 
 
-def _free_bytes(path):
+def _read_free_bytes(path):
     """Return the free bytes on the file system of a path, which need not exist yet."""
     while not os.path.exists(path):
         path = os.path.dirname(path)
@@ -110,7 +110,7 @@ def _free_bytes(path):
     return found.f_bavail * found.f_frsize
 
 
-def installed_version(major) -> tuple[int, int] | None:
+def read_installed_version(major) -> tuple[int, int] | None:
     """Return the installed PostgreSQL version as (major, minor), or None if it is not installed."""
     program = f"/usr/lib/postgresql/{major}/bin/postgres"
     if not os.path.exists(program):
@@ -160,7 +160,7 @@ def _inspect_database(connection, want: Database) -> FoundDatabase:
     """Return whether the application's database exists, its owner, and the state of its login roles.
 
     The result is {exists, owner, role, observers}.
-    `role` is the result of roles.determine_state(). `observers` are Cistern's monitoring roles.
+    `role` is the result of roles.determine_rotation_state(). `observers` are Cistern's monitoring roles.
     """
     databases = citus_sql.fetch_rows(
         connection, "SELECT pg_get_userbyid(datdba) AS owner FROM pg_database WHERE datname = %s", [want["name"]]
@@ -173,7 +173,7 @@ def _inspect_database(connection, want: Database) -> FoundDatabase:
     return {
         "exists": bool(databases),
         "owner": databases[0]["owner"] if databases else None,
-        "role": citus_roles.determine_state(
+        "role": citus_roles.determine_rotation_state(
             want["roles"], citus_roles.observe(connection, want["roles"], want["password"])
         ),
         "observers": [row["name"] for row in observers],

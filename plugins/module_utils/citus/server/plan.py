@@ -72,7 +72,7 @@ def find_restart_reasons(want: Want, have: Have, running: Running) -> list[str]:
     return reasons
 
 
-def describe(step: Step, want: Want) -> str:
+def describe_step(step: Step, want: Want) -> str:
     """Describe a planned change to the PostgreSQL server for the operator."""
     name = f"{want['version']}/{want['cluster']}"
     reason = ", ".join(step["why"]) if isinstance(step.get("why"), list) else step.get("why")

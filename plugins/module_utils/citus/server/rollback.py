@@ -7,7 +7,7 @@ import contextlib
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import config_dir
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import get_config_dir
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 
 
@@ -16,7 +16,7 @@ def _get_backup_path(want: Want) -> str:
     return f"{want['conf']['path']}.previous"
 
 
-def save(want: Want, have: Have) -> None:
+def back_up_settings(want: Want, have: Have) -> None:
     """Back up the PostgreSQL settings file for a rollback, before it is replaced.
 
     An existing backup is overwritten only if the current file's settings are in effect.
@@ -24,15 +24,15 @@ def save(want: Want, have: Have) -> None:
     current, running = have["files"][want["conf"]["path"]], have["running"]
     is_in_effect = running and not any(row["pending_restart"] for row in running["settings"].values())
     if current and ((is_in_effect and not have["unread"]) or not os.path.exists(_get_backup_path(want))):
-        files.write({**want["conf"], "path": _get_backup_path(want), "content": current["text"]})
+        files.write_managed_file({**want["conf"], "path": _get_backup_path(want), "content": current["text"]})
 
 
-def discard(want: Want) -> None:
+def discard_settings_backup(want: Want) -> None:
     with contextlib.suppress(FileNotFoundError):
         os.unlink(_get_backup_path(want))
 
 
-def restore(want: Want, have: Have) -> bool:
+def restore_previous_settings(want: Want, have: Have) -> bool:
     """Roll back the PostgreSQL configuration files. Return whether any file was restored.
 
     The settings come from the saved copy, and the other files from `have`.
@@ -40,8 +40,8 @@ def restore(want: Want, have: Have) -> bool:
     restored = False
     for file in want["files"]:
         found = have["files"][file["path"]]
-        if file["path"].startswith(f"{config_dir(want)}/") and found and found["text"] != file["content"]:
-            files.write({**file, "content": found["text"]})
+        if file["path"].startswith(f"{get_config_dir(want)}/") and found and found["text"] != file["content"]:
+            files.write_managed_file({**file, "content": found["text"]})
             restored = True
     if os.path.exists(_get_backup_path(want)):
         os.utime(_get_backup_path(want))  # The next run reloads the file if this one is interrupted.

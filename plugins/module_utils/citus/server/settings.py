@@ -23,10 +23,10 @@ GB = 1024
 
 def compute_settings(machine, cluster):
     """Return the default and the mandatory PostgreSQL settings of a node, without inventory overrides."""
-    return {**compute_baseline(machine, cluster), **compute_managed(cluster)}
+    return {**compute_baseline(machine, cluster), **compute_managed_settings(cluster)}
 
 
-def compute_managed(cluster):
+def compute_managed_settings(cluster):
     """Return the PostgreSQL settings that a Citus node requires and that the inventory cannot override."""
     tls = cluster["tls"]
     found = {
@@ -146,12 +146,12 @@ def _format_megabytes(megabytes):
 def merge_layers(machine, cluster, layers):
     """Merge the inventory's PostgreSQL settings over the defaults, and return the final settings.
 
-    None removes a setting. The settings of compute_managed() cannot be overridden.
+    None removes a setting. The settings of compute_managed_settings() cannot be overridden.
     """
     found = compute_baseline(machine, cluster)
     for layer in layers:
         found.update(layer)
-    found.update(compute_managed(cluster))
+    found.update(compute_managed_settings(cluster))
     return {name: value for name, value in found.items() if value is not None}
 
 

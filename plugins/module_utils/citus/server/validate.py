@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, config_dir
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, get_config_dir
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 
 # Files in the data directory that `postgres -C` reads.
@@ -22,13 +22,13 @@ def validate_settings(want: Want, names) -> dict[str, str]:
     This also loads the preloaded libraries, which detects an incompatible library before a restart.
     """
     with _stage_new_config(want) as command:
-        found = {name: _query(command, name) for name in names}
+        found = {name: _query_setting(command, name) for name in names}
         # This value is computed at run time, so querying it runs most of the server's startup.
-        _query(command, "shared_memory_size")
+        _query_setting(command, "shared_memory_size")
         return found
 
 
-def _query(command, name):
+def _query_setting(command, name):
     done = subprocess.run([*command, "-C", name], capture_output=True, text=True, check=False, cwd="/", timeout=120)
     if done.returncode:
         raise ConfigRejected(f"[CITUS_CONFIG_REJECTED] {_summarize_errors(done.stderr)}")
@@ -40,8 +40,8 @@ def _stage_new_config(want: Want):
     """Yield a postgres command line that uses temporary copies of the new configuration and the control files."""
     work = tempfile.mkdtemp(prefix="cistern-postgres-")
     try:
-        shutil.copytree(config_dir(want), f"{work}/conf")
-        path = f"{work}/conf{want['conf']['path'].removeprefix(config_dir(want))}"
+        shutil.copytree(get_config_dir(want), f"{work}/conf")
+        path = f"{work}/conf{want['conf']['path'].removeprefix(get_config_dir(want))}"
         os.makedirs(os.path.dirname(path), exist_ok=True)
         with open(path, "w", encoding="utf-8") as file:
             file.write(want["conf"]["content"] or "")

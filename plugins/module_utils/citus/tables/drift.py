@@ -25,7 +25,9 @@ def detect_table_drift(params):
     Return {differs, notes}. Errors count as drift, so that citus_table reports them.
     """
     try:
-        with contextlib.closing(citus_sql.connect({**params, **citus_sql.OBSERVE_TIMEOUT})) as connection:
+        with contextlib.closing(
+            citus_sql.connect_to_local_server({**params, **citus_sql.OBSERVE_TIMEOUT})
+        ) as connection:
             have = observe(connection)
         return {"differs": bool(plan(params["tables"], have)), "notes": collect_notes(params["tables"], have)}
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Refused, OSError, RuntimeError):

@@ -7,12 +7,12 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables import k
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables import validate
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Step, Table, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.keys import quote_literal, quote_regclass
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_name
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_table_name
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import find_closest
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import find_closest_name
 
 # Citus's keywords for colocate_with. Any other value names a table or a colocation group.
 DEFAULT, ALONE = "default", "none"
@@ -41,11 +41,11 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 def _normalize_tables(want: Want) -> dict[str, Table]:
     """Return {qualified name: table} with defaults applied. Raise Refused with all validation errors."""
-    problems = [with_context("citus_tables", text) for text in validate.validate_tables(want)]
+    problems = [add_context("citus_tables", text) for text in validate.validate_tables(want)]
     if problems:
         raise Refused(*problems)
     defaults: Table = {"type": "distributed", "column": None, "colocate_with": None, "shard_count": None}
-    return {qualify_name(name): typing.cast("Table", {**defaults, **table}) for name, table in want.items()}
+    return {qualify_table_name(name): typing.cast("Table", {**defaults, **table}) for name, table in want.items()}
 
 
 def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, Group]:
@@ -79,24 +79,24 @@ def _resolve_colocation(name, distributed, tables: dict[str, Table], have: Have)
         if to in (DEFAULT, ALONE):
             return seen[-1]
         where = f"citus_tables.{strip_public_schema(seen[-1])}.colocate_with"
-        if qualify_name(to) in tables and qualify_name(to) not in distributed:
+        if qualify_table_name(to) in tables and qualify_table_name(to) not in distributed:
             raise Refused(
                 f"[CITUS_COLOCATION_TARGET_NOT_DISTRIBUTED] {where} is {to}, a "
-                f"{tables[qualify_name(to)]['type']} table; only "
+                f"{tables[qualify_table_name(to)]['type']} table; only "
                 "distributed tables can be colocated"
             )
-        if qualify_name(to) in seen:
+        if qualify_table_name(to) in seen:
             raise Refused(
                 f"[CITUS_COLOCATION_CYCLE] {where} forms a cycle: "
                 f"{', '.join(strip_public_schema(each) for each in seen)}"
             )
-        if qualify_name(to) not in distributed:
-            return qualify_name(to) if _is_distributed(qualify_name(to), have) else to
-        seen.append(qualify_name(to))
+        if qualify_table_name(to) not in distributed:
+            return qualify_table_name(to) if _is_distributed(qualify_table_name(to), have) else to
+        seen.append(qualify_table_name(to))
 
 
 def _reject_misspelled_colocate_with(head, members, distributed):
-    near = find_closest(head, [strip_public_schema(name) for name in distributed if name not in members], 0.8)
+    near = find_closest_name(head, [strip_public_schema(name) for name in distributed if name not in members], 0.8)
     if len(members) == 1 and near and head not in distributed:
         raise Refused(
             f"[CITUS_COLOCATION_TARGET_UNKNOWN] citus_tables.{strip_public_schema(members[0])}.colocate_with is "
@@ -206,7 +206,7 @@ def _build_steps(pending: dict[str, Table], groups: dict[str, Group], have: Have
         placed[group["head"]] = to or name
 
 
-def describe(step: Step) -> str:
+def describe_step(step: Step) -> str:
     """Describe the planned distribution of a table for the operator."""
     if step["do"] == "reference":
         return f"[CITUS_TABLE_MAKE_REFERENCE] make {strip_public_schema(step['table'])} a reference table"

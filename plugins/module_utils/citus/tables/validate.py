@@ -1,27 +1,27 @@
 """Validate citus_tables, for both inventory validation and the citus_table module. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code, strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
 KEYS = ("type", "column", "colocate_with", "shard_count")
 TYPES = ("distributed", "reference", "local")
 
 
-def qualify_name(name):
+def qualify_table_name(name):
     """Return a schema-qualified table name. The default schema is `public`."""
     return name if "." in str(name) else f"public.{name}"
 
 
 def validate_tables(tables):
     """Yield a message for each error in citus_tables."""
-    names = [qualify_name(name) for name in tables]
+    names = [qualify_table_name(name) for name in tables]
     for name, spec in tables.items():
         for text in _validate_table(spec, names):
-            yield f"[{code_of(text)}] {name} {text_of(text)}"
+            yield f"[{extract_code(text)}] {name} {strip_code(text)}"
     for name in tables:
-        if name != qualify_name(name) and qualify_name(name) in tables:
+        if name != qualify_table_name(name) and qualify_table_name(name) in tables:
             yield (
-                f"[CITUS_TABLE_DUPLICATE] {qualify_name(name)} is declared both with and without its schema; "
+                f"[CITUS_TABLE_DUPLICATE] {qualify_table_name(name)} is declared both with and without its schema; "
                 "remove one entry"
             )
 
@@ -31,7 +31,9 @@ def _validate_table(spec, names):
         yield f"[VAR_WRONG_TYPE] must be a mapping with a type, not {spec!r}"
         return
     yield from (
-        f"[VAR_UNKNOWN_KEY] has an unknown key '{key}'{did_you_mean(key, KEYS)}" for key in spec if key not in KEYS
+        f"[VAR_UNKNOWN_KEY] has an unknown key '{key}'{format_spelling_hint(key, KEYS)}"
+        for key in spec
+        if key not in KEYS
     )
     kind = spec.get("type", "distributed")
     if kind not in TYPES:
@@ -53,7 +55,7 @@ def _validate_table(spec, names):
     group = spec.get("colocate_with")
     if group is not None and not isinstance(group, str):
         yield f"[VAR_WRONG_TYPE] has an invalid colocate_with {group!r}; use the name of a table or colocation group"
-    if count is not None and isinstance(group, str) and qualify_name(group) in names:
+    if count is not None and isinstance(group, str) and qualify_table_name(group) in names:
         yield (
             f"[CITUS_SHARD_COUNT_INHERITED] inherits its shard_count from {group}; remove shard_count or colocate_with"
         )

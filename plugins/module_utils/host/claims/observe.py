@@ -45,13 +45,15 @@ def observe(claims):
         "at_boot": at_boot.observe(claims["ours"], [each["path"] for each in claims["directories"]]),
         "units": {each["unit"]: find_custom_unit_file(each["unit"]) for each in claims["units"]},
         "overrides": {each["unit"]: unit_overrides.observe(each["unit"]) for each in claims["units"]},
-        "unusable": addresses.find_unbindable([each for bind in claims["binds"] for each in bind["addresses"]]),
+        "unusable": addresses.find_unbindable_addresses(
+            [each for bind in claims["binds"] for each in bind["addresses"]]
+        ),
         "own": addresses.list_local_addresses(),
         "lacks": [each["path"] for each in claims.get("needs", []) if not os.path.exists(each["path"])],
         "clusters": postgresql.observe() if claims["clusters"] is not None else [],
     }
     # Do this last, because a resolver thread may be left running.
-    found["names"] = names.resolve(claims["names"])
+    found["names"] = names.resolve_host_names(claims["names"])
     found["unusable"] += [
         name for bind in claims["binds"] for name in bind["addresses"] if _is_nonlocal_name(name, found)
     ]
@@ -61,7 +63,9 @@ def observe(claims):
 def _is_nonlocal_name(name, found):
     """Return whether a host name resolves to no local address. A timeout counts as False."""
     answer = found["names"].get(name, {"why": names.TIMED_OUT})
-    return answer["why"] != names.TIMED_OUT and answer["addresses"] == addresses.find_unbindable(answer["addresses"])
+    return answer["why"] != names.TIMED_OUT and answer["addresses"] == addresses.find_unbindable_addresses(
+        answer["addresses"]
+    )
 
 
 def find_custom_unit_file(name, directories=unit_overrides.DIRECTORIES):
@@ -69,7 +73,7 @@ def find_custom_unit_file(name, directories=unit_overrides.DIRECTORIES):
     template = re.sub(r"@[^.]*\.", "@.", name)
     for path in [f"{directory}/{each}" for each in dict.fromkeys((name, template)) for directory in directories]:
         is_packaged = os.path.realpath(path).startswith(unit_overrides.PACKAGED)
-        if os.path.isfile(path) and not is_packaged and not unit_overrides.is_ours(path):
+        if os.path.isfile(path) and not is_packaged and not unit_overrides.is_managed_file(path):
             started = re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S+)", read_text_or_empty(path), re.MULTILINE)
             return {"path": path, "program": started[-1] if started else ""}
     return None

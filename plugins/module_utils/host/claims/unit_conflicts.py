@@ -3,7 +3,7 @@
 import shlex
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_code
 
 # Options that the packaged command also passes. None accepts any value.
 HARMLESS = {"--supervised": None, "--daemonize": "no"}
@@ -21,7 +21,7 @@ def find_override_conflicts(claims, found):
         if commands and not (custom_file and custom_file["program"] != claim["program"]):
             text = _check_command(claim, commands)
             if text:
-                yield with_prefix(f"{commands[-1]['path']} on {claims['host']}", text)
+                yield insert_after_code(f"{commands[-1]['path']} on {claims['host']}", text)
         for each in overrides.get("User") or []:
             if claim.get("user") and each["value"] != claim["user"]:
                 yield (

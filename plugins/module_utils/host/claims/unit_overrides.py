@@ -33,7 +33,7 @@ def observe(name, directories=DIRECTORIES):
     return {key: values[-1:] if key == "User" else values for key, values in found.items() if _has_custom_value(values)}
 
 
-def is_ours(path):
+def is_managed_file(path):
     return os.path.basename(path).startswith(OURS) or read_text_or_empty(path).startswith(HEAD)
 
 
@@ -47,7 +47,7 @@ def _pair_values_with_file(path, values):
     An empty value resets the setting, so only the values after the last empty one count.
     """
     last = max((number for number, value in enumerate(values, 1) if not value), default=0)
-    return [KNOWN if is_ours(path) else {"path": path, "value": value} for value in values[last:]]
+    return [KNOWN if is_managed_file(path) else {"path": path, "value": value} for value in values[last:]]
 
 
 def _list_drop_in_names(unit):

@@ -32,7 +32,7 @@ class Run:
         self._members = {each["endpoint"]: each for each in members}
         self._syncing: list[str] = []
 
-    def take(self, steps: list[Step]) -> bool:
+    def apply_steps(self, steps: list[Step]) -> bool:
         """Apply the planned cluster changes in order. Return False if some steps were postponed."""
         for number, step in enumerate(steps):
             if step["do"] != "replicate":
@@ -66,7 +66,7 @@ class Run:
 
     def assign(self, step):
         try:
-            self.nodes.command(step["at"], "CLUSTER", "ADDSLOTSRANGE", *redis_slots.to_bounds(step["slots"]))
+            self.nodes.command(step["at"], "CLUSTER", "ADDSLOTSRANGE", *redis_slots.list_range_bounds(step["slots"]))
         except redis_server.RedisError as error:
             if "unknown" not in str(error).lower():
                 raise
@@ -76,7 +76,7 @@ class Run:
     def meet(self, step):
         """Send CLUSTER MEET to one member, and wait until all nodes know each other."""
         # A running node that the cluster has forgotten is not a member.
-        members = self.nodes.view(step["at"]).get("knows", {})
+        members = self.nodes.query_view(step["at"]).get("knows", {})
         everyone = {step["at"], *step["nodes"], *(each for each, name in self.ids.items() if name in members)}
         deadline, next_meet = time.monotonic() + GOSSIP_TIMEOUT_SECONDS, 0.0
         while True:
@@ -100,7 +100,7 @@ class Run:
     def _find_unconnected_pair(self, endpoints):
         """Find two cluster nodes that are not connected yet. Return (host, other host, its bus port), or None."""
         for endpoint in endpoints:
-            knows = self.nodes.view(endpoint).get("knows", {})
+            knows = self.nodes.query_view(endpoint).get("knows", {})
             for other in endpoints:
                 known = knows.get(self.ids.get(other, ""))
                 if known is None or "handshake" in known["flags"] or not (known["linked"] or other == endpoint):
@@ -137,7 +137,7 @@ class Run:
         began = time.monotonic()
         until = began + GOSSIP_TIMEOUT_SECONDS
         while self._syncing:
-            view = self.nodes.view(self._syncing[0])
+            view = self.nodes.query_view(self._syncing[0])
             if view.get("linked") and not view.get("syncs"):
                 self._syncing.pop(0)
                 continue
@@ -165,7 +165,7 @@ class Run:
         """
         until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
         for endpoint in (source, target):
-            while not _is_ready_to_migrate(self.nodes.view(endpoint), self.ids[source]):
+            while not _is_ready_to_migrate(self.nodes.query_view(endpoint), self.ids[source]):
                 if time.monotonic() > until:
                     raise TimeoutError(
                         f"[CLUSTER_STATE_FAIL] {self.nodes.hosts[endpoint]} still reports cluster_state:fail or an "
@@ -218,7 +218,7 @@ class Run:
             return
         # Let the failover that interrupted the migration finish.
         time.sleep(1)
-        view = self.nodes.view(step["to"])
+        view = self.nodes.query_view(step["to"])
         of = view["knows"][view["id"]]["of"] if view["answers"] else ""
         for endpoint in [each for each, name in self.ids.items() if name == of]:
             with contextlib.suppress(*ERRORS):
@@ -235,7 +235,7 @@ class Run:
             mover.close()
 
     def close(self, step):
-        tasks.cancel(self.nodes.client(step["at"]))
+        tasks.cancel_import(self.nodes.client(step["at"]))
         for slot in redis_slots.expand_ranges(step["slots"]):
             if step.get("to"):
                 # A node ignores ownership updates for an importing slot, so after a failover it sees the slot as

@@ -52,7 +52,7 @@ class AtomicMigrator(SlotMigrator):
             return
         began = time.monotonic()
         try:
-            self._import(remaining, marks)
+            self._import_slots(remaining, marks)
         except redis_server.RedisError:
             with contextlib.suppress(redis_server.RedisError):
                 self._set_importing(marks)
@@ -65,31 +65,31 @@ class AtomicMigrator(SlotMigrator):
         The target counts them only while the slot is importing, and a failover clears that state.
         """
         self._set_importing([OpenSlot(slot=slot, state="importing", node=self._ids["source"]) for slot in slots])
-        counts = self.target.many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
+        counts = self.target.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
         return [slot for slot, count in zip(slots, counts) if int(count)]
 
-    def _import(self, slots: list[int], marks: list[OpenSlot]):
-        words = redis_slots.to_bounds(redis_slots.to_ranges(slots))
+    def _import_slots(self, slots: list[int], marks: list[OpenSlot]):
+        words = redis_slots.list_range_bounds(redis_slots.convert_to_ranges(slots))
         close_commands = [
             ("CLUSTER", "SETSLOT", slot, "STABLE") for slot in {*slots, *(mark["slot"] for mark in marks)}
         ]
-        self.target.together(*close_commands, ("CLUSTER", "MIGRATION", "IMPORT", *words))
+        self.target.execute_transaction(*close_commands, ("CLUSTER", "MIGRATION", "IMPORT", *words))
         marks_to_restore = [mark for mark in marks if mark["slot"] not in slots]
         began = time.monotonic()
         deadline = began + START_TIMEOUT_SECONDS
         while True:
-            task = tasks.read_latest(self.target)
+            task = tasks.read_latest_task(self.target)
             if (
                 not task
                 or task.state in ("canceled", "failed")
                 or (task.state == "none" and time.monotonic() > deadline)
             ):
-                tasks.cancel(self.target)
+                tasks.cancel_import(self.target)
                 source, target = self._hosts
                 why = task.error if task and task.error else f"the task did not start within {START_TIMEOUT_SECONDS} s"
                 raise redis_server.RedisError(
                     f"[CLUSTER_MIGRATION_FAILED] {target} could not import "
-                    f"{redis_slots.format_ranges(redis_slots.to_ranges(slots))} from {source}: {why}"
+                    f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(slots))} from {source}: {why}"
                 )
             if task.state != "none":
                 self._set_importing(marks_to_restore)
@@ -99,13 +99,15 @@ class AtomicMigrator(SlotMigrator):
             tasks.check_deadline(task, began)
             time.sleep(0.02)
         # The source accepts no new task until it has seen this one finish.
-        while (task := tasks.read_latest(self.source)) and task.state not in (*tasks.FINAL_STATES, "failed"):
+        while (task := tasks.read_latest_task(self.source)) and task.state not in (*tasks.FINAL_STATES, "failed"):
             tasks.check_deadline(task, began)
             time.sleep(0.02)
 
     def _set_importing(self, marks: list[OpenSlot]):
         if marks:
-            self.target.many([("CLUSTER", "SETSLOT", mark["slot"], "IMPORTING", mark["node"]) for mark in marks])
+            self.target.execute_pipeline(
+                [("CLUSTER", "SETSLOT", mark["slot"], "IMPORTING", mark["node"]) for mark in marks]
+            )
 
 
 def _read_open_slots(client) -> list[OpenSlot]:

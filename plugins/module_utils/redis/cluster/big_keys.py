@@ -29,7 +29,9 @@ def find_large_keys(nodes: Nodes, steps: list[Step]) -> list[str]:
             slots += 1
             keys = client.execute_command("CLUSTER", "GETKEYSINSLOT", slot, MAX_KEYS_PER_SLOT)
             try:
-                sizes = client.many([("MEMORY", "USAGE", key, "SAMPLES", 5) for key in keys]) if keys else []
+                sizes = (
+                    client.execute_pipeline([("MEMORY", "USAGE", key, "SAMPLES", 5) for key in keys]) if keys else []
+                )
             except redis_server.RedisError:
                 # A key of a partially migrated slot has moved in the meantime.
                 continue

@@ -31,15 +31,15 @@ class Topology(typing.NamedTuple):
     # unreachable members: `gone`, and those that do not respond to this host
     unreachable: set[str]
 
-    def primaries(self) -> list[str]:
+    def list_primaries(self) -> list[str]:
         """Return the IDs of the nodes that own slots, in inventory order."""
         serving = {*self.owner}
         return [name for name in [*self.endpoints, *self.unknown_nodes] if name in serving]
 
-    def served(self, name: str) -> list[int]:
+    def list_owned_slots(self, name: str) -> list[int]:
         return [slot for slot, owner in enumerate(self.owner) if owner == name]
 
-    def replicas(self, name: str) -> list[str]:
+    def list_replicas(self, name: str) -> list[str]:
         """Return the IDs of a node's reachable replicas."""
         return [each for each, primary in self.of.items() if primary == name and each not in self.unreachable]
 
@@ -48,9 +48,9 @@ class Topology(typing.NamedTuple):
 
         The old primary and its other replicas then replicate the successor.
         """
-        for slot in self.served(name):
+        for slot in self.list_owned_slots(name):
             self.owner[slot] = successor
-        self.of.update(dict.fromkeys([name, *self.replicas(name)], successor))
+        self.of.update(dict.fromkeys([name, *self.list_replicas(name)], successor))
         self.of[successor] = ""
 
 
@@ -163,7 +163,7 @@ def find_unknown_nodes(want: Want, have: Have) -> list[UnknownNode]:
             name,
             each["endpoint"],
             each["lost"],
-            redis_slots.to_ranges(slot for slot, owner in enumerate(serving) if owner == name),
+            redis_slots.convert_to_ranges(slot for slot, owner in enumerate(serving) if owner == name),
         )
         for name, each in known.items()
         # Match by ID as well, because a new node does not know its own address.

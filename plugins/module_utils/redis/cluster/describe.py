@@ -22,7 +22,7 @@ MESSAGES = {
 }
 
 
-def describe(step: Step, hosts: typing.Mapping[str, str]) -> str:
+def describe_step(step: Step, hosts: typing.Mapping[str, str]) -> str:
     """Return the operator message that describes a planned cluster change. `hosts` is {endpoint: inventory host}."""
     words: dict = {name: hosts.get(str(step.get(name)), step.get(name)) for name in ("at", "to", "of")}
     words["nodes"] = ", ".join(hosts.get(each, each) for each in step.get("nodes", []))

@@ -16,7 +16,7 @@ def _find_replicas_of_lost_primaries(want: Want, now: Topology) -> dict[str, lis
     declared = {now.ids.get(each["endpoint"]) for each in want["nodes"]}
     return {
         name: [each for each, of in now.of.items() if of == name and (each in declared or each not in now.unreachable)]
-        for name in now.primaries()
+        for name in now.list_primaries()
         if name not in declared and name in now.unreachable
     }
 
@@ -26,14 +26,14 @@ def plan_lost_shards(want: Want, now: Topology) -> list[Step]:
     return [
         {
             **_build_step(name, now.endpoints.get(name) or now.unknown_nodes[name]),
-            "slots": redis_slots.to_ranges(now.served(name)),
+            "slots": redis_slots.convert_to_ranges(now.list_owned_slots(name)),
         }
         for name, successors in _find_replicas_of_lost_primaries(want, now).items()
         if not successors
     ]
 
 
-def without_nodes(have: Have, ids: list[str]) -> Have:
+def predict_state_after_forget(have: Have, ids: list[str]) -> Have:
     """Return a copy of the observed cluster state as it will be after CLUSTER FORGET of the nodes in `ids`."""
     views = {endpoint: view.copy() for endpoint, view in have["nodes"].items()}
     for view in views.values():
@@ -55,7 +55,7 @@ def require_completed_failover(want: Want, now: Topology) -> None:
                 if name in now.endpoints
                 else f"a node that was at {_format_endpoint(departing[name])}"
             )
-            slots = redis_slots.format_ranges(redis_slots.to_ranges(now.served(name)))
+            slots = redis_slots.format_ranges(redis_slots.convert_to_ranges(now.list_owned_slots(name)))
             successor = now.endpoints.get(successors[0]) or now.unknown_nodes[successors[0]]
             raise Refused(
                 f"[CLUSTER_FAILOVER_PENDING] {host} is gone and still owns {slots} of {want['name']}. Its replica "

@@ -62,7 +62,7 @@ def add_copy_steps(steps: list[Step], have: Have) -> list[Step]:
     return result
 
 
-def find_inconsistent(have: Have) -> list[str]:
+def find_inconsistent_libraries(have: Have) -> list[str]:
     """Return the names of libraries that are missing or different on some primaries."""
     loaded = [each for view in select_serving_views(have).values() if (each := view.get("libraries")) is not None]
     return sorted({name for one in loaded for other in loaded for name in one if one[name] != other.get(name)})

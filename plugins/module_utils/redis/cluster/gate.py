@@ -41,7 +41,7 @@ def find_health_problems(have: Have, hosts: typing.Mapping[str, str], replicas=0
 
 
 def _check_node(host, view: NodeView, serving, hosts) -> typing.Iterator[str]:
-    missing = redis_slots.to_ranges(slot for slot, owner in enumerate(serving) if owner is None)
+    missing = redis_slots.convert_to_ranges(slot for slot, owner in enumerate(serving) if owner is None)
     if missing:
         yield f"[CLUSTER_SLOTS_UNCOVERED] no primary serves {redis_slots.format_ranges(missing)}"
     elif not view["ok"]:
@@ -49,7 +49,7 @@ def _check_node(host, view: NodeView, serving, hosts) -> typing.Iterator[str]:
     if view["open"]:
         yield (
             f"[CLUSTER_SLOTS_OPEN] {host} has an unfinished migration of "
-            f"{redis_slots.format_ranges(redis_slots.to_ranges(mark['slot'] for mark in view['open']))}"
+            f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(mark['slot'] for mark in view['open']))}"
         )
     if view["syncs"]:
         yield f"[CLUSTER_NODE_LOADING] {host} is still loading its data"

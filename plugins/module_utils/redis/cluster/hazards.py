@@ -19,13 +19,17 @@ Risks = typing.Iterator[Risk]
 CAPACITY_TOLERANCE = 0.05
 
 
-def guard(steps: list[Step], want: Want, have: Have, confirm: typing.Iterable[str] = ()) -> list[Risk]:
-    """Check the planned cluster changes for data loss with safety.guard(), and return the confirmed risks.
+def refuse_unconfirmed_risks(
+    steps: list[Step], want: Want, have: Have, confirm: typing.Iterable[str] = ()
+) -> list[Risk]:
+    """Refuse planned cluster changes that risk unconfirmed data loss, and return the confirmed risks.
 
     Each step is assessed with all slot migrations of the plan, because their memory adds up.
     """
     moves = [step for step in steps if step["do"] == "move"]
-    return safety.guard([{**step, "moves": moves} for step in steps], STEP_HAZARDS, {**want, "confirm": confirm}, have)
+    return safety.refuse_unconfirmed_risks(
+        [{**step, "moves": moves} for step in steps], STEP_HAZARDS, {**want, "confirm": confirm}, have
+    )
 
 
 def is_too_small(replica: NodeView, primary: NodeView) -> bool:

@@ -50,8 +50,8 @@ def merge_node_tables(views: typing.Iterable[NodeView]) -> dict[str, dict]:
                 reported[name].append(known)
     return {
         name: {
-            "endpoint": _most_common(known["endpoint"] for known in each),
-            "of": _most_common(known["of"] for known in each),
+            "endpoint": _find_most_common(known["endpoint"] for known in each),
+            "of": _find_most_common(known["of"] for known in each),
             "lost": 2 * sum(bool(set(DOWN_FLAGS) & set(known["flags"])) for known in each) >= len(each),
             "linked": 2 * sum(known["linked"] for known in each) > len(each),
             "epoch": max(known["epoch"] for known in each),
@@ -61,7 +61,7 @@ def merge_node_tables(views: typing.Iterable[NodeView]) -> dict[str, dict]:
     }
 
 
-def _most_common(values):
+def _find_most_common(values):
     return collections.Counter(values).most_common(1)[0][0]
 
 
@@ -96,7 +96,7 @@ def validate_joining(cluster: str, views: dict[str, NodeView], member_endpoints:
         if contested:
             raise LosesData(
                 f"[CLUSTER_SLOT_OWNERSHIP_CONFLICT] {hosts[endpoint]} is not a member of {cluster}, but claims "
-                f"{redis_slots.format_ranges(redis_slots.to_ranges(contested))} with a newer epoch. If it "
+                f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(contested))} with a newer epoch. If it "
                 "joined, the current "
                 "owners would delete their keys in these slots. Reset it (FLUSHALL, then CLUSTER RESET HARD), or "
                 "remove it from the inventory group"

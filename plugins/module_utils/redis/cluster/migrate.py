@@ -49,30 +49,32 @@ class SlotMigrator:
 
     def move(self, slots: list[int]) -> None:
         """Migrate slots. Slots with few keys are grouped to save round trips."""
-        counts = self.source.many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
+        counts = self.source.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
         group: list[int] = []
         keys = 0
         for slot, count in zip(slots, map(int, counts)):
             if group and keys + count > MAX_BATCH_KEYS:
-                self._move(group)
+                self._migrate_slot_group(group)
                 group, keys = [], 0
             group.append(slot)
             keys += count
-        self._move(group)
+        self._migrate_slot_group(group)
 
-    def _move(self, slots):
+    def _migrate_slot_group(self, slots):
         source, target = self._ids["source"], self._ids["target"]
         # Open the target first, or it would reject the clients that the source redirects.
-        self.target.many([("CLUSTER", "SETSLOT", slot, "IMPORTING", source) for slot in slots])
-        self.source.many([("CLUSTER", "SETSLOT", slot, "MIGRATING", target) for slot in slots])
+        self.target.execute_pipeline([("CLUSTER", "SETSLOT", slot, "IMPORTING", source) for slot in slots])
+        self.source.execute_pipeline([("CLUSTER", "SETSLOT", slot, "MIGRATING", target) for slot in slots])
         # From now on, the source creates no new keys in these slots.
-        for slot, count in zip(slots, self.source.many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])):
+        for slot, count in zip(
+            slots, self.source.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
+        ):
             self.migrate_keys(slot, int(count))
         # Assign on the target first, so that every slot always has an owner.
         claims = [("CLUSTER", "SETSLOT", slot, "NODE", target) for slot in slots]
-        self.target.many(claims)
+        self.target.execute_pipeline(claims)
         try:
-            self.source.many(claims)
+            self.source.execute_pipeline(claims)
         except redis_server.RedisError as error:
             # A source that has lost its last slot may already be a replica: "Please use SETSLOT only with masters".
             if "SETSLOT only with" not in str(error):
@@ -90,7 +92,7 @@ class SlotMigrator:
             except redis_server.RedisError as error:
                 if "BUSYKEY" not in str(error):
                     raise
-                self._replace(keys)
+                self._overwrite_target_keys(keys)
             count -= len(keys)
             elapsed = time.monotonic() - began
             self._batch = max(
@@ -123,7 +125,7 @@ class SlotMigrator:
         self._save_if_different(key, self.source)
         self._execute_after_asking(self.source, "DEL", key)
 
-    def _replace(self, keys):
+    def _overwrite_target_keys(self, keys):
         """Migrate keys that already exist on the target node, overwriting the target's values (MIGRATE REPLACE).
 
         The source owns the slot, so clients have seen its values.

@@ -24,7 +24,7 @@ def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], se
     Otherwise the distribution is kept, because the operator may have balanced it by memory. An importing slot indicates
     an interrupted migration, which is completed. The slots in `settled` are already being migrated.
     """
-    serving = now.primaries()
+    serving = now.list_primaries()
     is_empty = any(name not in serving for name in chosen)
     # A primary that is not in the inventory keeps its slots.
     surplus = [name for name in serving if name not in chosen and name in now.endpoints]
@@ -48,7 +48,7 @@ def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], se
     for move in compute_moves(owned, wanted):
         if move.of in surplus or (want["rebalance"] and (is_empty or is_unfinished)):
             ends = {"at": now.endpoints[move.of], "to": now.endpoints[move.to]}
-            found.append({"do": "move", "slots": redis_slots.to_ranges(move.slots), **ends})  # type: ignore[typeddict-item]
+            found.append({"do": "move", "slots": redis_slots.convert_to_ranges(move.slots), **ends})  # type: ignore[typeddict-item]
             for slot in move.slots:
                 now.owner[slot] = move.to
     return found

@@ -84,7 +84,7 @@ class Nodes:
     def command(self, endpoint, *words):
         return self.client(endpoint).execute_command(*words)
 
-    def view(self, endpoint) -> NodeView:
+    def query_view(self, endpoint) -> NodeView:
         try:
             return redis_tls.normalize_node_endpoints(observe_view(self.client(endpoint)), self.members)
         except ERRORS as error:
@@ -94,7 +94,7 @@ class Nodes:
     def observe(self) -> Have:
         """Query all nodes in parallel."""
         with ThreadPoolExecutor(max_workers=16) as pool:
-            have: Have = {"nodes": dict(zip(self.hosts, pool.map(self.view, self.hosts)))}
+            have: Have = {"nodes": dict(zip(self.hosts, pool.map(self.query_view, self.hosts)))}
         self._count_keys_in_open_slots(have)
         return have
 
@@ -108,7 +108,7 @@ class Nodes:
                 for name, rules in users.items()
                 if "on" in rules.split() and not name.startswith(redis_users.PREFIX)
             ]
-            counts = client.many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
+            counts = client.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
             each["slot_keys"] = dict(zip(slots, map(int, counts)))
 
     def _count_keys_in_open_slots(self, have: Have):
@@ -122,7 +122,9 @@ class Nodes:
         )
         for endpoint, each in views.items():
             try:
-                counts = self.client(endpoint).many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
+                counts = self.client(endpoint).execute_pipeline(
+                    [("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots]
+                )
             except ERRORS as error:
                 have["nodes"][endpoint] = {"answers": False, "why": str(error)}
                 continue

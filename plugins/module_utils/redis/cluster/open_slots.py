@@ -49,7 +49,7 @@ def plan_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> li
             found.setdefault((3, "move", owner, target), []).append(slot)
             now.owner[slot] = target
     return [
-        {"do": do, "at": now.endpoints[at], "to": now.endpoints[to], "slots": redis_slots.to_ranges(slots)}
+        {"do": do, "at": now.endpoints[at], "to": now.endpoints[to], "slots": redis_slots.convert_to_ranges(slots)}
         for (_phase, do, at, to), slots in sorted(found.items(), key=lambda each: each[0][0])
     ]
 

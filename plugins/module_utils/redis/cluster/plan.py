@@ -41,13 +41,13 @@ def plan(want: Want, have: Have) -> list[Step]:
     lost = forget.plan_lost_shards(want, build_topology(want, have, check_joining=False))
     if lost:
         _require_reachable(want, have, "changed")
-        have = forget.without_nodes(have, [step["id"] for step in lost])
+        have = forget.predict_state_after_forget(have, [step["id"] for step in lost])
     return lost + functions.add_copy_steps(_plan_topology(want, have), have)
 
 
 def _plan_topology(want: Want, have: Have) -> list[Step]:
     now = build_topology(want, have)
-    if not now.primaries():
+    if not now.list_primaries():
         _require_reachable(want, have, "created")
     try:
         forget.require_completed_failover(want, now)
@@ -108,7 +108,7 @@ def _select_primaries(want: Want, have: Have, now: Topology, nodes: list[Member]
     """Return the IDs of the nodes that should serve slots, preferring the current primaries."""
     declared_ids = [now.ids[each["endpoint"]] for each in nodes]
     counts = collections.Counter(now.owner)
-    serving = {name: counts[name] for name in now.primaries() if name in now.endpoints}
+    serving = {name: counts[name] for name in now.list_primaries() if name in now.endpoints}
     keep = sorted((name for name in serving if name in declared_ids), key=lambda name: -serving[name])
     # A leaving primary is replaced by one of its remaining replicas, if it has one.
     keep += [
@@ -123,7 +123,7 @@ def _select_primaries(want: Want, have: Have, now: Topology, nodes: list[Member]
         wanted = max(len(keep), min(wanted, len(keep) + len(empty)))
     # Prefer empty nodes, then surplus replicas, then any replica.
     replicas = [name for name in declared_ids if name not in keep and now.of.get(name)]
-    spare = [name for name in replicas if len(now.replicas(now.of[name])) > want["replicas"]]
+    spare = [name for name in replicas if len(now.list_replicas(now.of[name])) > want["replicas"]]
     candidates = keep[:wanted]
     for group in (empty, spare, replicas):
         if len(candidates) < wanted:
@@ -136,7 +136,7 @@ def _select_primaries(want: Want, have: Have, now: Topology, nodes: list[Member]
 def _find_successor(have: Have, now: Topology, name: str, among: list[str]) -> str | None:
     """Return the ID of the most up-to-date connected replica of the primary `name`, chosen from `among`, or None."""
     views = {view["id"]: view for view in select_reachable(have).values()}
-    candidates = [each for each in now.replicas(name) if each in among and each in views and views[each]["linked"]]
+    candidates = [each for each in now.list_replicas(name) if each in among and each in views and views[each]["linked"]]
     return max(candidates, key=lambda each: views[each].get("offset", 0), default=None)
 
 
@@ -172,7 +172,7 @@ def _plan_slot_assignment(have: Have, now: Topology, chosen: list[str]) -> list[
         for slot in slots:
             now.owner[slot] = name
     return steps + [
-        {"do": "assign", "at": now.endpoints[name], "slots": redis_slots.to_ranges(slots)}
+        {"do": "assign", "at": now.endpoints[name], "slots": redis_slots.convert_to_ranges(slots)}
         for name, slots in assigned.items()
         if slots
     ]
@@ -194,7 +194,7 @@ def _plan_promotions(have: Have, now: Topology, chosen: list[str]) -> list[Step]
     The replica of a leaving primary takes over by failover. Any other replica is reset and rejoins as an empty primary.
     """
     steps: list[Step] = []
-    for name in now.primaries():
+    for name in now.list_primaries():
         successor = _find_successor(have, now, name, chosen) if name in now.endpoints and name not in chosen else None
         if not successor:
             continue
@@ -210,7 +210,7 @@ def _plan_promotions(have: Have, now: Topology, chosen: list[str]) -> list[Step]
 def _plan_replicas(want: Want, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
     """Return the steps that give each primary its replicas on other machines."""
     # A primary that is being drained keeps its replicas until it has no slots.
-    draining = {name for name in now.primaries() if name not in chosen}
+    draining = {name for name in now.list_primaries() if name not in chosen}
     free = [each for each in nodes if not {(name := now.ids[each["endpoint"]]), now.of.get(name)} & draining]
     primaries = [now.endpoints[name] for name in chosen]
     present = {

@@ -41,7 +41,7 @@ def measure_slot_weights(nodes: Nodes, have: Have, by: str) -> dict[int, float]:
             continue
         view = have["nodes"][endpoint]
         key_weight = view["memory"] / max(1, view["keys"]) if by == "memory" else 1
-        counts = nodes.client(endpoint).many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
+        counts = nodes.client(endpoint).execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
         found.update({slot: int(count) * key_weight for slot, count in zip(slots, counts)})
     return found
 
@@ -55,7 +55,10 @@ def plan_rebalance(owned: typing.Mapping[str, list[int]], weight: typing.Mapping
     # Migrating a slot of weight 0 would not change the balance.
     weighted = {endpoint: [slot for slot in slots if weight[slot]] for endpoint, slots in owned.items()}
     found = redis_moves.compute_moves(weighted, dict.fromkeys(owned, share), weight.__getitem__)
-    return [{"do": "move", "at": move.of, "to": move.to, "slots": redis_slots.to_ranges(move.slots)} for move in found]
+    return [
+        {"do": "move", "at": move.of, "to": move.to, "slots": redis_slots.convert_to_ranges(move.slots)}
+        for move in found
+    ]
 
 
 def describe_usage(have: Have, hosts) -> list[str]:

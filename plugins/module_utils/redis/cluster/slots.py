@@ -31,7 +31,7 @@ def expand_ranges(ranges: typing.Iterable[str]) -> list[int]:
     return found
 
 
-def to_ranges(slots: typing.Iterable[int]) -> list[str]:
+def convert_to_ranges(slots: typing.Iterable[int]) -> list[str]:
     """Convert slot numbers to sorted range strings such as "0-5460", merging consecutive slots."""
     found: list[list[int]] = []
     for slot in sorted(set(slots)):
@@ -42,7 +42,7 @@ def to_ranges(slots: typing.Iterable[int]) -> list[str]:
     return [str(first) if first == last else f"{first}-{last}" for first, last in found]
 
 
-def to_bounds(texts: typing.Iterable[str]) -> list[str]:
+def list_range_bounds(texts: typing.Iterable[str]) -> list[str]:
     """Return the first and last slot of each range as a flat list of command arguments."""
     pairs = [text.partition("-")[::2] for text in texts]
     return [word for first, last in pairs for word in (first, last or first)]

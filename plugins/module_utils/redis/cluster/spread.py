@@ -23,7 +23,7 @@ def plan_failovers(have: Have, now: Topology, nodes: list[Member], chosen: list[
             (successor, name)
             for name in primaries
             if machines[name] == machine
-            for successor in now.replicas(name)
+            for successor in now.list_replicas(name)
             if successor in linked and successor in machines and counts[machines[successor]] + 1 < most
         ]
         if not pairs:

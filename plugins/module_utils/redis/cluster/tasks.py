@@ -37,7 +37,7 @@ def parse_task(reply) -> Task | None:
     return Task(slots, found["source"], found["operation"] == "import", found["state"], found["last_error"])
 
 
-def read_latest(client) -> Task | None:
+def read_latest_task(client) -> Task | None:
     return parse_task(client.execute_command(*STATUS))
 
 
@@ -48,7 +48,7 @@ def is_supported(client) -> bool:
 
 def find_active_import(client) -> Task | None:
     """Return the node's active import task, or None."""
-    found = read_latest(client) if is_supported(client) else None
+    found = read_latest_task(client) if is_supported(client) else None
     return found if found and found.is_active_import() else None
 
 
@@ -58,7 +58,7 @@ def list_open_slots(client) -> list[OpenSlot]:
     return [OpenSlot(slot=found.slots[-1], state="importing", node=found.source)] if found else []
 
 
-def cancel(client) -> None:
+def cancel_import(client) -> None:
     """Cancel an active import. The slots and their keys stay on the source."""
     if find_active_import(client):
         client.execute_command("CLUSTER", "MIGRATION", "CANCEL", "ALL")
@@ -69,7 +69,7 @@ def check_deadline(task: Task, began: float) -> None:
     if time.monotonic() > began + TIMEOUT_SECONDS:
         raise TimeoutError(
             "[CLUSTER_MIGRATION_TIMEOUT] the migration of "
-            f"{redis_slots.format_ranges(redis_slots.to_ranges(task.slots))} is "
+            f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(task.slots))} is "
             f"still in state {task.state} after {TIMEOUT_SECONDS} s; see CLUSTER MIGRATION STATUS ALL"
         )
 
@@ -80,7 +80,7 @@ def wait_for_import(client) -> bool:
     while found and found.is_active_import() and found.state != "failed":
         check_deadline(found, began)
         time.sleep(0.1)
-        found = read_latest(client)
+        found = read_latest_task(client)
     if found and found.state == "failed":
-        cancel(client)
+        cancel_import(client)
     return found is not None

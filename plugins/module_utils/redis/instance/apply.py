@@ -4,7 +4,7 @@ import os
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, kernel, systemd, unit_start
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code, strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -24,7 +24,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance import
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import CERTIFICATES
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import (
     describe_stuck_shutdown,
     observe_members,
@@ -52,15 +52,15 @@ def apply_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
     if want["restart"]:
         wait_in_sync(want, have, link, seconds=30)
     if link.client:
-        rollback.record_running(want, have, link.client)
+        rollback.record_running_config(want, have, link.client)
     for step in steps:
         try:
             apply(step, want, have, link)
         except STEP_FAILURES as error:
-            cause = with_default("[HOST_STEP_FAILED]", error)
+            cause = add_default_code("[HOST_STEP_FAILED]", error)
             has_not_started = isinstance(error, (rollback.StartFailed, systemd.Timeout))
             failure = rollback.StartFailed if has_not_started and step["do"] in ("start", "restart") else RuntimeError
-            raise failure(with_context(text_of(describe(step)), cause)) from error
+            raise failure(add_context(strip_code(describe_step(step)), cause)) from error
         if step["do"] == "switch over":
             have, remaining = replan(want, link)
             apply_steps(select_restart_steps(remaining, want), want, have, replan, link)
@@ -81,18 +81,18 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do == "enable":
         systemd.run_systemctl("enable", step["unit"])
     elif do == "start":
-        with start_guard.requesting(want["unit"], replication_risks.select_start_request(want, have)):
-            _start(want, have)
+        with start_guard.pass_start_request(want["unit"], replication_risks.select_start_request(want, have)):
+            _start_or_roll_back(want, have)
     elif do == "rewrite aof":
         persistence.rewrite_aof(link.client, have["current"], have["wanted"])
     elif do == "set":
         _set_config(step["want"], want, have, link)
     elif do == "append only":
-        redis_server.switch_append_only(link.client or _reconnect(want), step["to"])
+        redis_server.switch_append_only(link.client or _reconnect_to_server(want), step["to"])
     elif do == "make password":
         redis_users.apply(step, want["users"], None)
     elif do in ("user", "remove user"):
-        redis_users.apply(step, want["users"], link.client or _reconnect(want))
+        redis_users.apply(step, want["users"], link.client or _reconnect_to_server(want))
     elif do == "default password":
         if have["acl_file"]:
             # Make sure that the ACL file is writable before changing the password.
@@ -100,7 +100,7 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         rules = ["resetpass", "#" + redis_acl_file.hash_password(want["password"])]
         link.client.execute_command("ACL", "SETUSER", redis_acl_file.USER, *rules)
     elif do == "certificate" and want["certificate"]:
-        certificate.install(want["certificate"], redis_server.USER)
+        certificate.install_certificate_and_key(want["certificate"], redis_server.USER)
     elif do == "read certificates":
         _set_config({name: (have["running"] or {})[name] for name in CERTIFICATES}, want, have, link)
     elif do == "leave alone":
@@ -115,20 +115,20 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         words = ["on", "resetpass", "#" + redis_acl_file.hash_password(want["password"]), *user["rules"].split()]
         link.client.execute_command("ACL", "SETUSER", redis_users.DEFAULT, *words)
     elif do == "save users":
-        _save_users(link.client or _reconnect(want), step["path"])
+        _save_users(link.client or _reconnect_to_server(want), step["path"])
     elif do == "replicate":
         if step["have"].split(" ")[0] == step["of"].split(" ")[0]:
             _wait_for_preceding_replicas(want["deployment"], step["of"], have["passwords"])
         link.client.execute_command("REPLICAOF", *step["of"].split(" "))
     elif do == "reconnect":
-        endpoint_change.reconnect(step, want, have, link.client)
+        endpoint_change.reconnect_to_primary(step, want, have, link.client)
     elif do == "switch over":
-        _switch_over(want, have)
+        _switch_over_to_replica(want, have)
     elif do == "restart":
-        _restart(step, want, have, link)
+        _restart_or_roll_back(step, want, have, link)
 
 
-def _switch_over(want: Want, have: Have):
+def _switch_over_to_replica(want: Want, have: Have):
     # Import lazily: few runs switch over, and every host would otherwise compile five more files.
     deployment = want["deployment"]
     if modes.get_deployment_mode(deployment).has_slots:
@@ -138,7 +138,7 @@ def _switch_over(want: Want, have: Have):
         return
     from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
 
-    redis_switchover.switch_over(deployment, have["passwords"], want["sentinel_password"])
+    redis_switchover.switch_over_to_replica(deployment, have["passwords"], want["sentinel_password"])
 
 
 def _wait_for_preceding_replicas(deployment, primary, passwords):
@@ -175,15 +175,15 @@ def _suspend_sentinel_reconfiguration(want: Want):
 
 
 def _write_users(want: Want, path):
-    text = redis_acl_file.replace_managed_users(redis_acl_file.read(path), want["users"], want["remove_users"])
+    text = redis_acl_file.replace_managed_users(redis_acl_file.read_acl_file(path), want["users"], want["remove_users"])
     existing = files.observe([path])[path] or {}
-    files.write({**existing, "path": os.path.realpath(path), "content": text})
+    files.write_managed_file({**existing, "path": os.path.realpath(path), "content": text})
 
 
 def _set_config(values, want: Want, have: Have, link: Link):
     """Apply settings with CONFIG SET. Setting a certificate path, even an unchanged one, reloads the file."""
     began = time.time()
-    redis_server.set_live(link.client, values, have["running_version"])
+    redis_server.set_config_at_runtime(link.client, values, have["running_version"])
     if {*CERTIFICATES} & {*values}:
         systemd.record_reload_time(want["unit"], began)
 
@@ -216,20 +216,20 @@ def _build_file(step: Step, want: Want, have: Have):
         # Keep one backup of a hand-written file.
         original = step["path"] + ".before-cistern"
         if not os.path.exists(original):
-            files.write({**want["conf"], "path": original, "content": existing})
+            files.write_managed_file({**want["conf"], "path": original, "content": existing})
     previous_acl_file = (have["running"] or have["on_disk"] or {}).get("aclfile", "")
     before = redis_acl_file.migrate_user_lines(existing, previous_acl_file, have["acl_file"])
-    managed_users = redis_users.list_managed(redis_users.parse_users(before), want["users"], want["remove_users"])
+    managed_users = redis_users.list_managed_users(redis_users.parse_users(before), want["users"], want["remove_users"])
     return {**want["conf"], "content": redis_conf.merge_server_lines(text, before, primary, managed_users)}
 
 
-def _reconnect(want: Want):
-    client = redis_server.connect(want["addresses"][:1], [want["port"]], [want["password"]])
-    redis_server.wait_loaded(client)
+def _reconnect_to_server(want: Want):
+    client = redis_server.connect_to_server(want["addresses"][:1], [want["port"]], [want["password"]])
+    redis_server.wait_until_loaded(client)
     return client
 
 
-def _start(want: Want, have: Have):
+def _start_or_roll_back(want: Want, have: Have):
     """Start a stopped server. If that fails, start it with its previous configuration and raise RuntimeError."""
 
     def start(settings):
@@ -241,10 +241,10 @@ def _start(want: Want, have: Have):
         raise
     except RuntimeError as error:
         previous = rollback.prepare_start(want, have)
-        raise rollback.roll_back(want["unit"], previous, lambda: start(have["current"]), error) from error
+        raise rollback.restore_previous_config(want["unit"], previous, lambda: start(have["current"]), error) from error
 
 
-def _restart(step: Step, want: Want, have: Have, link: Link):
+def _restart_or_roll_back(step: Step, want: Want, have: Have, link: Link):
     """Restart a server once it has saved successfully. If it does not start, roll back and raise RuntimeError."""
     unit, old, new = step["unit"], have["current"], get_next_settings(want, have)
     previous, began = rollback.prepare_restart(want, have, link.client), time.monotonic()
@@ -259,18 +259,20 @@ def _restart(step: Step, want: Want, have: Have, link: Link):
     def start_with_previous_config():
         unit_start.run("start", unit, old["logfile"])
         addresses = old["bind"].split()[:1] + want["addresses"][:1]
-        redis_server.wait_loaded(redis_server.connect(addresses, redis_server.list_ports(old), have["passwords"]))
+        redis_server.wait_until_loaded(
+            redis_server.connect_to_server(addresses, redis_server.list_ports(old), have["passwords"])
+        )
 
-    with persistence.discarding_snapshot(old):
+    with persistence.discard_temporary_snapshot(old):
         try:
-            with start_guard.requesting(unit, start_guard.RESTART):
+            with start_guard.pass_start_request(unit, start_guard.RESTART):
                 _restart_unit(unit, have["unit"]["pid"], new["logfile"], stop_seconds)
-            link.client = _reconnect(want)
+            link.client = _reconnect_to_server(want)
             return
         except systemd.Timeout:
             raise
         except (RuntimeError, ConnectionError) as error:
-            failure = rollback.roll_back(unit, previous, start_with_previous_config, error)
+            failure = rollback.restore_previous_config(unit, previous, start_with_previous_config, error)
     raise failure
 
 
@@ -283,7 +285,7 @@ def _restart_unit(unit, pid, log, stop_seconds):
         unit_start.run("restart", unit, log, seconds=stop_seconds)
     except systemd.Timeout as error:
         if systemd.observe(unit)["pid"] == pid:
-            raise systemd.Timeout(f"{describe_stuck_shutdown(unit, pid)}\n{text_of(error)}") from error
+            raise systemd.Timeout(f"{describe_stuck_shutdown(unit, pid)}\n{strip_code(error)}") from error
         unit_start.run("start", unit, log)
 
 

@@ -14,14 +14,20 @@ def apply_includes(text: str, baseline: list[str], aliases) -> str:
 
     The order of lines cannot express this, because save points accumulate.
     """
-    included = _parse((line for path, _number, line in redis_include.locate_lines("", text) if path), aliases)
+    included = _group_lines_by_directive(
+        (line for path, _number, line in redis_include.iter_lines_with_location("", text) if path), aliases
+    )
     if not included:
         return text
-    own = _parse(redis_conf.split_lines(text), aliases)
-    names = [name for name, rows in _parse(baseline, aliases).items() if name in included and own.get(name) == rows]
-    text = _comment_out(text, names, "Overridden by an included file")
+    own = _group_lines_by_directive(redis_conf.split_lines(text), aliases)
+    names = [
+        name
+        for name, rows in _group_lines_by_directive(baseline, aliases).items()
+        if name in included and own.get(name) == rows
+    ]
+    text = _comment_out_directives(text, names, "Overridden by an included file")
     if "save" in included and "save" in own and "save" not in names:
-        text = _comment_out(text, ["save"], "Moved to the end") + _format_final_save_points(own["save"])
+        text = _comment_out_directives(text, ["save"], "Moved to the end") + _format_final_save_points(own["save"])
     return text
 
 
@@ -30,9 +36,11 @@ def find_overrides(text: str, baseline: list[str], aliases) -> dict:
 
     The result is {directive: effective value, or None if unset}.
     """
-    effective = _parse((line for _path, _number, line in redis_include.locate_lines("", text)), aliases)
+    effective = _group_lines_by_directive(
+        (line for _path, _number, line in redis_include.iter_lines_with_location("", text)), aliases
+    )
     values = {name: " ".join(rows[-1]) for name, rows in effective.items()}
-    names = [name for name, rows in _parse(baseline, aliases).items() if effective.get(name) != rows]
+    names = [name for name, rows in _group_lines_by_directive(baseline, aliases).items() if effective.get(name) != rows]
     overrides: dict = {name: values.get(name) for name in names}
     if overrides.get("save") is not None:
         overrides["save"] = _list_save_points(effective["save"])
@@ -41,7 +49,7 @@ def find_overrides(text: str, baseline: list[str], aliases) -> dict:
     return overrides
 
 
-def _parse(lines, aliases):
+def _group_lines_by_directive(lines, aliases):
     """Group redis.conf lines by directive, and return {directive: [the arguments of each line]}."""
     found: dict = {}
     for name, arguments, _line in redis_conf.parse_directives("\n".join(lines)):
@@ -49,7 +57,7 @@ def _parse(lines, aliases):
     return found
 
 
-def _comment_out(text, names, reason):
+def _comment_out_directives(text, names, reason):
     lines = {line for name, _arguments, line in redis_conf.parse_directives(text) if name in names}
     return "".join(f"# {reason}: {line}\n" if line in lines else f"{line}\n" for line in redis_conf.split_lines(text))
 
@@ -67,6 +75,10 @@ def _format_final_save_points(rows):
     After an include, Redis 7 keeps only the last save line. Redis 6 accepts only one save point per line.
     """
     points = _list_save_points(rows)
-    if points and redis_server.is_installed() and redis_server.parse_series(redis_server.installed_version()) >= [7, 0]:
+    if (
+        points
+        and redis_server.is_installed()
+        and redis_server.parse_series(redis_server.read_installed_version()) >= [7, 0]
+    ):
         points = [" ".join(points)]
     return "# Replace the save points of included files.\n" + "".join(f"save {point}\n" for point in ['""', *points])

@@ -5,8 +5,8 @@ A connection is {as, address, port, user, password, words}. `as` describes the c
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import to_connect_address
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -32,7 +32,7 @@ def list_instance_connections(want, have, hosts):
         )
         for user in want["users"]
         if user["path"]
-        for address in map(to_connect_address, want["addresses"][:1])
+        for address in map(convert_to_connect_address, want["addresses"][:1])
     ]
     # Any peer may become the primary.
     login = running.get("masteruser") or running.get("primaryuser") or ""
@@ -116,7 +116,7 @@ def verify_sentinel(want, observe):
     began = time.monotonic()
     while True:
         health = redis_health.check_sentinel(want, observe())
-        errors = [with_context(name, text) for name in complete for text in health.get(name, [])]
+        errors = [add_context(name, text) for name in complete for text in health.get(name, [])]
         # Members that are not in the run, or have failed in it, may be down.
         if not health or time.monotonic() > began + (QUORUM_TIMEOUT_SECONDS if errors else RETRY_SECONDS):
             return health, errors

@@ -1,7 +1,7 @@
 """Messages and diffs for the steps of a Redis instance, with secrets masked."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication_risks
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
@@ -31,7 +31,7 @@ USER_MESSAGES = {
 }
 
 
-def describe(step: Step) -> str:
+def describe_step(step: Step) -> str:
     """Return the operator message that describes a planned change to an instance, with secrets masked."""
     do = step["do"]
     if do == "set":
@@ -54,11 +54,11 @@ def describe(step: Step) -> str:
     if do in (*TLS_MESSAGES, *USER_MESSAGES):
         return {**TLS_MESSAGES, **USER_MESSAGES}[do].format(**step)
     if do == "certificate":
-        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {text_of(step['why'][0])}"
+        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {strip_code(step['why'][0])}"
     if do == "client certificate":
         return (
             "[TLS_INSTALL_CLIENT_CERTIFICATE] install a client certificate for local services: "
-            f"{text_of(step['why'][0])}"
+            f"{strip_code(step['why'][0])}"
         )
     if do == "append only":
         return f"[REDIS_SWITCH_AOF] set appendonly to {step['to']} at runtime, keeping all keys"
@@ -88,7 +88,7 @@ def build_diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
     """Return the --diff entries for files and runtime settings."""
     wanted = {file["path"]: file for file in [want["conf"], *want["files"]]}
     found = [
-        files.diff(wanted[path], have["files"][path], redis_conf.mask_secrets)
+        files.build_file_diff(wanted[path], have["files"][path], redis_conf.mask_secrets)
         for path in dict.fromkeys(step["path"] for step in steps if step["do"] in ("write", "remove"))
     ]
     for step in steps:

@@ -67,7 +67,7 @@ def detect_instance_drift(want: Want) -> dict:
             "client_certificate": have["client_certificate"] or client_renewal,
             "demands": (have["running"] or {}).get("tls-auth-clients") == "yes",
             "plain": have["plain"],
-            "rollout": endpoint_change.summarize(
+            "rollout": endpoint_change.summarize_endpoint_change(
                 have, steps, get_immutable_directives(want["immutable"], have["running_version"])
             ),
             **summarize_role(have),
@@ -91,7 +91,7 @@ def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
 def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
     known = get_immutable_directives(want["immutable"], have["running_version"] or have["version"])
     steps = plan({**want, "immutable": known}, have)
-    have["confirmed"] = safety.guard(steps, STEP_HAZARDS, want, have)
+    have["confirmed"] = safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 
 

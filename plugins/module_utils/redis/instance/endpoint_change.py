@@ -32,7 +32,7 @@ def _needs_restart_to_rebind(immutable, have: Have) -> bool:
     return any(running.get(name) != have["wanted"].get(name) for name in LISTENER_DIRECTIVES if name in immutable)
 
 
-def reconnect(step: Step, want: Want, have: Have, client):
+def reconnect_to_primary(step: Step, want: Want, have: Have, client):
     """Close the replication link and wait until the primary lists this replica. Raises TimeoutError."""
     nodes, me = want["deployment"]["nodes"], want["deployment"]["me"]
     primary = next(node for node in nodes if topology.get_endpoint(node) == step["of"])
@@ -47,7 +47,7 @@ def reconnect(step: Step, want: Want, have: Have, client):
         time.sleep(0.1)
 
 
-def summarize(have: Have, steps: list[Step], immutable) -> dict:
+def summarize_endpoint_change(have: Have, steps: list[Step], immutable) -> dict:
     """Return the announced address, role and priorities that the controller needs to roll out an endpoint change.
 
     plugin_utils/redis/rollout.py evaluates the result, which is empty unless the instance is replicated.

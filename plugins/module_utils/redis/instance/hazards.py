@@ -15,20 +15,20 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.settin
 ANY_EFFECT = Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES
 
 
-def _combine(*assessors):
+def _combine_assessors(*assessors):
     return lambda step, want, have: [risk for assess in assessors for risk in assess(step, want, have)]
 
 
 _CHANGES_ACCESS = Hazard(Effect.BLOCKS_WRITES, safeguard="Only credentials that the inventory revokes stop working.")
 
 STEP_HAZARDS = {
-    "set": Hazard(ANY_EFFECT, _combine(assess_settings, assess_reconnect)),
-    "append only": Hazard(Effect.REDUCES_DURABILITY, _combine(assess_settings, assess_disk_space)),
-    "write": Hazard(ANY_EFFECT, _combine(assess_settings)),
-    "start": Hazard(ANY_EFFECT, _combine(assess_settings, assess_start)),
-    "restart": Hazard(ANY_EFFECT, _combine(assess_settings, assess_restart)),
+    "set": Hazard(ANY_EFFECT, _combine_assessors(assess_settings, assess_reconnect)),
+    "append only": Hazard(Effect.REDUCES_DURABILITY, _combine_assessors(assess_settings, assess_disk_space)),
+    "write": Hazard(ANY_EFFECT, _combine_assessors(assess_settings)),
+    "start": Hazard(ANY_EFFECT, _combine_assessors(assess_settings, assess_start)),
+    "restart": Hazard(ANY_EFFECT, _combine_assessors(assess_settings, assess_restart)),
     # The observe and change phases plan "report" in place of "restart", and must refuse the same risks.
-    "report": Hazard(ANY_EFFECT, _combine(assess_settings, assess_restart)),
+    "report": Hazard(ANY_EFFECT, _combine_assessors(assess_settings, assess_restart)),
     "replicate": Hazard(Effect.DESTROYS_DATA, assess_attach),
     "reconnect": Hazard(Effect.BLOCKS_WRITES, safeguard="The replica resumes from the same primary within a second."),
     "switch over": Hazard(Effect.BLOCKS_WRITES, safeguard="The switchover has its own guarded plan."),

@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import contract as redis_cluster
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
@@ -55,7 +55,7 @@ def _check_deployment(deployment: Deployment, have: Have) -> list[str]:
     if not deployment or not decision or seen is None or have["running"] is None:
         return []
     if not decision.settled or decision.primary is None:
-        return [with_default("[REDIS_PRIMARY_UNKNOWN]", decision.why)]
+        return [add_default_code("[REDIS_PRIMARY_UNKNOWN]", decision.why)]
     # Temporary replication lag is not a problem.
     return redis_topology.find_sync_problems(deployment, seen, decision.primary, behind=float("inf"))
 

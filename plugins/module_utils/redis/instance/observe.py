@@ -88,13 +88,13 @@ def observe(want: Want, link: Link) -> Have:
     redis_acl_file.validate_rules(have["wanted"], have["version"])
     text = found[path]["text"] if found[path] else None
     have["passwords"] = [want["password"], redis_conf.get_value(text or "", "requirepass")]
-    renamed = required_commands.find_renamed(path, text or "")
+    renamed = required_commands.find_renamed_commands(path, text or "")
     if text is not None:
         have["on_disk"] = None if renamed else _parse_existing_config(text, want["conf"]["content"], have["wanted"])
         have["replicaof"] = redis_conf.get_replicaof(text) if redis_conf.HEADER_MARKER in text else None
     _observe_acl(want, have, text or "")
     if have["unit"]["active"] in ("active", "reloading"):
-        with required_commands.requiring_commands(want["unit"], renamed, link):
+        with required_commands.fail_on_renamed_commands(want["unit"], renamed, link):
             _observe_server(want, have, text or "", link)
     _observe_users(want, have, text or "", link)
     have["current"] = have["running"] or persistence.find_stored_settings(have, text)
@@ -149,7 +149,7 @@ def _validate_files(want: Want):
     """Validate the included files and the ACL file, as far as possible before Redis is installed."""
     path = redis_conf.get_value(redis_include.expand_includes(want["conf"]["content"]), "aclfile")
     if path:
-        state = redis_acl_file.parse_default_user(redis_acl_file.read(path))
+        state = redis_acl_file.parse_default_user(redis_acl_file.read_acl_file(path))
         redis_acl_file.validate_default_user(path, state, (want["deployment"] or {}).get("mode", ""))
         redis_acl_file.validate_password(path, state, want["password"])
 
@@ -168,13 +168,13 @@ def _observe_acl(want: Want, have: Have, text):
         return
     # Before Redis 6.2, channels cannot be restricted.
     channels = have["wanted"].get("acl-pubsub-default", "allchannels") == "allchannels"
-    acl_text = redis_acl_file.read(path)
+    acl_text = redis_acl_file.read_acl_file(path)
     have["files"] |= files.observe([path])
     have["acl_default"] = redis_acl_file.parse_default_user(acl_text, channels)
     wanted = redis_acl_file.replace_managed_users(acl_text, want["users"], want["remove_users"])
     have["acl_users"] = redis_conf.split_lines(wanted) == redis_conf.split_lines(acl_text)
     redis_acl_file.validate_default_user(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
-    unmanaged = set(users) - set(redis_users.list_managed(users, want["users"], want["remove_users"]))
+    unmanaged = set(users) - set(redis_users.list_managed_users(users, want["users"], want["remove_users"]))
     redis_acl_file.validate_no_users_lost(want["conf"]["path"], unmanaged, path)
     have["wrong_default"] = bool(users)
     have["risks"] = redis_acl_file.check_file_mode(path)
@@ -209,7 +209,7 @@ def _parse_existing_config(text, content, wanted):
 
 def _observe_server(want: Want, have: Have, text, link: Link):
     bound = redis_conf.get_value(text, "bind", "").split()
-    client = redis_server.connect(
+    client = redis_server.connect_to_server(
         want["addresses"][:1] + bound[:1],
         # Try the configured ports first: another process may listen on the new port and never reply. Port 0 is
         # disabled.
@@ -217,7 +217,7 @@ def _observe_server(want: Want, have: Have, text, link: Link):
         # A server whose password was removed rejects AUTH, so also try without a password.
         [*have["passwords"], ""],
     )
-    redis_server.wait_loaded(client)
+    redis_server.wait_until_loaded(client)
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
@@ -274,7 +274,9 @@ def _observe_users(want: Want, have: Have, text, link: Link):
         have["forgotten"] = has_only_new_password and len((have["acl_default"] or {"digests": ()})["digests"]) > 1
         is_disabling = have["default_on"] and not want["default_user"]
         have["by_default"] = client_list.list_active_addresses(link.client, redis_users.DEFAULT) if is_disabling else []
-    names = redis_users.list_managed([*running, *redis_users.parse_users(text)], want["users"], want["remove_users"])
+    names = redis_users.list_managed_users(
+        [*running, *redis_users.parse_users(text)], want["users"], want["remove_users"]
+    )
     for name in names:
         key = redis_users.KEY + name
         have["wanted"][key] = have["wanted"].get(key, "") + (

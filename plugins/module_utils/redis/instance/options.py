@@ -41,14 +41,14 @@ def build_want(params, phase) -> Want:
         "force_restart": False,
         "default_returns": False,
         **params,
-        "users": redis_users.adapt_to_version(params["users"], redis_server.installed_version()),
+        "users": redis_users.adapt_to_version(params["users"], redis_server.read_installed_version()),
         "conf": {**params["conf"], "content": baseline.apply_includes(text, params["baseline"], params["aliases"])},
         "baseline": redis_conf.split_lines(_remove_unsupported("\n".join(params["baseline"]), params["since"])),
         "files": [
             {**file, "absent": file["absent"] or (file["unless_container"] and kernel.is_container())}
             for file in params["files"]
         ],
-        "certificate": certificate.restrict_to_phase(params["certificate"], phase in ("observe", "change")),
+        "certificate": certificate.restrict_rotation_to_phase(params["certificate"], phase in ("observe", "change")),
         "phase": phase,
         "restart": phase == "restart",
         # Only phases that make changes wait for a failover to finish.

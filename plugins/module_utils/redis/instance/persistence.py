@@ -4,7 +4,7 @@ import contextlib
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
@@ -58,7 +58,7 @@ def _detect_persistence_format(settings):
 
 def _read_data_directives(text):
     """Parse only the data-related directives of a redis.conf that is invalid as a whole. Return None on failure."""
-    text = "\n".join(line for _path, _number, line in redis_include.locate_lines("", text or ""))
+    text = "\n".join(line for _path, _number, line in redis_include.iter_lines_with_location("", text or ""))
     lines = redis_conf.select_directives(text, DATA_DIRECTIVES)
     with contextlib.suppress(ConfigRejected):
         return redis_shadow.parse_settings(lines) if lines else None
@@ -84,7 +84,7 @@ def rewrite_aof(client, old: Settings, new: Settings):
 
 
 @contextlib.contextmanager
-def discarding_snapshot(settings: Settings):
+def discard_temporary_snapshot(settings: Settings):
     """On leaving the `with` block, delete an RDB file that it created for a server without save points.
 
     Otherwise a restart after a crash would bring back old keys.
@@ -106,17 +106,18 @@ def verify_save(client, unit, old: Settings, new: Settings, carry):
             if client.info("persistence")["aof_last_write_status"] != "ok":
                 raise RuntimeError("aof_last_write_status is not ok")
         if old["save"] or carry:
-            with discarding_snapshot(old):
-                redis_server.save(client)
+            with discard_temporary_snapshot(old):
+                redis_server.save_snapshot(client)
     except RuntimeError as error:
-        log = logs.extract_last_lines(logs.tail(old["logfile"]) or systemd.read_journal_tail(unit))
+        log = logs.extract_last_lines(logs.read_file_tail(old["logfile"]) or systemd.read_journal_tail(unit))
         raise RuntimeError(
-            f"[REDIS_RESTART_UNSAFE] The server was not restarted: {text_of(error)}. It may reject writes until a save "
+            f"[REDIS_RESTART_UNSAFE] The server was not restarted: {strip_code(error)}. "
+            "It may reject writes until a save "
             "succeeds. Fix the cause and rerun. Server log:\n" + "\n".join(log)
         ) from error
 
 
-def needs_copy(have: Have) -> bool:
+def needs_safety_copy(have: Have) -> bool:
     """Whether the data needs a safety copy before the change is applied.
 
     It does if the operator confirmed a risk, or if a stopped server will load other files than its redis.conf
@@ -126,14 +127,14 @@ def needs_copy(have: Have) -> bool:
     return bool(have["confirmed"]) or configured.get("appendonly") != have["current"].get("appendonly")
 
 
-def keep_copy(have: Have, client) -> str:
+def make_safety_copy(have: Have, client) -> str:
     """Make a safety copy of the instance's data and return recovery instructions, or "" if there is no data."""
     settings = have["current"]
-    # Without a confirmation, the reason is that the files do not match appendonly in redis.conf; see needs_copy().
+    # Without a confirmation, the files do not match appendonly in redis.conf; see needs_safety_copy().
     mismatch = "unexpected-aof" if settings.get("appendonly") == "yes" else "missing-aof"
     label = "confirmed" if have["confirmed"] else mismatch
     if not client or not have["keys"]:
-        return data_files.keep_copy(settings, label)
-    with discarding_snapshot(settings):
-        redis_server.save(client)
-        return data_files.keep_copy({**settings, "appendonly": "no"}, label)
+        return data_files.make_safety_copy(settings, label)
+    with discard_temporary_snapshot(settings):
+        redis_server.save_snapshot(client)
+        return data_files.make_safety_copy({**settings, "appendonly": "no"}, label)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -31,7 +31,7 @@ def select_upstream(want: Want, have: Have) -> str | None:
         if is_running or have["replicaof"] is not None:
             return None
         raise Refused(
-            f"[REDIS_PRIMARY_UNKNOWN] Cannot determine the primary for this instance: {text_of(decision.why)}."
+            f"[REDIS_PRIMARY_UNKNOWN] Cannot determine the primary for this instance: {strip_code(decision.why)}."
         )
     return "" if decision.primary == me else decision.primary
 

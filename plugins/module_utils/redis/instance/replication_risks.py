@@ -30,7 +30,7 @@ def assess_attach(step: Step, want: Want, have: Have):
     if source is None:
         if not is_replica:
             yield _build_unverified_risk(want, have, step["of"])
-    elif not data_sets.contains(source, own) and (
+    elif not data_sets.has_all_writes_of(source, own) and (
         not is_replica or data_sets.has_diverged(source, own) or data_sets.has_fewer_keys(source, own)
     ):
         yield _build_overwrite_risk(want, have, step["of"])
@@ -45,7 +45,7 @@ def assess_reconnect(_step: Step, want: Want, have: Have):
     if not have["decision"] or not state or state["link"] or state["syncs"]:
         return
     own, source = _get_local_data(have), _get_peer_data(have, state["of"])
-    if source and not data_sets.contains(source, own) and data_sets.is_much_smaller(source, own):
+    if source and not data_sets.has_all_writes_of(source, own) and data_sets.is_much_smaller(source, own):
         yield _build_overwrite_risk(want, have, state["of"])
 
 
@@ -82,7 +82,7 @@ def _assess_replica_start(want: Want, have: Have, primary):
         if not was_replica and not is_managed:
             yield _build_unverified_risk(want, have, primary)
         return
-    if data_sets.contains(source, own):
+    if data_sets.has_all_writes_of(source, own):
         return
     has_diverged = data_sets.has_diverged(source, own)
     if data_sets.has_restarted_since(source, own):
@@ -205,11 +205,11 @@ def _find_primary(want: Want, have: Have):
 
 def _get_local_data(have: Have) -> DataSet:
     if have["state"]:
-        return data_sets.from_server(have["state"])
+        return data_sets.build_from_server_state(have["state"])
     # A replica without persistence has only the file from its last full synchronization.
     if not have["data"] or (have["replicaof"] and not have["data"]["persistent"]):
         return DataSet()
-    return data_sets.from_files(have["data"], have["data_origin"])
+    return data_sets.build_from_data_files(have["data"], have["data_origin"])
 
 
 def _get_state(have: Have, endpoint):
@@ -218,7 +218,7 @@ def _get_state(have: Have, endpoint):
 
 def _get_peer_data(have: Have, endpoint) -> DataSet | None:
     state = _get_state(have, endpoint)
-    return data_sets.from_server(state) if state.get("answers") and not state["loading"] else None
+    return data_sets.build_from_server_state(state) if state.get("answers") and not state["loading"] else None
 
 
 def _find_replica_data_sets(want: Want, have: Have) -> dict[str, DataSet]:

@@ -14,14 +14,14 @@ class Unmanageable(Refused):
     """A running server that Cistern cannot inspect until the operator repairs it."""
 
 
-def find_renamed(path, text) -> dict[str, str]:
+def find_renamed_commands(path, text) -> dict[str, str]:
     """Return the required commands that rename-command lines rename or disable, as {command: "file line N"}.
 
     Included files are searched too.
     """
     return {
         arguments[0].upper(): f"{file} line {number}"
-        for file, number, line in redis_include.locate_lines(path, text)
+        for file, number, line in redis_include.iter_lines_with_location(path, text)
         if "rename-command" in line.lower()
         for name, arguments, _line in redis_conf.parse_directives(line)
         if name == "rename-command" and arguments and arguments[0].lower() in commands.MANAGEMENT
@@ -29,7 +29,7 @@ def find_renamed(path, text) -> dict[str, str]:
 
 
 @contextlib.contextmanager
-def requiring_commands(unit, renamed, link):
+def fail_on_renamed_commands(unit, renamed, link):
     """Wrap code that connects to a server, and raise Unmanageable if rename-command has disabled a required command.
 
     The wrapped code must store its connection in `link`.

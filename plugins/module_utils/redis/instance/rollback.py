@@ -9,7 +9,7 @@ import json
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories, files, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
@@ -30,7 +30,7 @@ class StartFailed(RuntimeError):
     """A server did not start, so the other members may be unable to start with the same configuration."""
 
 
-def record_running(want: Want, have: Have, client) -> dict:
+def record_running_config(want: Want, have: Have, client) -> dict:
     """Record the systemd drop-ins and startup-only directives of the running server, for a later rollback.
 
     Returns {run_id, files, lines}. `lines` are the redis.conf lines that CONFIG GET omits.
@@ -47,8 +47,8 @@ def record_running(want: Want, have: Have, client) -> dict:
         if name in STARTUP_DIRECTIVES and arguments and _is_directive_in_effect(client, name, arguments)
     ]
     record = {"run_id": run_id, "files": _get_drop_ins(want, have), "lines": "".join(lines)}
-    directories.make(systemd.RUNTIME_DIRECTORY)
-    atomic.write(path, json.dumps(record), mode=0o600)
+    directories.make_directory(systemd.RUNTIME_DIRECTORY)
+    atomic.write_atomically(path, json.dumps(record), mode=0o600)
     return record
 
 
@@ -73,7 +73,7 @@ def prepare_restart(want: Want, have: Have, client) -> dict:
 
     The result is {path: observed file or None}.
     """
-    record, running, path = record_running(want, have, client), have["current"], want["conf"]["path"]
+    record, running, path = record_running_config(want, have, client), have["current"], want["conf"]["path"]
     conf = files.observe([path])[path]
     names = [
         name
@@ -126,7 +126,9 @@ def list_changed(previous) -> list[str]:
 def _restore(previous, paths):
     for path in paths:
         file = previous[path]
-        files.write({**file, "path": path, "content": file["text"]} if file else {"path": path, "absent": True})
+        files.write_managed_file(
+            {**file, "path": path, "content": file["text"]} if file else {"path": path, "absent": True}
+        )
     systemd.run_systemctl("daemon-reload")
 
 
@@ -139,7 +141,7 @@ def revert(previous, paths):
             os.utime(path, (file["mtime"], file["mtime"]))
 
 
-def roll_back(unit, previous, start, error) -> StartFailed:
+def restore_previous_config(unit, previous, start, error) -> StartFailed:
     """Restore the `previous` configuration after a failed start, start the server, and return the error to report.
 
     `error` is the failure of the first start. Raises StartFailed if no file differs, or if this start fails too.
@@ -158,5 +160,5 @@ def roll_back(unit, previous, start, error) -> StartFailed:
         ) from error
     return StartFailed(
         "[REDIS_CONFIG_ROLLED_BACK] The server did not start with the new configuration and is running with the "
-        f"previous one (restored: {', '.join(paths)}). Fix the cause before the next run: {text_of(error)}"
+        f"previous one (restored: {', '.join(paths)}). Fix the cause before the next run: {strip_code(error)}"
     )

@@ -38,7 +38,7 @@ def assess_settings(_step: Step, want: Want, have: Have):
         )
     if not data or not (have["keys"] if have["running"] else data["has_data"]):
         return
-    amount = f"{have['keys']} keys" if have["running"] else data_files.describe(data)
+    amount = f"{have['keys']} keys" if have["running"] else data_files.describe_data_size(data)
     subject, old, new = f"{want['host']} ({amount})", have["current"], get_next_settings(want, have)
     for assess in (_assess_paths, _assess_keyspace, _assess_memory, _assess_durability, _assess_blocked_writes):
         yield from assess(subject, old, new, want, have)

@@ -8,19 +8,19 @@ import time
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import connect
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import connect_to_local_instance
 
 
 def apply(want: Want, step: Step) -> None:
     """Apply one step of a server's removal. Missing files are ignored: an empty server may have no snapshot."""
     if step["do"] == "save":
-        redis_server.save(connect(want))
+        redis_server.save_snapshot(connect_to_local_instance(want))
         return
     with contextlib.suppress(FileNotFoundError):
-        _apply(step)
+        _apply_step(step)
 
 
-def _apply(step: Step) -> None:
+def _apply_step(step: Step) -> None:
     do, target = step["do"], step["what"]
     if do in ("stop", "disable"):
         systemd.run_systemctl(do, target)

@@ -18,7 +18,7 @@ def describe_unique_data(have: Have) -> str:
         return "" if is_copy else f"{state['keys']} keys"
     if primary and stored and stored["has_data"]:
         is_copy = _is_data_on_primary(primary, stored["replication_id"], stored["offset"], stored["keys"])
-        return "" if is_copy else data_files.describe(stored)
+        return "" if is_copy else data_files.describe_data_size(stored)
     return ""
 
 

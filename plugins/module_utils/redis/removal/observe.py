@@ -46,7 +46,7 @@ def observe(want: Want) -> Have:
         have["stored"] = data_files.observe({**settings, "dir": want["data_dir"]}, count_keys=True)
     passwords = [want["password"], redis_conf.get_value(conf, "requirepass")]
     if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
-        view = Nodes([_build_local_instance_entry(want["deployment"])], passwords).view(want["deployment"]["me"])
+        view = Nodes([_build_local_instance_entry(want["deployment"])], passwords).query_view(want["deployment"]["me"])
         have["serves"] = view["knows"][view["id"]]["slots"] if view["answers"] else None
         path = os.path.join(want["data_dir"], redis_conf.get_value(conf, "cluster-config-file", "nodes.conf"))
         have["membership"] = [path] if os.path.exists(path) else []
@@ -68,19 +68,21 @@ def _read_conf(want: Want) -> str:
     return next((each["text"] for each in found.values() if each), "")
 
 
-def connect(want: Want):
+def connect_to_local_instance(want: Want):
     """Return a client of the local instance. Raises ERRORS."""
     conf = _read_conf(want)
     addresses = [address.lstrip("-") for address in redis_conf.get_value(conf, "bind", "127.0.0.1").split()]
     ports = redis_server.list_ports(
         {"port": redis_conf.get_value(conf, "port", "6379"), "tls-port": redis_conf.get_value(conf, "tls-port", "0")}
     )
-    return redis_server.connect(addresses, ports, [want["password"], redis_conf.get_value(conf, "requirepass")], 0)
+    return redis_server.connect_to_server(
+        addresses, ports, [want["password"], redis_conf.get_value(conf, "requirepass")], 0
+    )
 
 
 def _observe_state(want: Want) -> NodeState | None:
     try:
-        return redis_topology.parse_node_state(connect(want).info())
+        return redis_topology.parse_node_state(connect_to_local_instance(want).info())
     except ERRORS:
         return None
 
@@ -129,7 +131,7 @@ def wait_until_stoppable(want: Want) -> None:
     """
     if want["deployment"]:
         with contextlib.suppress(*ERRORS):
-            redis_server.wait_until_stoppable(connect(want))
+            redis_server.wait_until_stoppable(connect_to_local_instance(want))
 
 
 def _build_local_instance_entry(deployment: Deployment) -> Node:

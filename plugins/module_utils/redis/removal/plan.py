@@ -55,5 +55,5 @@ def plan(want: Want, have: Have) -> list[Step]:
     return steps + [{"do": "delete", "what": path} for path in have["data"] if deletes]
 
 
-def describe(step: Step) -> str:
+def describe_step(step: Step) -> str:
     return f"{ACTIONS[step['do']]} {step['what']}".strip()

@@ -8,7 +8,7 @@ import shutil
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -20,7 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan im
     LAG,
     MIN_REPLICAS_OFFSET,
     REPLICAS,
-    describe,
+    describe_step,
     validate_capacity,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import (
@@ -29,7 +29,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server 
     TemporaryServer,
     count_keys_by_database,
     has_data,
-    persist,
+    persist_data_to_disk,
 )
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
@@ -64,11 +64,11 @@ class Restore:
             for step in steps:
                 self.step = step
                 getattr(self, step["do"])(step)
-                self.report(describe(step, self.want, self.servers.hosts, self.servers.sentinels))
+                self.report(describe_step(step, self.want, self.servers.hosts, self.servers.sentinels))
         except LosesData:
             raise
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
-            raise self._handle_failure(with_default("[RESTORE_FAILED]", error)) from error
+            raise self._handle_failure(add_default_code("[RESTORE_FAILED]", error)) from error
         finally:
             if self.source:
                 self.source.__exit__()
@@ -117,7 +117,7 @@ class Restore:
             restore_observe.delete_journal(self.programs.state)
         return failures
 
-    def _client(self, endpoint):
+    def _get_client(self, endpoint):
         """Return a connection with a long timeout. A server is unresponsive while it flushes a large data set."""
         if endpoint not in self._clients:
             self._clients[endpoint] = self.servers.connect(endpoint, COMMAND_TIMEOUT_SECONDS)
@@ -183,12 +183,12 @@ class Restore:
         # New writes follow, so a later restore must take its own rollback backup.
         restore_observe.delete_journal(self.programs.state)
         # A role change may have written the temporary value to redis.conf.
-        self.servers.together(self.me, ["CONFIG", "SET", REPLICAS, step["to"]], ["CONFIG", "REWRITE"])
+        self.servers.execute_transaction(self.me, ["CONFIG", "SET", REPLICAS, step["to"]], ["CONFIG", "REWRITE"])
 
     # -- Replacing the data
 
     def save(self, _step):
-        client = self._client(self.me)
+        client = self._get_client(self.me)
         if has_data(client):
             saved = self._back_up_current_data(client)
             self.way_back = self.way_back or saved
@@ -202,14 +202,14 @@ class Restore:
         settings = self.have["settings"]
         path = os.path.join(settings["dir"], settings["dbfilename"])
         existed = os.path.exists(path)
-        redis_server.save(client)
+        redis_server.save_snapshot(client)
         self.programs.copy(path, f"copy/{DUMP}")
         if not existed and not settings.get("save"):
             os.unlink(path)  # A server without persistence would load this file at its next start.
         return self.programs.run("store")["id"]
 
     def load(self, _step):
-        client, source = self._client(self.me), self.source.client
+        client, source = self._get_client(self.me), self.source.client
         original_id = _read_replication_id(client)
         # Register the undo action first, in case the command succeeds but its reply is lost.
         self._undo.append(lambda: self.servers.command(self.me, "REPLICAOF", "NO", "ONE"))
@@ -248,11 +248,11 @@ class Restore:
         deployment = self.servers.deployment
         redis_topology.wait_in_sync(self.servers.look, {**deployment, "me": None}, self.me, TOTAL_TIMEOUT_SECONDS)
         for endpoint in self.servers.hosts:
-            persist(self._client(endpoint))
+            persist_data_to_disk(self._get_client(endpoint))
 
     def compare(self, _step):
         for endpoint, host in self.servers.hosts.items():
-            key_counts = count_keys_by_database(self._client(endpoint))
+            key_counts = count_keys_by_database(self._get_client(endpoint))
             for name in {*(f"db{number}" for number in key_counts), *self._backup_keyspace}:
                 expected, number = self._backup_keyspace.get(name, {"keys": 0, "expires": 0}), int(name[2:])
                 # Keys with a TTL may have expired, at different times on each server.
@@ -265,7 +265,7 @@ class Restore:
         self._compare_values()
 
     def _compare_values(self):
-        client, source = self._client(self.me), self.source.client
+        client, source = self._get_client(self.me), self.source.client
         for number, keys in count_keys_by_database(source).items():
             for each in (client, source):
                 each.execute_command("SELECT", number)

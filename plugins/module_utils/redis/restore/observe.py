@@ -71,7 +71,7 @@ def read_journal(state) -> "Journal | None":
 
 def write_journal(state, journal: Journal):
     """Write the restore's progress file (journal) durably, so that it survives a power failure."""
-    atomic.write(os.path.join(state, JOURNAL), json.dumps(journal), 0o600, durable=True)
+    atomic.write_atomically(os.path.join(state, JOURNAL), json.dumps(journal), 0o600, durable=True)
 
 
 def delete_journal(state):

@@ -63,7 +63,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         for each, value in have["timeout"].items()
         if value
     ]
-    safety.guard(steps, STEP_HAZARDS, want, have)
+    safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 
 
@@ -112,7 +112,7 @@ def validate_capacity(have: Have, found) -> None:
         )
 
 
-def describe(step: Step, want: Want, hosts, sentinels) -> str:
+def describe_step(step: Step, want: Want, hosts, sentinels) -> str:
     """Return the operator message for a restore step. `hosts` and `sentinels` are {endpoint: inventory host}."""
     deployment, snapshot = want["deployment"], want["snapshot"]
     host = hosts.get(deployment["me"], deployment["me"])

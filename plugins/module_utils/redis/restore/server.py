@@ -62,7 +62,7 @@ class TemporaryServer:
             settings: typing.Any = self._server.stdin
             with contextlib.suppress(BrokenPipeError), settings:
                 settings.write("\n".join(self._generate_config()) + "\n")
-            self._wait()
+            self._wait_until_loaded()
         except BaseException:
             self.__exit__()
             raise
@@ -82,14 +82,14 @@ class TemporaryServer:
         yield "client-output-buffer-limit replica 0 0 0"
         if self._certificates:
             yield from (f"tls-port {self.link}", "tls-auth-clients no", "tls-cluster yes")
-            yield from (f"{name} {_quote(path)}" for name, path in self._certificates.items())
+            yield from (f"{name} {_quote_argument(path)}" for name, path in self._certificates.items())
         if self._password:
-            yield f"requirepass {_quote(self._password)}"
+            yield f"requirepass {_quote_argument(self._password)}"
         if self._user:
             # Redis 6.0 has no channel rules.
-            yield f"user {_quote(self._user)} on {_quote('>' + self._password)} ~* +@all"
+            yield f"user {_quote_argument(self._user)} on {_quote_argument('>' + self._password)} ~* +@all"
 
-    def _wait(self):
+    def _wait_until_loaded(self):
         until = time.monotonic() + LOAD_SECONDS
         while time.monotonic() < until:
             if self._server.poll() is not None:
@@ -135,7 +135,7 @@ def has_data(client):
     return bool(count_keys_by_database(client) or client.info("memory").get("number_of_libraries"))
 
 
-def persist(client):
+def persist_data_to_disk(client):
     """Wait until a server's files contain its current data. Older files would undo the restore at the next start."""
     until = time.monotonic() + LOAD_SECONDS
     while True:
@@ -147,7 +147,7 @@ def persist(client):
             raise Failed("[RESTORE_AOF_REWRITE_FAILED] a server cannot rewrite its append-only file; see its log")
         time.sleep(0.1)
     if client.execute_command("CONFIG", "GET", "save")[1]:
-        redis_server.save(client)
+        redis_server.save_snapshot(client)
 
 
 def _is_excluded(key, includes, excludes):
@@ -172,7 +172,7 @@ def _find_free_port():
         return listener.getsockname()[1]
 
 
-def _quote(text):
+def _quote_argument(text):
     escaped = "".join(
         each
         if each not in '"\\' and each.isprintable() and each.isascii()

@@ -31,9 +31,11 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     do = step["do"]
     if do in ("write", "remove") and "monitors" not in step:
         _back_up_drop_in(step, want, have)
-        files.write(next(file for file in want["files"] if file["path"] == step["path"]), step.get("modified"))
+        files.write_managed_file(
+            next(file for file in want["files"] if file["path"] == step["path"]), step.get("modified")
+        )
     elif do == "write":
-        files.write(
+        files.write_managed_file(
             {
                 **want["conf"],
                 "content": conf.build_initial_config(
@@ -42,7 +44,7 @@ def apply(step: Step, want: Want, have: Have, link: Link):
             }
         )
     elif do == "edit":
-        _edit(want, have)
+        _update_config_file(want, have)
     elif do == "attributes":
         file = want["conf"]
         os.chown(file["path"], pwd.getpwnam(file["owner"]).pw_uid, grp.getgrnam(file["group"]).gr_gid)
@@ -52,11 +54,11 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do == "enable":
         systemd.run_systemctl("enable", step["unit"])
     elif do == "start":
-        _start(want, have, link, None if have["first"] else have["text"])
+        _start_or_roll_back(want, have, link, None if have["first"] else have["text"])
     elif do == "restart":
-        _restart(step, want, have, link)
+        _restart_with_new_config(step, want, have, link)
     elif do == "certificate" and want["certificate"]:
-        certificate.install(want["certificate"], redis_server.USER)
+        certificate.install_certificate_and_key(want["certificate"], redis_server.USER)
     elif do == "client certificate":
         # The role has already installed it.
         pass
@@ -66,9 +68,9 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         redis_users.apply(step, want["users"], link.client)
         link.client.execute_command("SENTINEL", "FLUSHCONFIG")
     elif do == "forget":
-        _forget(step, want, have, link)
+        _forget_departed_members(step, want, have, link)
     else:
-        log = _log(want) if conf.logs_passwords(have["running_version"] or have["version"]) else ""
+        log = _get_log_path(want) if conf.logs_passwords(have["running_version"] or have["version"]) else ""
         before = os.path.getsize(log) if log and os.path.exists(log) else 0
         try:
             _apply_at_runtime(step, want, link.client)
@@ -90,12 +92,12 @@ def mask_logged_password(log, before, password):
             file.write(b"*" * len(secret))
 
 
-def _forget(step: Step, want: Want, have: Have, link: Link):
+def _forget_departed_members(step: Step, want: Want, have: Have, link: Link):
     deployment = next(each for each in want["deployments"] if each["name"] == step["name"])
     seen = observe_members(want, deployment)
     # Only connected members can be discovered again.
     replicas = {*seen["nodes"][have["primaries"][step["name"]]].get("replicas", [])} & {*seen["nodes"]}
-    own = redis_topology.endpoint_key(have["own"]["announce-ip"], have["own"]["announce-port"])
+    own = redis_topology.normalize_endpoint(have["own"]["announce-ip"], have["own"]["announce-port"])
     peers = {endpoint for endpoint, state in seen["sentinels"].items() if state["primary"]} - {want["me"], own}
     reset_monitor(link.client, step["name"], replicas, peers, step["endpoints"])
 
@@ -107,9 +109,9 @@ def _apply_at_runtime(step: Step, want: Want, client):
         client.execute_command("SENTINEL", "REMOVE", step["name"])
     elif do == "monitor":
         client.execute_command("SENTINEL", "MONITOR", step["name"], step["address"], step["port"], step["quorum"])
-        client.execute_command("SENTINEL", "SET", step["name"], *_flatten(step["set"]))
+        client.execute_command("SENTINEL", "SET", step["name"], *_flatten_pairs(step["set"]))
     elif do == "set":
-        client.execute_command("SENTINEL", "SET", step["name"], *_flatten(step["want"]))
+        client.execute_command("SENTINEL", "SET", step["name"], *_flatten_pairs(step["want"]))
     elif do == "set own":
         for name, value in step["want"].items():
             client.execute_command("SENTINEL", "CONFIG", "SET", name, value)
@@ -121,11 +123,11 @@ def _apply_at_runtime(step: Step, want: Want, client):
         client.execute_command("SENTINEL", "FLUSHCONFIG")
 
 
-def _flatten(pairs):
+def _flatten_pairs(pairs):
     return [word for pair in pairs.items() for word in pair]
 
 
-def _log(want: Want):
+def _get_log_path(want: Want):
     return conf.get_log_file(want["conf"]["content"])
 
 
@@ -133,7 +135,7 @@ def _get_config_for_installed_version(want: Want, have: Have):
     return conf.adapt_to_version(want["conf"]["content"], have["version"])
 
 
-def _edit(want: Want, have: Have):
+def _update_config_file(want: Want, have: Have):
     """Update sentinel.conf while the Sentinel is stopped, and return the file's previous text.
 
     One backup of a hand-written file is kept.
@@ -143,15 +145,15 @@ def _edit(want: Want, have: Have):
     text = on_disk["text"] if on_disk else ""
     original = path + ".before-cistern"
     if on_disk and redis_conf.HEADER_MARKER not in text and not os.path.exists(original):
-        files.write({**want["conf"], "path": original, "content": text})
+        files.write_managed_file({**want["conf"], "path": original, "content": text})
     content = conf.update_config(
         text, _get_config_for_installed_version(want, have), want["deployments"], want["hooks"]
     )
-    files.write({**want["conf"], "content": content})
+    files.write_managed_file({**want["conf"], "content": content})
     return text
 
 
-def _reconnect(want: Want):
+def _reconnect_to_sentinel(want: Want):
     with open(want["conf"]["path"], encoding="utf-8", errors="surrogateescape") as file:
         return connect_local(want, conf.parse_config(file.read()))
 
@@ -171,26 +173,26 @@ def _back_up_drop_in(step: Step, want: Want, have: Have):
         shutil.copy(step["path"], step["path"] + PREVIOUS)
 
 
-def _start(want: Want, have: Have, link: Link, previous):
+def _start_or_roll_back(want: Want, have: Have, link: Link, previous):
     """Start the Sentinel. If that fails, roll back to `previous`, the earlier content of sentinel.conf or None."""
     kept = [path for path in _list_drop_ins(want) if os.path.exists(path + PREVIOUS)]
     try:
-        unit_start.run("start", want["unit"], _log(want))
-        link.client = _reconnect(want)
+        unit_start.run("start", want["unit"], _get_log_path(want))
+        link.client = _reconnect_to_sentinel(want)
     except (RuntimeError, OSError, redis_server.WrongPassword) as error:
         if previous is None:
             raise
         changed = [path for path in kept if os.path.getmtime(path) > have["unit"]["started"]]
-        raise RuntimeError(f"{error}\n{_roll_back(want, previous, changed)}") from error
+        raise RuntimeError(f"{error}\n{_restore_previous_files(want, previous, changed)}") from error
     for path in kept:
         os.unlink(path + PREVIOUS)
 
 
-def _roll_back(want: Want, previous, drop_ins) -> str:
+def _restore_previous_files(want: Want, previous, drop_ins) -> str:
     """Restore the previous files, start the Sentinel, and return a message with the outcome."""
     try:
         systemd.run_systemctl("stop", want["unit"])
-        files.write({**want["conf"], "content": previous})
+        files.write_managed_file({**want["conf"], "content": previous})
         for path in drop_ins:
             os.replace(path + PREVIOUS, path)
         systemd.run_systemctl("daemon-reload")
@@ -200,18 +202,18 @@ def _roll_back(want: Want, previous, drop_ins) -> str:
     return "[SENTINEL_ROLLED_BACK] The Sentinel is running on its previous configuration."
 
 
-def _restart(step: Step, want: Want, have: Have, link: Link):
+def _restart_with_new_config(step: Step, want: Want, have: Have, link: Link):
     """Stop the Sentinel, edit its file, start it, and wait for its quorum. Roll back if it does not start."""
     client, unit = link.client, step["unit"]
     quorate = [name for name in have["monitors"] if not check_quorum(client, name)]
     client.execute_command("SENTINEL", "FLUSHCONFIG")
     systemd.run_systemctl("stop", unit)
     try:
-        previous = _edit(want, have)
+        previous = _update_config_file(want, have)
     except OSError:
         systemd.run_systemctl("start", unit)
         raise
-    _start(want, have, link, previous)
+    _start_or_roll_back(want, have, link, previous)
     until = time.monotonic() + 20
     while any(check_quorum(link.client, name) for name in quorate):
         if time.monotonic() > until:

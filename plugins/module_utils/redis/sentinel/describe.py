@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
     PASSWORD,
     find_unknown_members,
-    list_unmanaged,
+    list_unmanaged_monitors,
 )
 
 UNKNOWN_MEMBER = {
@@ -31,7 +31,7 @@ def _format_monitor(monitor) -> str:
     return f"monitor {monitor['name']} at {monitor['address']} {monitor['port']}, quorum {monitor['quorum']}"
 
 
-def describe(step: Step) -> str:
+def describe_step(step: Step) -> str:
     """Return the operator message that describes a planned change to a Sentinel, with secrets masked."""
     do = step["do"]
     if do in ("set", "set own"):
@@ -92,7 +92,7 @@ def list_notices(want: Want, have: Have) -> list[str]:
     """Return notices about monitors and members that are not in the inventory, and about unsupported users."""
     found = [
         f"[SENTINEL_UNMANAGED_MONITOR] the monitor {name} is not in the inventory and is left unchanged"
-        for name in list_unmanaged(want, have)
+        for name in list_unmanaged_monitors(want, have)
     ]
     version = have["running_version"] or have["version"]
     if not conf.supports_live_config(version):
@@ -116,7 +116,7 @@ def build_diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
     found = []
     for step in steps:
         if step["do"] in ("write", "remove") and step["path"] in wanted:
-            found.append(files.diff(wanted[step["path"]], have["files"][step["path"]]))
+            found.append(files.build_file_diff(wanted[step["path"]], have["files"][step["path"]]))
         elif step["do"] in ("write", "edit", "restart"):
             found += _diff_config_file(step, want, have)
         elif step["do"] in ("set", "set own"):
@@ -137,4 +137,6 @@ def _diff_config_file(step: Step, want: Want, have: Have):
         text = conf.update_config(have["text"] or "", content, want["deployments"], want["hooks"])
     if text == have["text"]:
         return []
-    return [files.diff({**want["conf"], "content": text}, have["files"][want["conf"]["path"]], conf.mask_secrets)]
+    return [
+        files.build_file_diff({**want["conf"], "content": text}, have["files"][want["conf"]["path"]], conf.mask_secrets)
+    ]

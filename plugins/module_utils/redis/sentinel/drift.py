@@ -69,7 +69,7 @@ def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
 
 def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
     steps = plan(want, have)
-    safety.guard(steps, STEP_HAZARDS, want, have)
+    safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 
 

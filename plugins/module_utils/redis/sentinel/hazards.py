@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import list_unmanaged
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import list_unmanaged_monitors
 
 
 def _assess_second_monitor(step: Step, want: Want, have: Have):
@@ -13,7 +13,7 @@ def _assess_second_monitor(step: Step, want: Want, have: Have):
     """
     if step["name"] in have["monitors"]:
         return
-    for name in list_unmanaged(want, have):
+    for name in list_unmanaged_monitors(want, have):
         servers = {conf.get_primary(have["monitors"][name]), *have["knows"].get(name, {}).get("replica", [])}
         if servers.intersection(have["expected"][step["name"]]["replica"]):
             yield Risk(

@@ -4,7 +4,7 @@ import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host import names as host_names
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
@@ -22,7 +22,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
 )
 
 
-def installed_version():
+def read_installed_version():
     """Return the installed Sentinel version, or "" if it is not installed."""
     return redis_server.read_version(redis_server.SENTINEL) if os.path.exists(redis_server.SENTINEL) else ""
 
@@ -43,7 +43,7 @@ def observe(want: Want, link: Link) -> Have:
         "text": text,
         "ours": text is not None and redis_conf.HEADER_MARKER in text,
         "first": text is None or files.is_package_default(path, text),
-        "version": installed_version(),
+        "version": read_installed_version(),
         "running_version": None,
         "settings": reported["settings"],
         "own": {**conf.GLOBAL_DEFAULTS, **reported["own"]},
@@ -123,7 +123,7 @@ def _observe_users(want: Want, have: Have, link: Link):
     """
     in_file = redis_users.parse_users(have["text"] or "")
     running = redis_users.read_users(link.client) if link.client else {}
-    names = redis_users.list_managed([*running, *in_file], want["users"])
+    names = redis_users.list_managed_users([*running, *in_file], want["users"])
     if not names:
         return
     rules = {("wanted", user["name"]): redis_users.build_rules(user) for user in want["users"]}
@@ -151,7 +151,7 @@ def connect_local(want: Want, reported, seconds=10):
     current = reported["settings"]
     old = [reported["own"].get("sentinel-pass"), " ".join(current.get("requirepass", [])), ""]
     ports = [port for each in (current, wanted) for name in ("port", "tls-port") for port in each.get(name, [])]
-    return redis_server.connect(
+    return redis_server.connect_to_server(
         current.get("bind", [])[:1] + wanted["bind"][:1],
         # Port 0 is disabled.
         [port for port in ports if int(port)],
@@ -217,7 +217,7 @@ def list_members(client, kind, name):
 
 
 def parse_endpoint(reported):
-    return redis_topology.endpoint_key(reported["ip"], reported["port"])
+    return redis_topology.normalize_endpoint(reported["ip"], reported["port"])
 
 
 def _list_expected_endpoints(deployment):
@@ -233,10 +233,10 @@ def resolve_endpoints(endpoints):
 
     `endpoints` is [{address, port}].
     """
-    found, answers = set(), host_names.resolve([each["address"] for each in endpoints])
+    found, answers = set(), host_names.resolve_host_names([each["address"] for each in endpoints])
     for each in endpoints:
         resolved = answers[each["address"]]["addresses"]
-        found |= {redis_topology.endpoint_key(address, each["port"]) for address in [each["address"], *resolved]}
+        found |= {redis_topology.normalize_endpoint(address, each["port"]) for address in [each["address"], *resolved]}
     return found
 
 
@@ -271,7 +271,7 @@ def resolve_primaries(want: Want, have: Have, names, seconds=30):
         state = seen["nodes"].get(decision.primary or "", {"answers": True})
         if decision.primary is None:
             have["unknown"][each["name"]] = (
-                f"[REDIS_PRIMARY_UNKNOWN] Cannot add the monitor {each['name']}: {text_of(decision.why)}."
+                f"[REDIS_PRIMARY_UNKNOWN] Cannot add the monitor {each['name']}: {strip_code(decision.why)}."
             )
         elif not state["answers"] and not want["check"]:
             have["unknown"][each["name"]] = (

@@ -45,7 +45,7 @@ def build_want(params, phase, check=False) -> Want:
         "failed_hosts": [],
         **params,
         "conf": conf,
-        "certificate": certificate.restrict_to_phase(params["certificate"], phase in ("observe", "change")),
+        "certificate": certificate.restrict_rotation_to_phase(params["certificate"], phase in ("observe", "change")),
         "phase": phase,
         "check": check,
         "forget": phase == "forget",

@@ -178,7 +178,7 @@ def _plan_stale_replica_removal(have: Have) -> list[Step]:
     ]
 
 
-def list_unmanaged(want: Want, have: Have) -> list[str]:
+def list_unmanaged_monitors(want: Want, have: Have) -> list[str]:
     """Return the monitors that belong to no deployment of the inventory. They are never changed or removed."""
     wanted = [each["name"] for each in want["deployments"]]
     return [
@@ -275,7 +275,7 @@ def _get_monitor_settings(each: MonitoredDeployment) -> dict[str, str]:
 
 def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
     """Return the SENTINEL REMOVE, CONFIG SET, MONITOR and SET steps. Host name options precede the monitors."""
-    kept = {*have["blocked"], *list_unmanaged(want, have), *[each["name"] for each in want["deployments"]]}
+    kept = {*have["blocked"], *list_unmanaged_monitors(want, have), *[each["name"] for each in want["deployments"]]}
     steps = [_build_step("unmonitor", name=name) for name in have["monitors"] if name not in kept]
     own = {
         option: value

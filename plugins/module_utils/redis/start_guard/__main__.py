@@ -19,7 +19,7 @@ from ...host import atomic
 from .. import conf, data_files, data_sets, include, modes
 from ..connection import LibraryMissing
 from . import state
-from .decision import Action, Decision, Situation, decide
+from .decision import Action, Decision, Situation, decide_start_action
 from .peers import ERRORS, Peers
 
 POLL_SECONDS = 0.5
@@ -38,7 +38,7 @@ def read_settings(path):
 
 class Guard:
     def __init__(self, unit):
-        _comment, _newline, job = (state.read(unit, "json") or "").partition("\n")
+        _comment, _newline, job = (state.read_state_file(unit, "json") or "").partition("\n")
         self.unit, self.job = unit, json.loads(job)
         self.settings = read_settings(self.job["conf"])
         self.messages: list[str] = []
@@ -55,7 +55,7 @@ class Guard:
         """
         peers = Peers(self.job["host"], self.job["members"], self.settings)
         files = data_files.observe(self.settings, count_keys=request != state.OVERRIDE)
-        own = data_sets.from_files(files, state.find_origin(self.unit, self.settings))
+        own = data_sets.build_from_data_files(files, state.find_origin(self.unit, self.settings))
         kind = (peers.is_replica, files["persistent"], modes.get_mode(self.job["mode"]).has_sentinels, peers.is_cluster)
         began, attempts, next_attempt = time.monotonic(), 0, 0.0
         while request != state.OVERRIDE:
@@ -63,7 +63,7 @@ class Guard:
             elapsed = time.monotonic() - began
             data = own._replace(age=files["age_seconds"] + int(elapsed))
             situation = Situation(data, found, missing, *kind, request, elapsed >= self.job["timeout"])
-            decision = decide(situation)
+            decision = decide_start_action(situation)
             if decision.action is Action.JOIN:
                 self.join(decision, situation, peers)
             if decision.action in (Action.START, Action.JOIN):
@@ -86,7 +86,7 @@ class Guard:
             time.sleep(POLL_SECONDS)
             request = new if (new := state.take_request(self.unit)) is not None else request
         self.log(f"[REDIS_START_OVERRIDDEN] Starting {self.unit} without comparing its data with the other members.")
-        self.keep_files(is_confirmed=True)
+        self.make_safety_copy(is_confirmed=True)
         return True
 
     def report_block(self, reason, waits_for=()):
@@ -96,13 +96,13 @@ class Guard:
         )
         if message not in self.messages:
             with contextlib.suppress(OSError):
-                state.write(self.unit, "blocked", json.dumps({"message": message, "waits_for": waits_for}))
+                state.write_state_file(self.unit, "blocked", json.dumps({"message": message, "waits_for": waits_for}))
         self.log(message)
 
     def join(self, decision: Decision, situation: Situation, peers: Peers):
         primary = next((peer.data for peer in situation.peers if peer.host == decision.peer), data_sets.DataSet())
-        if not data_sets.contains(primary, situation.data):
-            self.keep_files(is_confirmed=situation.request == state.CONFIRMED)
+        if not data_sets.has_all_writes_of(primary, situation.data):
+            self.make_safety_copy(is_confirmed=situation.request == state.CONFIRMED)
         # A cluster node learns its new role from the other nodes.
         if decision.peer and not situation.is_replica and not situation.is_cluster:
             with open(self.job["conf"], "a", encoding="utf-8") as file:
@@ -134,16 +134,16 @@ class Guard:
         """
         is_aof = self.settings["appendonly"] == "yes"
         path = data_files.get_path(self.settings, "appendfilename" if is_aof else "dbfilename")
-        with atomic.replacing(path, 0o660, durable=True) as file:
+        with atomic.open_for_atomic_replace(path, 0o660, durable=True) as file:
             download(file)
             if has_data:
-                self.keep_files()
+                self.make_safety_copy()
             for part in data_files.list_files(self.settings)[1] if is_aof else ():
                 os.unlink(part)
         if not data_files.is_persistent(self.settings):
-            state.write(self.unit, "temporary", path)
+            state.write_state_file(self.unit, "temporary", path)
 
-    def keep_files(self, is_confirmed=False):
+    def make_safety_copy(self, is_confirmed=False):
         """Make a safety copy of the local data files before they are overwritten.
 
         Unless `is_confirmed`, the copy is an automatic one, and all earlier automatic copies except the largest are
@@ -158,7 +158,7 @@ class Guard:
             self.log(
                 "[REDIS_DATA_NOT_KEPT] A copy of the previous data files would leave no disk space for a snapshot."
             )
-        elif message := data_files.keep_copy(self.settings, "confirmed" if is_confirmed else "automatic"):
+        elif message := data_files.make_safety_copy(self.settings, "confirmed" if is_confirmed else "automatic"):
             self.log(message)
 
 
@@ -172,12 +172,12 @@ def _measure_directory_size(directory):
 
 def main(operation, unit) -> int:
     if operation == "started":
-        if path := state.read(unit, "temporary"):
-            state.remove(unit, "temporary")
+        if path := state.read_state_file(unit, "temporary"):
+            state.remove_state_file(unit, "temporary")
             os.unlink(path)
     elif operation == "stopped":
         # systemd sets EXIT_STATUS only if the server process ran.
-        if "EXIT_STATUS" in os.environ and state.read(unit, "stopped") is None:
+        if "EXIT_STATUS" in os.environ and state.read_state_file(unit, "stopped") is None:
             state.record_stop(unit, Guard(unit).settings, is_clean=os.environ["EXIT_STATUS"] == "0")
     else:
         if (request := state.take_request(unit)) != state.RESTART:
@@ -191,9 +191,9 @@ def main(operation, unit) -> int:
                 )
                 return 1
             with contextlib.suppress(OSError):
-                state.write(unit, "report", "\n".join(guard.messages))
-        state.remove(unit, "stopped")
-        state.remove(unit, "blocked")
+                state.write_state_file(unit, "report", "\n".join(guard.messages))
+        state.remove_state_file(unit, "stopped")
+        state.remove_state_file(unit, "blocked")
     return 0
 
 

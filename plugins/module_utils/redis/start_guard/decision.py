@@ -50,7 +50,7 @@ class Decision(typing.NamedTuple):
     reason: str = ""
 
 
-def decide(situation: Situation) -> Decision:
+def decide_start_action(situation: Situation) -> Decision:
     return _decide_for_replica(situation) if situation.is_replica else _decide_for_primary(situation)
 
 
@@ -69,14 +69,14 @@ def _decide_for_replica(situation: Situation) -> Decision:
     if not primaries:
         return Decision(Action.JOIN)
     primary = max(primaries, key=lambda peer: (peer.is_upstream, peer.data.keys))
-    return _decide_to_wait_for_load(primary) if primary.is_loading else _join(situation, primary)
+    return _decide_to_wait_for_load(primary) if primary.is_loading else _decide_to_join_primary(situation, primary)
 
 
-def _join(situation: Situation, primary: Peer) -> Decision:
+def _decide_to_join_primary(situation: Situation, primary: Peer) -> Decision:
     own = situation.data
     is_suspect = data_sets.has_diverged(primary.data, own) or (
         data_sets.has_restarted_since(primary.data, own)
-        and not data_sets.contains(primary.data, own)
+        and not data_sets.has_all_writes_of(primary.data, own)
         and (own.replication_id or own.keys >= data_sets.SIGNIFICANT_KEYS)
     )
     if is_suspect and data_sets.is_much_smaller(primary.data, own) and situation.request != state.CONFIRMED:
@@ -88,7 +88,7 @@ def _join(situation: Situation, primary: Peer) -> Decision:
 def _decide_for_primary(situation: Situation) -> Decision:
     followers = {peer.host: peer.data for peer in situation.peers if peer.is_follower and not peer.is_loading}
     if successor := _find_successor(situation, followers):
-        return _join(situation, successor)
+        return _decide_to_join_primary(situation, successor)
     loading = [peer for peer in situation.peers if peer.is_loading]
     if loading and situation.data.origin != "complete":
         return _decide_to_wait_for_load(loading[0])
@@ -125,7 +125,11 @@ def _decide_start_as_primary(situation: Situation, followers) -> Decision:
     rivals = [peer for peer in situation.peers if peer.is_primary and not peer.is_loading]
     if not situation.has_sentinels or not rivals:
         return Decision(Action.START)
-    return Decision(Action.JOIN) if followers or situation.request else _join(situation, rivals[0])._replace(peer=None)
+    return (
+        Decision(Action.JOIN)
+        if followers or situation.request
+        else _decide_to_join_primary(situation, rivals[0])._replace(peer=None)
+    )
 
 
 def _find_successor(situation: Situation, followers) -> typing.Optional[Peer]:
@@ -136,11 +140,11 @@ def _find_successor(situation: Situation, followers) -> typing.Optional[Peer]:
     for peer in situation.peers:
         if not peer.is_primary or peer.is_loading:
             continue
-        has_all = all(data_sets.contains(peer.data, data) for data in followers.values())
+        has_all = all(data_sets.has_all_writes_of(peer.data, data) for data in followers.values())
         was_promoted = peer.data.fork_offset >= 0 and not data_sets.has_restarted_since(peer.data, own)
         if (
             situation.is_cluster
-            or (has_all and peer.data.has_data and data_sets.contains(peer.data, own))
+            or (has_all and peer.data.has_data and data_sets.has_all_writes_of(peer.data, own))
             or (has_all and situation.has_sentinels and was_promoted)
         ):
             return peer

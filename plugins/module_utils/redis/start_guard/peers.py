@@ -52,7 +52,7 @@ class Peers:
         hosts = [host for host in self.members if host != self.host]
         with ThreadPoolExecutor(max_workers=16) as pool:
             infos = dict(zip(hosts, pool.map(self._query, hosts)))
-        peers = [peer for host, info in infos.items() if info and (peer := self._to_peer(host, info))]
+        peers = [peer for host, info in infos.items() if info and (peer := self._build_peer(host, info))]
         missing = [host for host in hosts if not infos[host]]
         if self.is_cluster:
             replicas = [node["endpoint"] for node in self.nodes.values() if node["of"] == self.node_id]
@@ -77,8 +77,8 @@ class Peers:
                 return info
         return None
 
-    def _to_peer(self, host, info) -> Peer | None:
-        data = data_sets.from_server(data_sets.parse_info(info))
+    def _build_peer(self, host, info) -> Peer | None:
+        data = data_sets.build_from_server_state(data_sets.parse_info(info))
         is_primary, is_loading = info["role"] == "master", bool(info["loading"])
         if not is_primary and info.get("save") == "" and not info["aof_enabled"]:
             # A restarted replica without persistence has only the file from its last full synchronization.
@@ -101,15 +101,17 @@ class Peers:
         return Peer(host, data, is_primary, is_loading, is_follower, is_upstream=is_primary)
 
     def _has_endpoint(self, host, endpoint) -> bool:
-        return bool(endpoint) and any(_resolve(endpoint) & _resolve(own) for own in self.members[host])
+        return bool(endpoint) and any(
+            _resolve_endpoint_aliases(endpoint) & _resolve_endpoint_aliases(own) for own in self.members[host]
+        )
 
-    def _connect(self, host):
+    def _connect_to_host(self, host):
         address, port = self.reached[host].split()
         return Connection(address, port, None, self.settings.get("requirepass"), TRANSFER_TIMEOUT_SECONDS)
 
     def promote(self, host, without_vote):
         """Make a cluster replica the primary of its shard."""
-        with self._connect(host) as connection:
+        with self._connect_to_host(host) as connection:
             connection.call("CLUSTER", "FAILOVER", "TAKEOVER" if without_vote else "FORCE")
 
     def download(self, host, file):
@@ -118,7 +120,7 @@ class Peers:
         A replica without a link refuses SYNC, so it is a primary for the duration of the transfer. If Sentinel promotes
         it in the meantime, Sentinel also closes the control connection: the replica then stays primary and this fails.
         """
-        with self._connect(host) as control, self._connect(host) as transfer:
+        with self._connect_to_host(host) as control, self._connect_to_host(host) as transfer:
             role, *upstream = control.call("ROLE")
             if role != b"slave":
                 raise ConnectionError(f"{host} is no longer a replica")
@@ -135,7 +137,7 @@ class Peers:
                 control.call("REPLICAOF", *upstream[:2])
 
 
-def _resolve(endpoint) -> set[str]:
+def _resolve_endpoint_aliases(endpoint) -> set[str]:
     """Return all forms of an endpoint: with its host name, and with each IP address that the name resolves to.
 
     Cluster nodes report only addresses.

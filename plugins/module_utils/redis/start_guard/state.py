@@ -33,7 +33,7 @@ def get_path(unit, kind) -> str:
     return os.path.join(DIRECTORY, f"{unit}.{kind}")
 
 
-def read(unit, kind) -> str | None:
+def read_state_file(unit, kind) -> str | None:
     try:
         with open(get_path(unit, kind), encoding="utf-8") as file:
             return file.read()
@@ -41,11 +41,11 @@ def read(unit, kind) -> str | None:
         return None
 
 
-def write(unit, kind, text):
-    atomic.write(get_path(unit, kind), text)
+def write_state_file(unit, kind, text):
+    atomic.write_atomically(get_path(unit, kind), text)
 
 
-def remove(unit, kind):
+def remove_state_file(unit, kind):
     with contextlib.suppress(FileNotFoundError):
         os.unlink(get_path(unit, kind))
 
@@ -57,28 +57,28 @@ def take_request(unit) -> str | None:
     except FileNotFoundError:
         return None
     # With a restrictive umask, the operator's empty file is not readable.
-    request = read(unit, "override") if stat.st_size else OVERRIDE
-    remove(unit, "override")
+    request = read_state_file(unit, "override") if stat.st_size else OVERRIDE
+    remove_state_file(unit, "override")
     return request.strip() if request is not None and time.time() - stat.st_mtime < OVERRIDE_LIFETIME_SECONDS else None
 
 
 @contextlib.contextmanager
-def requesting(unit, request):
+def pass_start_request(unit, request):
     """Pass a request to the unit's pre-start data check (start guard), if it has one, during the `with` block."""
-    remove(unit, "report")
+    remove_state_file(unit, "report")
     if os.path.exists(get_path(unit, "json")):
-        write(unit, "override", request)
+        write_state_file(unit, "override", request)
     try:
         yield
     finally:
-        remove(unit, "override")
+        remove_state_file(unit, "override")
 
 
 def record_stop(unit, settings, is_clean):
-    files = _fingerprint(settings)
+    files = _fingerprint_data_files(settings)
     has_saved = is_clean and all(time.time() - modified < SHUTDOWN_SAVE_SECONDS for _size, modified in files.values())
     is_complete = bool(files) and (settings.get("appendonly") == "yes" or has_saved)
-    write(unit, "stopped", json.dumps({"files": files, "complete": is_complete}))
+    write_state_file(unit, "stopped", json.dumps({"files": files, "complete": is_complete}))
 
 
 def find_origin(unit, settings) -> str:
@@ -87,15 +87,15 @@ def find_origin(unit, settings) -> str:
     Returns "complete" if they have the server's last write, "replaced" if they have changed since, or "unknown".
     """
     try:
-        record = json.loads(read(unit, "stopped") or "")
+        record = json.loads(read_state_file(unit, "stopped") or "")
     except ValueError:
         return "unknown"
-    if record["files"] != _fingerprint(settings):
+    if record["files"] != _fingerprint_data_files(settings):
         return "replaced"
     return "complete" if record["complete"] else "unknown"
 
 
-def _fingerprint(settings):
+def _fingerprint_data_files(settings):
     rdb, aof = data_files.list_files(settings)
     loaded = aof if settings.get("appendonly") == "yes" else rdb
     return {os.path.basename(path): [stat.st_size, stat.st_mtime] for path, stat in loaded.items()}

@@ -19,7 +19,7 @@ with Redis 6.0         from `close` on, the primary rejects writes until the nex
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
@@ -35,7 +35,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan
     PING,
     REPLICAS,
     TEMPORARY_OFFSET,
-    describe,
+    describe_step,
 )
 
 # Timeouts in seconds: for the Sentinels to agree, and for the replicas to synchronize.
@@ -44,13 +44,13 @@ AGREEMENT_TIMEOUT_SECONDS, SYNC_TIMEOUT_SECONDS = 10, 60
 FAILOVER_TIMEOUT_SECONDS = 300
 
 
-def switch_over(deployment: Deployment, passwords, sentinel_password, target=None, report=lambda text: None):
+def switch_over_to_replica(deployment: Deployment, passwords, sentinel_password, target=None, report=lambda text: None):
     """Make `target`, or the best replica, primary. Returns the endpoint of the new primary."""
     servers = Servers(deployment, passwords, sentinel_password)
     try:
         have, steps = servers.wait_for_plan(target)
     except (Refused, *ERRORS) as error:
-        raise Failed(with_default("[SWITCHOVER_FAILED]", error)) from error
+        raise Failed(add_default_code("[SWITCHOVER_FAILED]", error)) from error
     return apply_steps(servers, steps, have, report)
 
 
@@ -60,7 +60,7 @@ def apply_steps(servers, steps: list[Step], have: Have, report):
     try:
         for step in steps:
             getattr(run, step["do"].replace(" ", "_"))(step)
-            report(describe(step, servers.hosts, run.took))
+            report(describe_step(step, servers.hosts, run.took))
     except BaseException as error:
         rollback_errors = run.roll_back()
         if not isinstance(error, (Failed, RuntimeError, *ERRORS)):
@@ -71,7 +71,7 @@ def apply_steps(servers, steps: list[Step], have: Have, report):
             if run.new
             else "[SWITCHOVER_PRIMARY_UNCHANGED] the primary has not changed"
         )
-        raise Failed("; ".join([with_default("[SWITCHOVER_FAILED]", error), *rollback_errors, outcome])) from error
+        raise Failed("; ".join([add_default_code("[SWITCHOVER_FAILED]", error), *rollback_errors, outcome])) from error
     return run.new or have["primary"]
 
 
@@ -103,10 +103,10 @@ class Run(TemporaryChanges):
         while time.monotonic() - began < limit:
             self._demote_old_primary_early()
             try:
-                reported, state = self.servers.reported_primary(coordinator), self.servers.master(coordinator)
+                reported, state = self.servers.query_reported_primary(coordinator), self.servers.master(coordinator)
                 last_reply, limit = time.monotonic(), state["failover_timeout"] + AGREEMENT_TIMEOUT_SECONDS
                 if reported == self.old and "failover_in_progress" not in state["flags"]:
-                    reported = self.servers.reported_primary(coordinator)
+                    reported = self.servers.query_reported_primary(coordinator)
                     if reported == self.old:
                         break
             except ERRORS:
@@ -160,7 +160,7 @@ class Run(TemporaryChanges):
         endpoint = step["endpoint"]
         self.promoted = endpoint
         self.require_replicas(endpoint, 1)
-        self.servers.together(endpoint, ["REPLICAOF", "NO", "ONE"], ["CONFIG", "REWRITE"])
+        self.servers.execute_transaction(endpoint, ["REPLICAOF", "NO", "ONE"], ["CONFIG", "REWRITE"])
         if self.servers.state(endpoint)["role"] != "primary":
             raise Failed(f"[SWITCHOVER_PROMOTION_FAILED] {self.hosts[endpoint]} did not become primary")
 
@@ -172,12 +172,12 @@ class Run(TemporaryChanges):
         commands = [["REPLICAOF", *str(self.new or step["of"]).rsplit(" ", 1)]]
         # Redis does not report a pause. Keep pings disabled until it ends, so that a later run can detect it.
         original = {name: value for name, value in self.changed.get(endpoint, {}).items() if name != PING}
-        self.servers.together(endpoint, *commands, *build_config_commands(original), ["CONFIG", "REWRITE"])
+        self.servers.execute_transaction(endpoint, *commands, *build_config_commands(original), ["CONFIG", "REWRITE"])
         for name in original:
             del self.changed[endpoint][name]
         if self.began is None:
             # An interrupted run may have left the instance paused.
-            self._release(endpoint)
+            self._disconnect_and_unpause(endpoint)
 
     # -- Resuming writes
 
@@ -186,7 +186,7 @@ class Run(TemporaryChanges):
         until = time.monotonic() + 0.5
         while time.monotonic() < until and not self._is_new_primary_ready():
             time.sleep(POLL_SECONDS)
-        self._release(step["endpoint"])
+        self._disconnect_and_unpause(step["endpoint"])
         self.paused = False
         self.took = time.monotonic() - (self.began or time.monotonic())
         for endpoint in list(self.changed):
@@ -197,17 +197,17 @@ class Run(TemporaryChanges):
         reported = all(self._query_primary(endpoint) == self.new for endpoint in self._list_monitoring_sentinels())
         return reported and len(self.servers.state(self.new)["replicas"]) >= required
 
-    def _release(self, endpoint):
+    def _disconnect_and_unpause(self, endpoint):
         """Disconnect the clients, which discards their blocked writes, and then end the pause."""
         commands = [["CLIENT", "KILL", "TYPE", kind] for kind in ("normal", "pubsub")]
-        self.servers.together(endpoint, *commands, *self.build_unpause_commands(endpoint))
+        self.servers.execute_transaction(endpoint, *commands, *self.build_unpause_commands(endpoint))
 
     def _list_monitoring_sentinels(self):
         return [endpoint for endpoint, state in self.have["sentinels"].items() if state["answers"] and state["primary"]]
 
     def _query_primary(self, endpoint):
         try:
-            return self.servers.reported_primary(endpoint)
+            return self.servers.query_reported_primary(endpoint)
         except ERRORS:
             return None
 
@@ -221,7 +221,7 @@ class Run(TemporaryChanges):
                 return
             if time.monotonic() > until:
                 reasons = "; ".join(problems or [decision.why])
-                raise Failed(with_default("[SWITCHOVER_SYNC_TIMEOUT]", f"{reasons} after {SYNC_TIMEOUT_SECONDS} s"))
+                raise Failed(add_default_code("[SWITCHOVER_SYNC_TIMEOUT]", f"{reasons} after {SYNC_TIMEOUT_SECONDS} s"))
             time.sleep(0.1)
 
     # -- Rollback
@@ -241,13 +241,13 @@ class Run(TemporaryChanges):
         if self.waiting:
             attempt("waiting for the end of the failover", self._wait_for_failover)
         if self.promoted:
-            attempt(f"making {self.hosts[self.promoted]} a replica again", self._demote, self.promoted)
+            attempt(f"making {self.hosts[self.promoted]} a replica again", self._undo_promotion, self.promoted)
         if self.new and self.took is None:
             attempt(f"making {self.hosts[self.old]} a replica", self.follow, {"endpoint": self.old, "of": self.new})
         # After a failed action there may be two primaries, so keep writes blocked until a demotion or the next run.
         if not failures:
             if self.paused:
-                attempt(f"ending the pause of {self.hosts[self.old]}", self._unpause)
+                attempt(f"ending the pause of {self.hosts[self.old]}", self._end_write_pause)
             for endpoint in list(self.changed):
                 action = f"restoring {', '.join(self.changed[endpoint])} on {self.hosts[endpoint]}"
                 attempt(action, self.restore_settings, endpoint)
@@ -256,14 +256,14 @@ class Run(TemporaryChanges):
             attempt(action, self.lower, {"endpoint": endpoint, "to": value})
         return failures
 
-    def _unpause(self):
+    def _end_write_pause(self):
         if self.new:
-            self._release(self.old)
+            self._disconnect_and_unpause(self.old)
         else:
             self.servers.command(self.old, "CLIENT", "UNPAUSE")
 
-    def _demote(self, endpoint):
+    def _undo_promotion(self, endpoint):
         if self.early:
-            self.servers.together(self.old, ["REPLICAOF", "NO", "ONE"], ["CONFIG", "REWRITE"])
+            self.servers.execute_transaction(self.old, ["REPLICAOF", "NO", "ONE"], ["CONFIG", "REWRITE"])
         if self.servers.state(self.old)["role"] == "primary":
-            self.servers.together(endpoint, ["REPLICAOF", *self.old.rsplit(" ", 1)], ["CONFIG", "REWRITE"])
+            self.servers.execute_transaction(endpoint, ["REPLICAOF", *self.old.rsplit(" ", 1)], ["CONFIG", "REWRITE"])

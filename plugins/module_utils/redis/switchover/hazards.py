@@ -1,19 +1,25 @@
 """The data-safety classification of the steps in switchover/plan.py."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk, guard
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
+    HARMLESS,
+    Effect,
+    Hazard,
+    Risk,
+    refuse_unconfirmed_risks,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import NodeState
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import plan
 
 
-def plan_guarded(want: Want, have: Have) -> list[Step]:
+def plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
     """Plan a switchover and check it for data loss. Return the steps, or raise Refused.
 
     A switchover never discards writes, so it accepts no confirmation.
     """
     steps = plan(want, have)
-    guard(steps, STEP_HAZARDS, want, have)
+    refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 
 

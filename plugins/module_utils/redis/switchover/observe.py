@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, View
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_guarded
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_and_check_data_safety
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import (
     LAG,
     PING,
@@ -38,7 +38,7 @@ class Servers:
         while True:
             have = self.observe()
             try:
-                return have, plan_guarded({"deployment": self.deployment, "target": target}, have)
+                return have, plan_and_check_data_safety({"deployment": self.deployment, "target": target}, have)
             except SentinelsNotReady:
                 if time.monotonic() > until:
                     raise
@@ -46,7 +46,7 @@ class Servers:
 
     # -- Single servers
 
-    def _client(self, endpoint, sentinel=False):
+    def _get_client(self, endpoint, sentinel=False):
         if endpoint not in self._clients:
             self._clients[endpoint] = self.connect(endpoint, redis_topology.TIMEOUT, sentinel)
         return self._clients[endpoint]
@@ -60,12 +60,12 @@ class Servers:
     def _call_with_retry(self, endpoint, sentinel, command):
         """Call `command(client)`, and retry once on a new connection. A role change closes client connections."""
         try:
-            return command(self._client(endpoint, sentinel))
+            return command(self._get_client(endpoint, sentinel))
         except redis_server.RedisError:
             raise
         except ERRORS:
             self._clients.pop(endpoint, None)
-            return command(self._client(endpoint, sentinel))
+            return command(self._get_client(endpoint, sentinel))
 
     def command(self, endpoint, *words):
         return self._call_with_retry(endpoint, False, lambda client: client.execute_command(*words))
@@ -73,21 +73,21 @@ class Servers:
     def state(self, endpoint):
         return redis_topology.parse_node_state(self._call_with_retry(endpoint, False, lambda client: client.info()))
 
-    def together(self, endpoint, *commands):
+    def execute_transaction(self, endpoint, *commands):
         """Run commands in one transaction, so that a killed run applies all or none. Raises the first error reply."""
-        self._call_with_retry(endpoint, False, lambda client: client.together(*commands))
+        self._call_with_retry(endpoint, False, lambda client: client.execute_transaction(*commands))
 
-    def setting(self, endpoint, name):
+    def read_setting(self, endpoint, name):
         answer = parse_pairs(self.command(endpoint, "CONFIG", "GET", name))
         return int(answer[name])
 
     def sentinel(self, endpoint, *words):
         return self._call_with_retry(endpoint, True, lambda client: client.execute_command("SENTINEL", *words))
 
-    def reported_primary(self, endpoint):
+    def query_reported_primary(self, endpoint):
         """Return the primary that this Sentinel reports to clients, which changes as soon as it sees the promotion."""
         address = self.sentinel(endpoint, "GET-MASTER-ADDR-BY-NAME", redis_topology.get_monitor_name(self.deployment))
-        return redis_topology.endpoint_key(*address) if address else None
+        return redis_topology.normalize_endpoint(*address) if address else None
 
     def master(self, endpoint):
         state = parse_pairs(self.sentinel(endpoint, "MASTER", redis_topology.get_monitor_name(self.deployment)))
@@ -103,7 +103,7 @@ class Servers:
             for each in self.sentinel(endpoint, "REPLICAS", redis_topology.get_monitor_name(self.deployment))
         ]
         return {
-            redis_topology.endpoint_key(each["ip"], each["port"]): {
+            redis_topology.normalize_endpoint(each["ip"], each["port"]): {
                 "priority": int(each["slave-priority"]),
                 "age": int(each["info-refresh"]),
                 "flags": each["flags"].split(","),
@@ -122,8 +122,8 @@ class Servers:
         for endpoint, state in seen["nodes"].items():
             if state["answers"]:
                 # INFO reports the priority only for replicas.
-                state["priority"] = self.setting(endpoint, "replica-priority")
-                state["settings"] = {name: self.setting(endpoint, name) for name in (REPLICAS, LAG, PING)}
+                state["priority"] = self.read_setting(endpoint, "replica-priority")
+                state["settings"] = {name: self.read_setting(endpoint, name) for name in (REPLICAS, LAG, PING)}
         for endpoint, sentinel in seen["sentinels"].items():
             if sentinel["answers"] and sentinel["primary"]:
                 sentinel.update(self._observe_readiness(endpoint))

@@ -39,7 +39,7 @@ class TemporaryChanges:
 
     def lower(self, step):
         # A promotion may have written the raised priority to redis.conf.
-        self.servers.together(
+        self.servers.execute_transaction(
             step["endpoint"], ["CONFIG", "SET", "replica-priority", step["to"]], ["CONFIG", "REWRITE"]
         )
         self.priorities.pop(step["endpoint"], None)
@@ -47,7 +47,7 @@ class TemporaryChanges:
     def restore(self, step):
         """Restore a setting that an interrupted switchover has left changed, and end that server's write pause."""
         endpoint, setting = step["endpoint"], step["setting"]
-        self.servers.together(
+        self.servers.execute_transaction(
             endpoint,
             *build_config_commands({setting: step["to"]}),
             ["CONFIG", "REWRITE"],
@@ -59,7 +59,9 @@ class TemporaryChanges:
         return [["CLIENT", "UNPAUSE"]] if can_pause(self.have["nodes"][endpoint]["version"]) else []
 
     def restore_settings(self, endpoint):
-        self.servers.together(endpoint, *build_config_commands(self.changed[endpoint]), ["CONFIG", "REWRITE"])
+        self.servers.execute_transaction(
+            endpoint, *build_config_commands(self.changed[endpoint]), ["CONFIG", "REWRITE"]
+        )
         self.changed.pop(endpoint)
 
     def change(self, endpoint, settings):
@@ -71,7 +73,7 @@ class TemporaryChanges:
                 **{name: original[name] % TEMPORARY_OFFSET for name in changes},
                 **self.changed.get(endpoint, {}),
             }
-            self.servers.together(endpoint, *build_config_commands(changes))
+            self.servers.execute_transaction(endpoint, *build_config_commands(changes))
 
     def require_replicas(self, endpoint, minimum):
         """Make a server reject writes unless it has `minimum` replicas. A maximum lag of 0 would disable the check."""

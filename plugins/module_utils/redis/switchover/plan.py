@@ -1,6 +1,6 @@
 """Plan a switchover, or refuse it if it is unsafe. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -27,7 +27,7 @@ def plan(want: Want, have: Have) -> list[Step]:
             f"{', '.join(hosts.values())}"
         )
     if primary is None or primary not in hosts or not have["settled"]:
-        why = with_default("[REDIS_PRIMARY_UNKNOWN]", have["why"])
+        why = add_default_code("[REDIS_PRIMARY_UNKNOWN]", have["why"])
         raise Refused(why if have["settled"] else f"{why}; rerun once this is resolved")
     steps = _plan_cleanup(have, primary)
     # An instance that was left paused or detached must resynchronize first.
@@ -55,7 +55,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         raise Refused(f"[SWITCHOVER_NO_CANDIDATE] {deployment['name']} has no replica that may become primary")
     if modes.get_deployment_mode(deployment).has_sentinels:
         return steps + _plan_with_sentinel(deployment, target, have, primary, candidates, priorities)
-    best = target or min(candidates, key=lambda endpoint: _rank(have["nodes"][endpoint]))
+    best = target or min(candidates, key=lambda endpoint: _compute_promotion_rank(have["nodes"][endpoint]))
     return steps + _plan_without_sentinel(deployment, best, have, primary)
 
 
@@ -75,7 +75,7 @@ def _plan_cleanup(have: Have, primary: str) -> list[Step]:
     return steps
 
 
-def _rank(state):
+def _compute_promotion_rank(state):
     """Return a sort key that orders replicas as Sentinel does."""
     return state["priority"] % TEMPORARY_OFFSET, -state["offset"], state["run_id"]
 
@@ -101,7 +101,11 @@ def _plan_with_sentinel(deployment: Deployment, target, have: Have, primary: str
         seen = {endpoint: priorities[endpoint] + TEMPORARY_OFFSET for endpoint in rivals}
         seen.update({endpoint: priorities[endpoint] for endpoint in [target, *lower_ranked]})
         steps.append({"do": "wait_priorities", "by": coordinator, "priorities": seen})
-    eligible = [target] if target else sorted(candidates, key=lambda endpoint: _rank(have["nodes"][endpoint]))
+    eligible = (
+        [target]
+        if target
+        else sorted(candidates, key=lambda endpoint: _compute_promotion_rank(have["nodes"][endpoint]))
+    )
     steps += _plan_write_pause(have, primary, candidates, {"by": coordinator, "for": eligible[0]})
     steps += [
         {"do": "fail over", "by": coordinator, "among": eligible},
@@ -185,7 +189,7 @@ def _is_healthy(seen):
     return bool(seen) and not {"s_down", "o_down", "disconnected"} & set(seen["flags"])
 
 
-def describe(step: Step, hosts, took=None) -> str:
+def describe_step(step: Step, hosts, took=None) -> str:
     """Return the operator message for a switchover step.
 
     `hosts` is {endpoint: inventory host}; `took` is the write pause in seconds.

@@ -16,7 +16,7 @@ PACKAGES = {"redis": "redis-server", "sentinel": "redis-sentinel"}
 PASSWORD_VARIABLES = {"redis": "redis_password", "sentinel": "redis_sentinel_password"}
 
 
-def check(case):
+def collect_findings(case):
     for part in PASSWORD_VARIABLES:
         for host, want, state in case.iter_components(part):
             if state["unit"]["active"] == "active":
@@ -112,14 +112,14 @@ def _check_pending_restart(case, part, host, want, state):
 
 def _check_packages(case):
     """Report known vulnerabilities and available upgrades once per machine, including Sentinel-only machines."""
-    hosts, advisory_date = case.want["hosts"], redis_advisories.load()["date"]
+    hosts, advisory_date = case.want["hosts"], redis_advisories.load_advisories()["date"]
     clusters = [each for each in case.want["deployments"].values() if modes.get_deployment_mode(each).has_slots]
     open_bus_machines = {node["machine"] for each in clusters for node in each["nodes"] if has_open_bus(case, node)}
     machines = list(case.iter_machines("redis", "sentinel"))
     for host, _machine in machines:
         part = "redis" if case.get_observed(host, "redis") else "sentinel"
         package = (case.get_observed(host, part) or {}).get("package") or {"version": ""}
-        vulnerabilities = redis_advisories.find_unfixed(
+        vulnerabilities = redis_advisories.find_unfixed_vulnerabilities(
             package["version"], package.get("closed"), hosts[host]["machine"] in open_bus_machines
         )
         fix = redis_advisories.UPGRADE_COMMAND.format(PACKAGES[part])

@@ -1,6 +1,6 @@
 """Check an application's .env file and its connections to Redis. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_port_test,
     join_names,
@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.replication import find_primaries
 
 
-def check(case):
+def collect_findings(case):
     for host, want, state in case.iter_components("app"):
         yield from _check_file(case, host, want, state)
         if package := state.get("missing_package"):
@@ -90,7 +90,7 @@ def _check_sentinels(case, host, state):
 
 def _is_responding_locally(case, address, part="sentinel"):
     """Whether the server at an endpoint responded to a probe from the server's own host. None if unknown."""
-    endpoint = endpoint_key(*split_endpoint(address))
+    endpoint = normalize_endpoint(*split_endpoint(address))
     kind = "sentinels" if part == "sentinel" else "nodes"
     for deployment in case.want["deployments"].values():
         for each in deployment[kind]:

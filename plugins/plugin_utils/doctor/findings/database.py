@@ -1,7 +1,7 @@
 """Check the Citus nodes, the application's database connection and certificate expiry. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import membership
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code, strip_code
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_duration,
     format_port_test,
@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings impor
 DAY = 86400
 
 
-def check(case):
+def collect_findings(case):
     for host, _want, state in case.iter_components("app"):
         if state.get("database"):
             yield from _check_connection(case, host, state["database"])
@@ -46,13 +46,13 @@ def _check_data(case):
     preview = case.format_playbook("citus", "--check")
     for host, state in states.items():
         if risk := damage.get(host):
-            is_lost = risk.target or code_of(risk.loss) == "CITUS_SHARDS_MISSING"
+            is_lost = risk.target or extract_code(risk.loss) == "CITUS_SHARDS_MISSING"
             name = "citus-shards-missing" if is_lost else "citus-node-mismatch"
             list_points = case.format_playbook(
                 "citus_restore", f"-e cistern_target={quote_word(case.want['cluster']['database'])}"
             )
             fix = list_points if is_lost and state["data"]["is_initialized"] else preview
-            yield case.make_finding(name, host, text_of(risk.loss), {"recovery": risk.alternative}, fix)
+            yield case.make_finding(name, host, strip_code(risk.loss), {"recovery": risk.alternative}, fix)
         elif state.get("data") and not state["data"]["is_initialized"] and state["unit"]["load"] != "not-found":
             text = f"The data directory {state['data']['path']} is missing, empty or incomplete."
             yield case.make_finding("citus-data-missing", host, text, {"recovery": membership.REBUILD}, preview)

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
 ENABLE_NTP = "timedatectl set-ntp true || apt-get install systemd-timesyncd"
 
 
-def check(case):
+def collect_findings(case):
     for host, state in case.evidence.items():
         if state.get("state") == "unreachable":
             fix = f"ansible {case.want['inventory']} {quote_word(host)} -m ansible.builtin.ping"

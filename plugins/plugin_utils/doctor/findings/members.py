@@ -4,7 +4,7 @@ import collections
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -66,7 +66,7 @@ def iter_clusters(case):
                 now = cluster_state.build_topology(deployment, {"nodes": views})
             except Refused as error:
                 # The error starts with the host's name. Exclude that host and evaluate the rest.
-                named = [each for each in answering if text_of(error).startswith(f"{hosts[each]} ")]
+                named = [each for each in answering if strip_code(error).startswith(f"{hosts[each]} ")]
                 endpoint = (named or [*answering])[0]
                 foreign[hosts[endpoint]] = str(error)
                 views[endpoint] = {"answers": False, "why": ""}
@@ -98,7 +98,7 @@ def has_open_bus(case, node):
     return bool(config) and node["bus_port"] not in firewalled_ports and not is_enabled(case, host, "tls-cluster")
 
 
-def check(case):
+def collect_findings(case):
     for cluster in iter_clusters(case):
         for host, why in cluster.foreign.items():
             fix = format_redis_cli(get_instance(case, host), "cluster nodes")

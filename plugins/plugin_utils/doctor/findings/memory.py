@@ -12,7 +12,7 @@ MIN_LIMIT_BYTES = 64 << 20
 MACHINE_RATIO = 0.75
 
 
-def check(case):
+def collect_findings(case):
     for host, want, state in case.iter_components("redis"):
         if "used_memory" in state.get("info", {}):
             yield from _check_limit(case, host, want, state)
@@ -28,7 +28,7 @@ def count_keys(info):
     return tuple(sum(int(each.get(kind, 0)) for each in databases) for kind in ("keys", "expires"))
 
 
-def suggest_limit(case, host, may_lower=False):
+def suggest_maxmemory(case, host, may_lower=False):
     """Suggest a maxmemory above the memory in use that fits the machine, as (finding details, fix command).
 
     If there is no such value, the command only lists the largest keys.
@@ -68,7 +68,7 @@ def _check_limit(case, host, want, state):
         "maxmemory-policy": policy,
         "keys": f"{keys}, {expires} with a TTL",
     }
-    advice, fix = suggest_limit(case, host)
+    advice, fix = suggest_maxmemory(case, host)
     evidence |= advice
     if not limit:
         message = "maxmemory is 0, so the server can use all of the machine's memory."
@@ -134,7 +134,7 @@ def _check_machine_totals(case):
         limits = _get_maxmemory_by_host(case, host)
         if sum(limits.values()) > machine["memory"]["total"]:
             largest = max(limits, key=limits.__getitem__)
-            advice, fix = suggest_limit(case, largest, may_lower=True)
+            advice, fix = suggest_maxmemory(case, largest, may_lower=True)
             evidence = {
                 "maxmemory": format_redis_size(sum(limits.values())),
                 "memory": format_redis_size(machine["memory"]["total"]),

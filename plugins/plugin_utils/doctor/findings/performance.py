@@ -6,10 +6,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
     format_percent,
     format_redis_cli,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.memory import suggest_limit
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.memory import suggest_maxmemory
 
 
-def check(case):
+def collect_findings(case):
     for host, want, state in case.iter_components("redis"):
         if "connected_clients" in state.get("info", {}):
             yield from _check_clients(case, host, want, state)
@@ -112,5 +112,5 @@ def _check_hit_rate(case, host, want, state):
         "expired": "info stats | grep -E '^(expired_keys|keyspace)'",
         "deleted": "info commandstats | grep -E 'cmdstat_(del|unlink|set|get)'",
     }
-    advice, fix = suggest_limit(case, host) if cause == "evicted" else ({}, format_redis_cli(want, fixes[cause]))
+    advice, fix = suggest_maxmemory(case, host) if cause == "evicted" else ({}, format_redis_cli(want, fixes[cause]))
     yield case.make_finding("hit-rate-low", host, "The hit rate is low.", evidence | advice, fix)

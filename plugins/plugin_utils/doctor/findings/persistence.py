@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
 )
 
 
-def check(case):
+def collect_findings(case):
     for host, want, state in case.iter_components("redis"):
         info = state.get("later", {})
         if info:

@@ -2,7 +2,7 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count, format_size
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, writes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_duration,
     format_redis_cli,
@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import iter_clusters
 
 
-def check(case):
+def collect_findings(case):
     for name, deployment in case.want["deployments"].items():
         if modes.get_deployment_mode(deployment).linked:
             yield from _check_deployment(case, name, deployment)
@@ -39,7 +39,7 @@ def find_redundant_hosts(case):
         if mode.replicated and (serving := find_primaries(case, deployment)):
             redundant |= {node["host"] for node in deployment["nodes"]} - set(serving)
     for cluster in iter_clusters(case):
-        hosts, owners = set(cluster.hosts.values()), set(map(cluster.host, cluster.now.primaries()))
+        hosts, owners = set(cluster.hosts.values()), set(map(cluster.host, cluster.now.list_primaries()))
         # An owner that cannot be identified could be any of the stopped nodes.
         redundant |= hosts - owners if owners and owners <= hosts else set()
     return redundant
@@ -90,9 +90,9 @@ def _check_primary(case, host, want, deployment, info):
     known = {node["endpoint"] for node in deployment["nodes"]}
     attached = [dict(part.split("=") for part in str(info[key]).split(",")) for key in info if _is_replica_field(key)]
     unknown = [
-        endpoint_key(each["ip"], each["port"])
+        normalize_endpoint(each["ip"], each["port"])
         for each in attached
-        if endpoint_key(each["ip"], each["port"]) not in known
+        if normalize_endpoint(each["ip"], each["port"]) not in known
     ]
     # In a cluster, unknown replicas are reported as cluster-unknown-node.
     if unknown and modes.get_deployment_mode(deployment).replicated:
@@ -107,7 +107,7 @@ def _is_replica_field(key):
 
 def _check_replica(case, host, want, deployment, info, info_by_host, masters):
     hosts = {node["endpoint"]: node["host"] for node in deployment["nodes"]}
-    source_endpoint = endpoint_key(info["master_host"], info["master_port"])
+    source_endpoint = normalize_endpoint(info["master_host"], info["master_port"])
     log = f"tail --lines 30 {want['log']}"
     source = hosts.get(source_endpoint, source_endpoint)
     if source not in hosts.values() or (source in info_by_host and source not in masters):

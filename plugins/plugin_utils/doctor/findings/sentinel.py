@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.repli
 MIN_SENTINELS = 3
 
 
-def check(case):
+def collect_findings(case):
     for deployment in case.want["deployments"].values():
         sentinels = {
             each["host"]: each for each in deployment["sentinels"] if case.is_inspected(each["host"], "sentinel")

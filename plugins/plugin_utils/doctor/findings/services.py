@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings impor
 NAMES = {"redis": "Redis", "sentinel": "Sentinel", "citus": "PostgreSQL"}
 
 
-def check(case):
+def collect_findings(case):
     for part in NAMES:
         for host, want, state in case.iter_components(part):
             yield from _check_unit(case, part, host, want, state)
@@ -35,7 +35,7 @@ def _check_unit(case, part, host, want, state):
     if unit["load"] == "not-found":
         yield case.make_finding(f"{part}-missing", host, f"{name} is not installed.", {"unit": want["unit"]}, fix)
     elif state.get("blocked"):
-        yield startup.describe_block(case, host, state["blocked"])
+        yield startup.describe_blocked_start(case, host, state["blocked"])
     elif state.get("corruption"):
         yield startup.describe_corruption(case, host, want, state["corruption"])
     elif unit["active"] == "failed" or unit.get("sub") == "auto-restart":

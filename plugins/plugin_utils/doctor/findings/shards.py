@@ -21,7 +21,7 @@ SHARED_SETTINGS = ("cluster-node-timeout", "cluster-require-full-coverage")
 MAX_RANGES_PER_COMMAND = 8
 
 
-def check(case):
+def collect_findings(case):
     for cluster in iter_clusters(case):
         yield from _check_coverage(case, cluster)
         yield from _check_migrations(case, cluster)
@@ -40,7 +40,7 @@ def _get_first_host(cluster):
 def _check_coverage(case, cluster):
     lost = cluster.find_uncovered_slots()
     if lost:
-        missing = redis_slots.to_ranges(slot for slots in lost.values() for slot in slots)
+        missing = redis_slots.convert_to_ranges(slot for slots in lost.values() for slot in slots)
         needs_full_coverage = is_enabled(case, _get_first_host(cluster), "cluster-require-full-coverage")
         evidence = {
             "last owner": join_names(cluster.host(name) for name in lost if name),
@@ -62,7 +62,7 @@ def _check_migrations(case, cluster):
             marked[mark["state"], mark["node"]].append(mark["slot"])
         directions = {"migrating": "to", "importing": "from"}
         lines = [
-            f"{redis_slots.format_ranges(redis_slots.to_ranges(slots))} {state} {directions[state]} "
+            f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(slots))} {state} {directions[state]} "
             f"{cluster.host(name)}"
             for (state, name), slots in marked.items()
         ]
@@ -93,7 +93,7 @@ def _check_stray_keys(case, cluster):
             }
             mark = format_redis_cli(get_instance(case, host), f"cluster setslot $slot importing {owner}")
             # Keep the command short. The next run of the doctor reports the remaining slots.
-            ranges = redis_slots.to_ranges(slot for slot in slots if cluster.now.owner[slot] == owner)[
+            ranges = redis_slots.convert_to_ranges(slot for slot in slots if cluster.now.owner[slot] == owner)[
                 :MAX_RANGES_PER_COMMAND
             ]
             texts = [f"$(seq {text.replace('-', ' ')})" if "-" in text else text for text in ranges]
@@ -106,7 +106,7 @@ def _check_epochs(case, cluster):
 
     The higher configuration epoch wins a slot conflict, so nodes with equal epochs may never agree.
     """
-    serving = set(cluster.now.primaries())
+    serving = set(cluster.now.list_primaries())
     epochs = collections.defaultdict(list)
     for endpoint, view in cluster.views.items():
         if view["id"] in serving:
@@ -121,15 +121,15 @@ def _check_epochs(case, cluster):
 def _check_replica_count(case, cluster):
     wanted = cluster.want["replicas"]
     # A primary that is down is reported as cluster-slots-unserved.
-    for name in [each for each in cluster.now.primaries() if each not in cluster.lost]:
-        host, served = cluster.host(name), cluster.now.served(name)
+    for name in [each for each in cluster.now.list_primaries() if each not in cluster.lost]:
+        host, served = cluster.host(name), cluster.now.list_owned_slots(name)
         replicas = [each for each, primary in cluster.now.of.items() if primary == name and each not in cluster.lost]
         if len(replicas) < wanted and host in case.want["hosts"]:
             share = format_percent(len(served), redis_slots.COUNT)
             consequence = "" if replicas else f". If it fails, {share} of the slots become unavailable"
             message = f"The primary {host} has {len(replicas)} of {format_count(wanted, 'replica')}{consequence}."
             evidence = {
-                "slots": redis_slots.format_ranges(redis_slots.to_ranges(served)),
+                "slots": redis_slots.format_ranges(redis_slots.convert_to_ranges(served)),
                 "replicas": join_names(map(cluster.host, replicas)),
             }
             yield case.make_finding("cluster-replicas-missing", host, message, evidence, case.format_playbook("redis"))
@@ -151,7 +151,7 @@ def _check_primary_placement(case, cluster):
 
     A failover needs a majority of the primaries. Earlier failovers may have moved them to one machine.
     """
-    primaries = cluster.now.primaries()
+    primaries = cluster.now.list_primaries()
     machines = {cluster.now.ids.get(node["endpoint"]): node["machine"] for node in cluster.want["nodes"]}
     count = collections.Counter(machines[name] for name in primaries if name in machines)
     machine, most = max(count.items(), key=lambda each: each[1], default=("", 0))

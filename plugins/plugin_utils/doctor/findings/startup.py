@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import members, memory, replication
 
 
-def describe_block(case, host, blocked):
+def describe_blocked_start(case, host, blocked):
     """Return the finding for a server that the pre-start data check (start guard) prevents from starting.
 
     No suggested command overrides the check, because that can overwrite the newest copy of the data.

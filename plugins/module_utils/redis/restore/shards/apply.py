@@ -7,7 +7,7 @@ import shutil
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
@@ -16,12 +16,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server 
     DUMP,
     TemporaryServer,
     has_data,
-    persist,
+    persist_data_to_disk,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have, Journal, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
-    describe,
+    describe_step,
     list_parts,
     validate_capacity,
 )
@@ -57,7 +57,7 @@ class Restore:
         try:
             for step in steps:
                 getattr(self, step["do"])(step)
-                self.report(describe(step, self.want))
+                self.report(describe_step(step, self.want))
         except LosesData:
             raise
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
@@ -66,7 +66,7 @@ class Restore:
             shutil.rmtree(self._directory, ignore_errors=True)
 
     def _handle_failure(self, cause):
-        error = with_default("[RESTORE_FAILED]", cause)
+        error = add_default_code("[RESTORE_FAILED]", cause)
         if self._replaced:
             hint = f" The previous data is in backup {self.way_back}." if self.way_back else ""
             return Failed(
@@ -83,7 +83,7 @@ class Restore:
             )
         return Failed(f"{error}. [RESTORE_ROLLED_BACK] Nothing was restored, and all changes were rolled back")
 
-    def _path(self, number):
+    def _get_shard_path(self, number):
         return os.path.join(self._directory, str(number))
 
     def fetch(self, _step):
@@ -104,8 +104,8 @@ class Restore:
                     "[RESTORE_MULTIPLE_DATABASES] the backup has keys outside database 0, which a cluster does not "
                     "support"
                 )
-            os.makedirs(self._path(number), mode=0o700)
-            os.rename(os.path.join(found["folder"], DUMP), os.path.join(self._path(number), DUMP))
+            os.makedirs(self._get_shard_path(number), mode=0o700)
+            os.rename(os.path.join(found["folder"], DUMP), os.path.join(self._get_shard_path(number), DUMP))
             shutil.rmtree(found["folder"], ignore_errors=True)
             memory.append(found["memory"])
             keys += found["keys"]
@@ -116,7 +116,7 @@ class Restore:
 
     def close(self, _step):
         # Check slot coverage before blocking writes or deleting data.
-        Sender(self.nodes, "").serving()
+        Sender(self.nodes, "").list_slot_owners()
         present = {
             endpoint: users.read_user_rules(self.nodes, endpoint)
             for endpoint in cluster_state.select_reachable(self.nodes.observe())
@@ -129,7 +129,7 @@ class Restore:
         self._sender = Sender(self.nodes, self._write_block.password)
 
     def save(self, _step):
-        if any(has_data(self.nodes.client(each)) for each in set(self._sender.serving())):
+        if any(has_data(self.nodes.client(each)) for each in set(self._sender.list_slot_owners())):
             saved = self.programs.run("save")["id"]
             self.journal.setdefault("way_back", saved)
             self.report(f"[RESTORE_ROLLBACK_BACKUP] to undo this restore, use -e redis_restore_to={saved}")
@@ -138,16 +138,16 @@ class Restore:
 
     def empty(self, _step):
         self._replaced = True
-        self._sender.empty()
+        self._sender.flush_all_primaries()
 
     def send(self, step):
         part = list_parts(self.want["snapshot"])[step["part"]]
         with TemporaryServer(
-            self._path(step["part"]), ("", self._write_block.password), self.have["settings"]
+            self._get_shard_path(step["part"]), ("", self._write_block.password), self.have["settings"]
         ) as source:
             source.filter_keys(self.want["include_patterns"], self.want["exclude_patterns"])
             self._expires += source.client.info("keyspace").get("db0", {}).get("expires", 0)
-            if conflict := self._sender.functions(source.client, "REPLACE" if step["part"] else "FLUSH"):
+            if conflict := self._sender.copy_functions(source.client, "REPLACE" if step["part"] else "FLUSH"):
                 self.report(
                     f"[RESTORE_FUNCTION_CONFLICT] The function libraries of {part.get('host')} conflict with those of "
                     f"another shard and were not restored ({conflict}). Load them with FUNCTION LOAD."
@@ -157,7 +157,7 @@ class Restore:
 
     def compare(self, _step):
         self._wait_for_replicas()
-        missing = self._sent - self._sender.keys()
+        missing = self._sent - self._sender.count_keys()
         # Keys with a TTL may have expired.
         if not 0 <= missing <= self._expires:
             raise Failed(
@@ -165,7 +165,7 @@ class Restore:
                 "were sent"
             )
         for endpoint in cluster_state.select_reachable(self.nodes.observe()):
-            persist(self.nodes.client(endpoint))
+            persist_data_to_disk(self.nodes.client(endpoint))
 
     def _wait_for_replicas(self):
         """Wait until all reachable replicas have synchronized."""

@@ -18,7 +18,12 @@ from __future__ import annotations
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, guard
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
+    HARMLESS,
+    Effect,
+    Hazard,
+    refuse_unconfirmed_risks,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state, gate
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import hazards
@@ -82,7 +87,7 @@ def plan(want: Want, have: Have) -> list[Step]:
     steps.append({"do": "empty"})
     steps += [{"do": "send", "part": number} for number in range(len(list_parts(want["snapshot"])))]
     steps += [{"do": "compare"}, {"do": "open"}]
-    guard(steps, STEP_HAZARDS, want, have)
+    refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 
 
@@ -111,7 +116,7 @@ def validate_capacity(want: Want, have: Have, memory: list[int]) -> None:
             )
 
 
-def describe(step: Step, want: Want) -> str:
+def describe_step(step: Step, want: Want) -> str:
     """Return the operator message for a step of a cluster restore."""
     snapshot, hosts = want["snapshot"], want["hosts"]
     me = hosts[want["me"]]

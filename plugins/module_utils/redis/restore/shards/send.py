@@ -28,13 +28,13 @@ class Sender:
         self.nodes, self._login = nodes, ["AUTH2", USER, password]
         self._serving: list[str] = []
 
-    def serving(self) -> list[str]:
+    def list_slot_owners(self) -> list[str]:
         """Return the owner's endpoint for each slot. Raises Failed if a slot has no reachable, declared owner."""
         if not self._serving:
             views = cluster_state.select_reachable(self.nodes.observe())
             endpoints = {view["id"]: endpoint for endpoint, view in views.items()}
             found = [endpoints.get(owner or "", "") for owner in cluster_state.compute_slot_owners(views.values())]
-            uncovered = redis_slots.to_ranges(slot for slot, endpoint in enumerate(found) if not endpoint)
+            uncovered = redis_slots.convert_to_ranges(slot for slot, endpoint in enumerate(found) if not endpoint)
             if uncovered:
                 raise Failed(
                     "[CLUSTER_SLOTS_UNCOVERED] no reachable node in the inventory serves "
@@ -59,7 +59,7 @@ class Sender:
         """Send `keys` ({key: slot}) to their slot owners with one MIGRATE per node. Return the keys to retry."""
         batches: dict[str, list[str]] = {}
         for key, slot in keys.items():
-            batches.setdefault(self.serving()[slot], []).append(key)
+            batches.setdefault(self.list_slot_owners()[slot], []).append(key)
         for endpoint, batch in batches.items():
             try:
                 address, port = endpoint.rsplit(" ", 1)
@@ -88,12 +88,12 @@ class Sender:
             slot = redis_slots.compute_key_slot(key.encode(errors="surrogateescape"))
             if slot not in wanted or int(source.execute_command("MEMORY", "USAGE", key) or 0) > MAX_SAMPLE_BYTES:
                 continue
-            client = self.nodes.client(self.serving()[slot])
+            client = self.nodes.client(self.list_slot_owners()[slot])
             one, other = (value.hash_value(each.execute_command, key) for each in (source, client))
             if one != other and one and value.hash_value(source.execute_command, key) == one:
                 raise Failed(f"[RESTORE_VALUE_MISMATCH] the value of {key} differs from the backup")
 
-    def functions(self, source, policy="FLUSH") -> str:
+    def copy_functions(self, source, policy="FLUSH") -> str:
         """Copy the source's function libraries (Redis 7.0 and later) to each primary with a FUNCTION RESTORE policy.
 
         Return the server's error if another library already defines one of the functions, otherwise ''.
@@ -103,23 +103,23 @@ class Sender:
         except redis_server.RedisError:
             return ""
         try:
-            for endpoint in dict.fromkeys(self.serving()):
-                self.writer(endpoint).execute_command("FUNCTION", "RESTORE", dumped, policy)
+            for endpoint in dict.fromkeys(self.list_slot_owners()):
+                self.connect_as_writer(endpoint).execute_command("FUNCTION", "RESTORE", dumped, policy)
         except redis_server.RedisError as error:
             if "already exists" not in str(error):
                 raise
             return str(error)
         return ""
 
-    def empty(self) -> None:
-        for endpoint in dict.fromkeys(self.serving()):
-            self.writer(endpoint).execute_command("FLUSHALL", "ASYNC")
+    def flush_all_primaries(self) -> None:
+        for endpoint in dict.fromkeys(self.list_slot_owners()):
+            self.connect_as_writer(endpoint).execute_command("FLUSHALL", "ASYNC")
 
-    def writer(self, endpoint):
+    def connect_as_writer(self, endpoint):
         """Return a connection to a node as the temporary ACL user that may write during the restore."""
         address, port = endpoint.rsplit(" ", 1)
         return redis_server.Client(address, int(port), username=USER, password=self._login[-1])
 
-    def keys(self) -> int:
+    def count_keys(self) -> int:
         """Return the number of keys in the cluster."""
-        return sum(int(self.nodes.command(each, "DBSIZE")) for each in dict.fromkeys(self.serving()))
+        return sum(int(self.nodes.command(each, "DBSIZE")) for each in dict.fromkeys(self.list_slot_owners()))

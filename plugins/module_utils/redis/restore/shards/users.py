@@ -28,11 +28,11 @@ class WriteBlock:
 
     def close(self):
         """Revoke write permissions on all reachable nodes."""
-        self._for_each_node(self._close)
+        self._for_each_node(self._revoke_writes)
 
     def open(self) -> list[str]:
         """Restore the original permissions. Return the endpoints of unreachable nodes."""
-        return self._for_each_node(self._open)
+        return self._for_each_node(self._restore_permissions)
 
     def _for_each_node(self, action):
         unreachable = []
@@ -43,7 +43,7 @@ class WriteBlock:
                 unreachable.append(endpoint)
         return unreachable
 
-    def _close(self, endpoint, users):
+    def _revoke_writes(self, endpoint, users):
         rules = ["on", f">{self.password}", "~*", "+@write", "+select", "+ping"]
         self.nodes.command(endpoint, "ACL", "SETUSER", USER, "reset", *rules)
         for name, words in users.items():
@@ -51,7 +51,7 @@ class WriteBlock:
             more = ["clearselectors"] if any(word.startswith("(") for word in words) else []
             self.nodes.command(endpoint, "ACL", "SETUSER", name, *more, "-@write")
 
-    def _open(self, endpoint, users):
+    def _restore_permissions(self, endpoint, users):
         for name, words in users.items():
             self.nodes.command(endpoint, "ACL", "SETUSER", name, "reset", *words)
         self.nodes.command(endpoint, "ACL", "DELUSER", USER)
