@@ -10,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import add
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
@@ -128,6 +129,10 @@ pending: {description: Changes that require a restart., type: list, returned: al
 notes: {description: "Notices, for example about kernel settings in a container.", type: list, returned: always}
 version: {description: The running Redis version., type: str, returned: always}
 role: {description: "The role of the instance, C(primary) or C(replica).", type: str, returned: when it is replicated}
+available:
+  description: Whether the instance passes the check of M(cistern.core.redis_health) and needs no restart.
+  type: bool
+  returned: for a running standalone instance, outside check mode
 start_failed:
   description: Whether the module failed because the server did not start.
   type: bool
@@ -201,6 +206,7 @@ def run_phase(module, want: Want):
         except Refused as error:
             module.fail_json(msg=str(error), **result)
         result["health"] = redis_health.check_instance(want, have)
+        result["available"] = not result["pending"] and not find_problems(module.params)
     module.exit_json(
         changed=bool(actions), version=have["running_version"] or have["version"], **summarize_role(have), **result
     )

@@ -45,6 +45,8 @@ def _describe_redis(inventory, deployment, problems):
             members[host] = {"role": result["instance"].get("role") if mode.linked else "primary", "version": version}
     # The final health check has seen the deployment after the changes.
     for host in hosts:
+        if (configured := inventory.get_result(host, "__redis_configured")).get("available"):
+            members[host] = {"role": "primary", "version": configured["version"]}
         members |= inventory.get_result(host, "__redis_verified").get("members", {})
     if not members:
         return []

@@ -25,3 +25,5 @@
 
 - name: Check the health of the deployment
   ansible.builtin.import_tasks: verify.yml
+  # redis_config has already checked a standalone instance.
+  when: not (inventory_hostname in __redis_plan.selected.instances and __redis_configured.available | default(false))

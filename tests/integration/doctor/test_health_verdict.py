@@ -28,6 +28,17 @@ def deployment(shared_deployment):
     return shared_deployment
 
 
+@pytest.mark.parametrize(
+    ("settings", "is_available"),
+    [({"hz": 20}, True), ({"databases": 32}, False), ({"min-replicas-to-write": 1}, False)],
+    ids=["live change", "pending restart", "writes rejected"],
+)
+def test_standalone_change_reports_whether_the_instance_is_available(network, settings, is_available):
+    standalone = Deployment(network).converge()
+    standalone.variables |= {"redis_config": settings, "cistern_confirm": ["cache"]}
+    assert standalone.instances[0].configure()["available"] is is_available
+
+
 @contextlib.contextmanager
 def configured(server, settings):
     previous = server.call("CONFIG GET", *settings)

@@ -230,6 +230,12 @@ def test_run_summary_shows_the_primary_and_replicas_after_a_switchover():
     assert PASSWORD not in "".join(describe())
 
 
+def test_summary_shows_a_standalone_instance_that_the_run_installed():
+    registers = {"a": {"__redis_configured": {"available": True, "version": "7.0.15"}}}
+    lines = summary.format_run_summary(resolve_checked({"a": {}}, registers=registers).inventory, [])
+    assert {"Primary a", "Version 7.0.15"} <= {" ".join(line.split()) for line in lines}
+
+
 def test_ca_certificate_and_key_variables_replace_the_ca_directory():
     ca = {"redis_tls": "required", "redis_ca_certificate": "CERTIFICATE", "redis_ca_key": "SECRET"}
     model = RedisInstance(resolve_checked({"a": ca}))
