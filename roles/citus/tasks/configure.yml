@@ -1,19 +1,21 @@
 ---
-# citus_server inspects the node again after its changes, and fails if any drift remains.
-
-- name: Create the database cluster and apply its configuration
-  cistern.core.citus_server:
-    phase: change
-    node: "{{ __citus_server }}"
-  register: __citus_configured
-  when: __citus_changes.needs_configuration
-
-# A stopped node may have failed to start with the new settings, and this node would fail at its next reboot.
-- name: Restore the previous settings after another node failed
-  cistern.core.citus_server:
-    phase: revert
-    node: "{{ __citus_server }}"
-  when: __citus_changes.needs_revert
+- name: Apply the configuration without a restart
+  block:
+    # citus_server inspects the node again after its changes, and fails if any drift remains.
+    - name: Create the database cluster and apply its configuration
+      cistern.core.citus_server:
+        phase: change
+        node: "{{ __citus_server }}"
+      register: __citus_configured
+      when: __citus_changes.needs_configuration
+  # With any_errors_fatal, the other nodes run only this section after a failure.
+  always:
+    # A stopped node may have failed to start with the new settings, and this node would fail at its next reboot.
+    - name: Restore the previous settings after another node failed
+      cistern.core.citus_server:
+        phase: revert
+        node: "{{ __citus_server }}"
+      when: __citus_changes.needs_revert
 
 - name: Restart one node at a time, the coordinator last
   ansible.builtin.include_tasks:

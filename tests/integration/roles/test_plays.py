@@ -95,3 +95,14 @@ def test_playbook_fails_if_its_inventory_group_is_missing(run, playbook):
 def test_playbook_gathers_the_facts_that_variables_use(run):
     variables = {"redis_password": PASSWORD, "redis_config": {"maxmemory": "{{ ansible_memtotal_mb // 4 }}mb"}}
     run("redis_validate", groups={"redis": {"hosts": {"h1": {"ansible_connection": "local"}}, "vars": variables}})
+
+
+def test_citus_nodes_reach_the_revert_after_another_node_fails_to_configure(run):
+    # Without __citus_server, a task fails on each host that runs it.
+    changes = {
+        "needs_configuration": "{{ inventory_hostname == 'h1' }}",
+        "needs_revert": "{{ inventory_hostname == 'h2' }}",
+    }
+    configure = {"any_errors_fatal": True, "block": [{"import_tasks": f"{ROOT}/roles/citus/tasks/configure.yml"}]}
+    output = run({"vars": {"__citus_changes": changes}, "tasks": [configure]}, fails=True)
+    assert re.findall(r"^(h\d) .* failed=1", output, re.MULTILINE) == ["h1", "h2"]
