@@ -149,7 +149,8 @@ class ActionModule(InventoryCheck):
             version = node.get("citus_version", options)
             yield (
                 f"[CITUS_UPGRADE_REQUIRED] {format_label(node, 'citus_version')}: is {version}, but {node.name} has "
-                f"{other}. Run playbooks/citus_upgrade.yml to upgrade all nodes, or set the installed version"
+                f"{other}. Run playbooks/citus_upgrade.yml to upgrade all nodes, or set `citus_version` to the "
+                "installed version"
             )
 
     def _get_renewal_reason(self, name):

@@ -112,9 +112,8 @@ def run(module):
             if number:
                 dropped[target["family"]] = dropped.get(target["family"], 0) + number
                 steps.append(
-                    f"[CACHE_DELETE_KEYS] {target['family']}: delete {number} "
-                    f"matching {describe_target(target, database)}: "
-                    f"{format_examples(number, examples)}"
+                    f"[CACHE_DELETE_KEYS] {target['family']}: delete {number} key(s) matching "
+                    f"{describe_target(target, database)}: {format_examples(number, examples)}"
                 )
     module.exit_json(
         changed=bool(dropped),

@@ -238,7 +238,10 @@ def revert(module, want: Want):
     paths = rollback.list_changed(previous)
     if paths and not module.check_mode:
         rollback.revert(previous, paths)
-    steps = [f"[REDIS_CONFIG_REVERT] restore {path}, because another member did not start" for path in paths]
+    steps = [
+        f"[REDIS_CONFIG_REVERT] restore {path}, because another Redis instance of the deployment did not start"
+        for path in paths
+    ]
     module.exit_json(changed=bool(paths), steps=steps)
 
 

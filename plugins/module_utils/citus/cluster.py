@@ -308,13 +308,13 @@ def find_move_blockers(have: Cluster, mode, hosts) -> list[str]:
         if answer["ok"] and answer["wal_level"] != "logical":
             problems.append(
                 f"[CITUS_WAL_LEVEL_NOT_LOGICAL] {hosts.get(endpoint, endpoint)} has wal_level {answer['wal_level']}; "
-                "set it to logical and restart, or use shard_transfer_mode block_writes"
+                "set it to logical and restart, or set shard_transfer_mode to `block_writes`"
             )
     if have["bare"] and mode == "auto":
         several = len(have["bare"]) > 1
         problems.append(
             f"[CITUS_REPLICA_IDENTITY_MISSING] {', '.join(have['bare'])} {'have' if several else 'has'} no primary "
             f"key or replica identity, which shard moves require; add one to {'each' if several else 'it'} (ALTER "
-            f"TABLE {have['bare'][0]} REPLICA IDENTITY FULL), or use shard_transfer_mode block_writes"
+            f"TABLE {have['bare'][0]} REPLICA IDENTITY FULL), or set shard_transfer_mode to `block_writes`"
         )
     return problems

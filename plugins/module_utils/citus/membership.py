@@ -88,7 +88,10 @@ def _check_worker(worker: Member, cluster: Metadata) -> Risk | None:
     entry = _index_nodes(cluster).get(worker.endpoint)
     if is_empty(worker.metadata):
         lost = count_sole_copies(cluster, entry["group"]) if entry else 0
-        loss = f"[CITUS_NODE_DATA_LOST] {worker.host} is empty, but should hold the only copy of {lost} shards."
+        loss = (
+            f"[CITUS_NODE_DATA_LOST] The worker {worker.host} has no data, but should hold the only copy of {lost} "
+            "shards."
+        )
         return Risk(loss, REBUILD, worker.host) if lost else None
     if entry and entry["group"] != worker.metadata["group"]:
         return _describe_group_mismatch(worker, entry["group"])

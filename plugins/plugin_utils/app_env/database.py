@@ -24,9 +24,9 @@ def build_database_url(host, variables, inventory, cluster):
     for node in cluster["nodes"]:
         if inventory.machine(host) == inventory.machine(node["host"]):
             raise InvalidVariables(
-                f"[APP_ON_DATABASE_HOST] ansible_host of {host}: is the same machine as the Citus node {node['host']}. "
-                "PostgreSQL requires a node certificate for connections from that machine. "
-                "Move the application to another machine"
+                f"[APP_ON_DATABASE_HOST] ansible_host of {host}: is the same machine as the Citus node "
+                f"{node['host']}. PostgreSQL accepts connections from that machine only with the client certificate "
+                "of a Citus node. Move the application to another machine"
             )
     coordinator = cluster["coordinator"]
     secret = read_password(inventory, coordinator, "citus_password")

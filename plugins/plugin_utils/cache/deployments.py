@@ -16,7 +16,7 @@ def select_deployment(name, policies):
     if len(policies) == 1:
         return next(iter(policies)), []
     if not policies:
-        return None, ["[CACHE_NO_FAMILIES] no deployment in the inventory has key families"]
+        return None, ["[CACHE_NO_FAMILIES] no Redis deployment in the inventory has key families (cache_families)"]
     first = next(iter(policies))
     known = ", ".join(policies)
     return None, [

@@ -88,8 +88,8 @@ def _resolve_event(variables, policy):
         value = variables.get(name)
         if value is None:
             errors.append(
-                f"[CACHE_EVENT_ARGUMENT_MISSING] {name}: is required; {event} takes {', '.join(events[event])}. "
-                f"Pass {name}=..., or {name}='' to skip the rules that use it"
+                f"[CACHE_EVENT_ARGUMENT_MISSING] {name}: is required; the event {event} takes the arguments "
+                f"{', '.join(events[event])}. Pass {name}=..., or {name}='' to skip the rules that use it"
             )
         elif ":" in str(value):
             errors.append(f"[CACHE_EVENT_ARGUMENT_INVALID] {name}: {value} contains a colon, which is not allowed")
@@ -103,5 +103,8 @@ def _resolve_event(variables, policy):
         if all(each in values for each in Pattern(pattern).names)
     ]
     if not errors and not targets:
-        errors.append(f"[CACHE_EVENT_NO_TARGETS] cache_event: no rule for {event} applies with these arguments")
+        errors.append(
+            f"[CACHE_EVENT_NO_TARGETS] cache_event: no invalidation rule for {event} applies with the given event "
+            "arguments"
+        )
     return targets, errors

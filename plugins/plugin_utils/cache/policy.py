@@ -166,8 +166,8 @@ def validate_policy(host, policy):
         if key is not None:
             label = format_label(host, ("cache_families", other_name), f"{other_name} in cache_families")
             yield (
-                f"[CACHE_PATTERNS_OVERLAP] {label}: {other.text} overlaps {one.text} of {name} (both match {key}); "
-                "change one of them"
+                f"[CACHE_PATTERNS_OVERLAP] {label}: the key pattern {other.text} overlaps {one.text} of {name} (both "
+                f"match {key}); change one of them"
             )
 
 
@@ -201,13 +201,13 @@ def _validate_family(name, family, declared, policy, patterns):
         if key not in KEYS:
             yield f"[VAR_UNKNOWN_KEY] has the unknown key {key!r}{format_spelling_hint(key, KEYS)}"
     if not isinstance(family.get("key"), str) or not family["key"]:
-        yield "[CACHE_PATTERN_MISSING] key is required; set it to a pattern such as user_profile:{user_id}"
+        yield "[CACHE_PATTERN_MISSING] `key` is required; set it to a pattern such as user_profile:{user_id}"
     else:
         yield from _validate_key(name, family["key"], patterns)
     if family["type"] not in TYPES:
-        yield f"[VAR_INVALID_CHOICE] type must be {KEYS['type']}, not {family['type']!r}"
+        yield f"[VAR_INVALID_CHOICE] `type` must be {KEYS['type']}, not {family['type']!r}"
     if family["ttl"] is None:
-        yield f"[CACHE_TTL_MISSING] ttl is required; specify {KEYS['ttl']} ({', '.join(policy['ttls'])})"
+        yield f"[CACHE_TTL_MISSING] `ttl` is required; specify {KEYS['ttl']} ({', '.join(policy['ttls'])})"
     elif isinstance(family["ttl"], str):
         yield (
             f"[CACHE_TTL_UNKNOWN] ttl: {family['ttl']} is not defined in "
@@ -217,7 +217,7 @@ def _validate_family(name, family, declared, policy, patterns):
         yield add_context("ttl", _validate_seconds(family["ttl"]))
     jitter = family["jitter"]
     if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= MAX_JITTER:
-        yield f"[VAR_OUT_OF_RANGE] jitter must be {KEYS['jitter']}, not {jitter!r}"
+        yield f"[VAR_OUT_OF_RANGE] `jitter` must be {KEYS['jitter']}, not {jitter!r}"
     yield from _validate_rules(name, family["invalidated_by"], policy["events"], patterns)
     yield from cache_warming.validate_warming(family, patterns.get(name))
 
@@ -229,18 +229,18 @@ def _validate_key(name, key, patterns):
         yield add_context("key", error)
         return
     if any(kind == "any" for kind, _value in pattern.parts):
-        yield "[CACHE_PATTERN_HAS_WILDCARD] key must not contain *; use a placeholder such as {user_id}"
+        yield "[CACHE_PATTERN_HAS_WILDCARD] `key` must not contain *; use a placeholder such as {user_id}"
     elif re.search(r"\s", key):
-        yield "[CACHE_PATTERN_HAS_WHITESPACE] key must not contain whitespace"
+        yield "[CACHE_PATTERN_HAS_WHITESPACE] `key` must not contain whitespace"
     elif len(set(pattern.names)) < len(pattern.names):
-        yield "[CACHE_PATTERN_DUPLICATE_PLACEHOLDER] key repeats a placeholder; give each a unique name"
+        yield "[CACHE_PATTERN_DUPLICATE_PLACEHOLDER] `key` repeats a placeholder; give each placeholder a unique name"
     else:
         patterns[name] = pattern
 
 
 def _validate_rules(name, rules, events, patterns):
     if not isinstance(rules, dict):
-        yield f"[VAR_WRONG_TYPE] invalidated_by must be {KEYS['invalidated_by']}"
+        yield f"[VAR_WRONG_TYPE] `invalidated_by` must be {KEYS['invalidated_by']}"
         return
     for event, texts in rules.items():
         if event not in events:

@@ -42,7 +42,10 @@ def _describe_coverage(reported, hosts):
     """Describe which shards were scanned; the result is a warning if some slots were not."""
     missing = format_uncovered_slots(reported[host]["shard"]["slots"] for host in hosts)
     if missing:
-        return f"[CACHE_SLOTS_NOT_SCANNED] one instance per shard, except for {missing}, whose keys are not reported"
+        return (
+            f"[CACHE_SLOTS_NOT_SCANNED] one instance per shard was scanned, but none for {missing}, so the report "
+            "omits those keys"
+        )
     return "one instance per shard"
 
 

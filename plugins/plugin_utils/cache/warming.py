@@ -32,26 +32,29 @@ def validate_warming(family, pattern):
     if warm is None:
         return
     if not isinstance(warm, dict):
-        yield f"[VAR_WRONG_TYPE] warm must be a mapping with {', '.join(KEYS)}, or null"
+        yield f"[VAR_WRONG_TYPE] `warm` must be a mapping with {', '.join(KEYS)}, or null"
         return
     for key in warm:
         if key not in KEYS:
-            yield f"[VAR_UNKNOWN_KEY] warm has the unknown key {key!r}{format_spelling_hint(key, KEYS)}"
+            yield f"[VAR_UNKNOWN_KEY] `warm` has the unknown key {key!r}{format_spelling_hint(key, KEYS)}"
     if ("sql" in warm) == ("file" in warm):
-        yield "[CACHE_WARM_SOURCE_INVALID] warm needs either sql or file"
+        yield "[CACHE_WARM_SOURCE_INVALID] `warm` needs exactly one data source: `sql` or `file`"
     if family["type"] not in TYPES:
         yield (
-            f"[CACHE_WARM_TYPE_UNSUPPORTED] warm requires the family's type to be {', '.join(TYPES[:-1])} "
-            f"or {TYPES[-1]}"
+            f"[CACHE_WARM_TYPE_UNSUPPORTED] `warm` requires the key family's `type` to be {', '.join(TYPES[:-1])} or "
+            f"{TYPES[-1]}"
         )
     yield from _validate_schedule(warm)
     if "sql" in warm:
         yield from _validate_sql(warm, pattern)
     elif "parameters" in warm:
-        yield "[CACHE_WARM_PARAMETERS_WITHOUT_SQL] warm parameters: can be used only with sql, not with file"
+        yield (
+            "[CACHE_WARM_PARAMETERS_WITHOUT_SQL] `warm.parameters` can be used only with `warm.sql`, not with "
+            "`warm.file`"
+        )
     if "file" in warm and not (isinstance(warm["file"], str) and warm["file"].startswith("/")):
         example = "{{ inventory_dir }}/warm/users.jsonl"
-        yield f"[VAR_PATH_NOT_ABSOLUTE] warm file: must be an absolute path, such as {example}, not {warm['file']!r}"
+        yield f"[VAR_PATH_NOT_ABSOLUTE] `warm.file` must be an absolute path, such as {example}, not {warm['file']!r}"
 
 
 def _is_time_span(text):
@@ -61,45 +64,46 @@ def _is_time_span(text):
 def _validate_schedule(warm):
     after, every, existing = warm.get("after") or [], warm.get("every", "1s"), warm.get("existing", "keep")
     if not isinstance(after, list):
-        yield f"[CACHE_WARM_TRIGGERS_NOT_LIST] warm after: must be {KEYS['after']}"
+        yield f"[CACHE_WARM_TRIGGERS_NOT_LIST] `warm.after` must be {KEYS['after']}"
     for trigger in after if isinstance(after, list) else ():
         if trigger not in TRIGGERS:
             suggestion = format_spelling_hint(trigger, TRIGGERS)
             yield (
-                f"[VAR_INVALID_CHOICE] warm after: unknown trigger {trigger}{suggestion}; use {' or '.join(TRIGGERS)}"
+                f"[VAR_INVALID_CHOICE] `warm.after` has the unknown trigger {trigger}{suggestion}; use "
+                f"{' or '.join(TRIGGERS)}"
             )
     if not _is_time_span(every):
-        yield f"[CACHE_INTERVAL_INVALID] warm every: must be {KEYS['every']}, not {every!r}"
+        yield f"[CACHE_INTERVAL_INVALID] `warm.every` must be {KEYS['every']}, not {every!r}"
     if existing not in EXISTING:
-        yield f"[VAR_INVALID_CHOICE] warm existing: must be {KEYS['existing']}, not {existing!r}"
+        yield f"[VAR_INVALID_CHOICE] `warm.existing` must be {KEYS['existing']}, not {existing!r}"
 
 
 def _validate_sql(warm, pattern):
     sql, given = warm["sql"], warm.get("parameters") or {}
     if not isinstance(sql, str) or not sql.strip():
-        yield f"[CACHE_WARM_SQL_INVALID] warm sql: must be {KEYS['sql']}"
+        yield f"[CACHE_WARM_SQL_INVALID] `warm.sql` must be {KEYS['sql']}"
         return
     for name in [*(pattern.names if pattern else ()), "value"]:
         if not re.search(rf"\b{name}\b", sql):
-            yield f"[CACHE_WARM_COLUMN_MISSING] warm sql: has no column {name}; add SELECT ... AS {name}"
+            yield f"[CACHE_WARM_COLUMN_MISSING] `warm.sql` has no column {name}; add SELECT ... AS {name}"
     if not isinstance(given, dict) or not all(isinstance(each, (str, int, float, bool)) for each in given.values()):
-        yield f"[CACHE_WARM_PARAMETERS_INVALID] warm parameters: must be {KEYS['parameters']}"
+        yield f"[CACHE_WARM_PARAMETERS_INVALID] `warm.parameters` must be {KEYS['parameters']}"
         return
     parameters, has_stray_percent = parse_parameters(sql)
     for name in dict.fromkeys(parameters):
         if name not in given:
             yield (
-                f"[CACHE_WARM_PARAMETER_MISSING] warm parameters: {name} is used in the query "
-                f"but not defined{format_spelling_hint(name, given)}"
+                f"[CACHE_WARM_PARAMETER_MISSING] `warm.parameters`: {name} is used in the query but not "
+                f"defined{format_spelling_hint(name, given)}"
             )
     for name in given:
         if name not in parameters:
             yield (
-                f"[CACHE_WARM_PARAMETER_UNUSED] warm parameters: the query does not use {name}; "
-                f"refer to it as %({name})s, or remove it"
+                f"[CACHE_WARM_PARAMETER_UNUSED] `warm.parameters`: the query does not use {name}; refer to it as "
+                f"%({name})s, or remove it"
             )
     if given and has_stray_percent:
-        yield "[CACHE_WARM_PERCENT_UNESCAPED] warm sql: contains an unescaped percent sign; use %% instead"
+        yield "[CACHE_WARM_PERCENT_UNESCAPED] `warm.sql` contains an unescaped percent sign; use %% instead"
 
 
 # -- source database
@@ -158,7 +162,7 @@ def validate_database(host, policy, cluster):
     given, label = resolve_database(host.values, cluster), format_label(host, "cache_warm_database")
     for key in DATABASE:
         if not given.get(key):
-            yield f"[VAR_MISSING_KEY] {label}: {key} is required for the query of {queried[0]}"
+            yield f"[VAR_MISSING_KEY] {label}: `{key}` is required to run the cache warming query of {queried[0]}"
     if given["sslmode"] not in SSL_MODES:
         yield f"[VAR_INVALID_CHOICE] {label}: sslmode must be one of {', '.join(SSL_MODES)}, not {given['sslmode']!r}"
     elif given["sslmode"].startswith("verify") and not given["sslrootcert"]:

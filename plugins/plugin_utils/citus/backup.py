@@ -133,7 +133,7 @@ def _validate_repository(declared, data_dir):
         return
     kind = repository.get("type", "posix")
     if not isinstance(kind, str) or kind not in TYPES:
-        yield f"[VAR_INVALID_CHOICE] repository: type must be one of {', '.join(TYPES)}, not '{kind}'"
+        yield f"[VAR_INVALID_CHOICE] repository: `type` must be one of {', '.join(TYPES)}, not '{kind}'"
         return
     needed, others = TYPES[kind]
     known = (*needed, *others, *COMMON_OPTIONS)
@@ -141,7 +141,10 @@ def _validate_repository(declared, data_dir):
         if name in MANAGED_OPTIONS:
             yield f"[BACKUP_OPTION_MANAGED] repository: {name} is managed by Cistern; {MANAGED_OPTIONS[name]}"
         elif str(name).startswith("retention"):
-            yield f"[BACKUP_OPTION_MANAGED] repository: {name} is managed by Cistern; set keep instead"
+            yield (
+                f"[BACKUP_OPTION_MANAGED] repository: {name} is managed by Cistern; set the retention with `keep` in "
+                "citus_backup instead"
+            )
         elif name == "host" or str(name).startswith("host-"):
             yield f"[BACKUP_REPOSITORY_HOST_UNSUPPORTED] repository: {name} is not supported; {HOST}"
         elif name not in known:
@@ -158,7 +161,7 @@ def _validate_repository(declared, data_dir):
         yield f"[VAR_MISSING_KEY] repository: {' and '.join(missing)} must be set for type {kind}"
     path = repository.get("path")
     if path is not None and not re.match("/(?!.*//)", str(path)):
-        yield f"[VAR_INVALID_FORMAT] repository: path must start with / and must not contain //, not '{path}'"
+        yield f"[VAR_INVALID_FORMAT] repository: `path` must start with / and must not contain //, not '{path}'"
     elif path is not None and kind == "posix":
         yield from (add_context("repository", text) for text in validate_backup_path(path, data_dir))
         if normalize_path(path) in SYSTEM_DIRS:
@@ -187,7 +190,10 @@ def _validate_options(declared):
         elif not _is_single_line_scalar(value):
             yield f"[BACKUP_OPTION_VALUE_INVALID] options: {name} must be a plain value on one line"
         elif name == "exclude" and re.match(REQUIRED_FILES, str(value)):
-            yield f"[BACKUP_EXCLUDES_DATA] options: a backup that excludes {value} cannot be restored; remove exclude"
+            yield (
+                f"[BACKUP_EXCLUDES_DATA] options: a backup that excludes {value} cannot be restored; remove the "
+                "option `exclude`"
+            )
 
 
 def _is_single_line_scalar(value):
@@ -210,7 +216,7 @@ def _validate_retention(declared):
         if parse_integer_or_default(count, 1) < 1:
             yield f"[VAR_OUT_OF_RANGE] keep: {name} is {count}, but must be at least 1"
     if isinstance(keep, dict) and "full" not in keep:
-        yield "[VAR_MISSING_KEY] keep: full is required; set the number of full backups to keep, such as {full: 4}"
+        yield "[VAR_MISSING_KEY] `keep.full` is required; set the number of full backups to keep, such as {full: 4}"
 
 
 def is_local(declared):

@@ -62,8 +62,8 @@ def _find_risks(nodes, reports):
 def _describe_unknown_membership(host, peers):
     names = ", ".join(peers)
     return Risk(
-        f"[CITUS_MEMBERSHIP_UNKNOWN] {host} is empty. Without the metadata on {names}, a new node cannot be "
-        "distinguished from one that lost its data.",
+        f"[CITUS_MEMBERSHIP_UNKNOWN] {host} has no data. Cistern cannot read the Citus metadata on {names}, so it "
+        "cannot determine whether this node is new or has lost its data.",
         f"Start PostgreSQL on {names}, and do not exclude it with --limit. Confirm only to prepare {host} for a "
         "restore; see docs/citus-recovery.md.",
         host,

@@ -96,8 +96,9 @@ def check_batch(hosts, variables):
     if not others or batch.isdisjoint(hosts):
         return []
     return [
-        f"[PLAY_SERIAL_UNSUPPORTED] serial: separates {', '.join(others)} from the other Citus nodes, and the role "
-        "must configure them together. Remove serial; the role already restarts one node at a time"
+        f"[PLAY_SERIAL_UNSUPPORTED] serial: this play keyword separates {', '.join(others)} from the other Citus "
+        "nodes, and the role must configure them together. Remove `serial`; the role already restarts one node at a "
+        "time"
     ]
 
 

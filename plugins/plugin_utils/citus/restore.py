@@ -185,8 +185,8 @@ def select_point(to, points):
     before = [each for each in points if each["at"] <= until]
     if not before:
         raise BackupFailed(
-            f"[RESTORE_TIME_TOO_EARLY] no restore point is as old as {to}; the oldest is {points[-1]['name']} from "
-            f"{format_timestamp(points[-1]['at'])}"
+            f"[RESTORE_TIME_TOO_EARLY] no restore point was created at or before {to}; the oldest is "
+            f"{points[-1]['name']} from {format_timestamp(points[-1]['at'])}"
         )
     return before[0]
 

@@ -112,18 +112,21 @@ def _validate_hba(node):
 def _validate_hba_rule(rule):
     kind, address = rule.get("type", "hostssl"), rule.get("address")
     if kind == "local" and address is not None:
-        yield "[CITUS_HBA_LOCAL_WITH_ADDRESS] a local rule cannot have an address; remove it, or set type: hostssl"
+        yield (
+            "[CITUS_HBA_LOCAL_WITH_ADDRESS] a pg_hba rule of type `local` cannot have an address; remove `address`, "
+            "or set `type: hostssl`"
+        )
     if kind != "local" and address is None and "user" in rule:
         yield (f"[CITUS_HBA_ADDRESS_MISSING] the rule for {rule['user']} has no address; add the client network")
     if kind != "local" and isinstance(address, str) and not re.fullmatch(HOST, address) and _validate_network(address):
         yield add_context("address", _validate_network(address))
     if kind != "local" and rule.get("method") == "peer":
         yield (
-            "[CITUS_HBA_PEER_NOT_LOCAL] method peer works only for local connections; set type: local, or use "
+            "[CITUS_HBA_PEER_NOT_LOCAL] method `peer` works only for local connections; set `type: local`, or use "
             "another method"
         )
     if kind != "hostssl" and rule.get("method") == "cert":
-        yield "[CITUS_HBA_CERT_WITHOUT_TLS] method cert requires TLS; set type: hostssl"
+        yield "[CITUS_HBA_CERT_WITHOUT_TLS] method `cert` requires TLS; set `type: hostssl`"
     for key in ("database", "user"):
         if not re.fullmatch(NAMES, str(rule.get(key, "all"))):
             remedy = "separate them with commas, without spaces, quotes, # or @"
@@ -142,7 +145,7 @@ def _validate_repositories(node, options):
             missing = [key for key in REPOSITORY if not repository.get(key)]
             if missing:
                 where = "" if is_citus else " when postgresql_package_source is repository"
-                yield f"[VAR_MISSING_KEY] {format_label(node, variable)}: needs {', '.join(missing)}{where}"
+                yield f"[VAR_MISSING_KEY] {format_label(node, variable)}: needs a value for {', '.join(missing)}{where}"
 
 
 def _validate_versions(node, options):
@@ -159,6 +162,6 @@ def _validate_versions(node, options):
         alternative = f", or use citus_version {' or '.join(others)}" if others else ""
         problem = f"Citus {citus} supports PostgreSQL {', '.join(supported)}, not {postgresql}"
         yield (
-            f"[CITUS_POSTGRESQL_UNSUPPORTED] {format_label(node, 'postgresql_version')}: {problem}; use one of "
-            f"these{alternative}"
+            f"[CITUS_POSTGRESQL_UNSUPPORTED] {format_label(node, 'postgresql_version')}: {problem}; use a supported "
+            f"PostgreSQL version{alternative}"
         )

@@ -159,7 +159,10 @@ def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
         return f"[TLS_CERT_CONTAINS_KEY] {name}: contains a private key. Move the key to {prefix}_key"
     first = _is_pem(certificate) and _load_certificate(certificate)
     if not first:
-        return f"[TLS_CA_UNREADABLE] {name}: is not a PEM certificate. Set it to the content, with its line breaks"
+        return (
+            f"[TLS_CA_UNREADABLE] {name}: is not a PEM certificate. Set it to the content of the PEM file, including "
+            "the line breaks"
+        )
     if own in files and _load_certificate(files[own]) != first:
         return (
             f"[TLS_CA_CONFLICT] {name}: differs from the CA in {own}. If hosts still use that CA, move the file to "
@@ -188,7 +191,10 @@ def _check_key_variable(prefix, certificate, key, passphrase):
     except (ValueError, TypeError, UnsupportedAlgorithm):
         if is_encrypted:
             return f"[TLS_CA_WRONG_PASSPHRASE] {name}: cannot be decrypted. Correct {prefix}_passphrase"
-        return f"[TLS_CA_KEY_UNREADABLE] {name}: is not a PEM private key. Set it to the content, with its line breaks"
+        return (
+            f"[TLS_CA_KEY_UNREADABLE] {name}: is not a PEM private key. Set it to the content of the PEM file, "
+            "including the line breaks"
+        )
     if passphrase and not is_encrypted:
         return f"[TLS_CA_WRONG_PASSPHRASE] {name}: has no passphrase. Remove {prefix}_passphrase"
     if loaded.public_key() != certificate.public_key():
@@ -332,7 +338,8 @@ def _check_ca_can_sign(own, trusted):
     not_before, not_after = (_parse_timestamp(authority[name]) for name in ("notBefore", "notAfter"))
     if not_after < time.time():
         return (
-            f"[TLS_CA_EXPIRED] expired on {_format_date(not_after)}. Replace it with a new CA, and move it to trusted/"
+            f"[TLS_CA_EXPIRED] expired on {_format_date(not_after)}. Move the expired certificate to trusted/, and "
+            "provide a new CA"
         )
     if not_before > time.time():
         return f"[TLS_CA_NOT_YET_VALID] is not valid before {_format_date(not_before)}. Use a CA that is valid now"

@@ -109,8 +109,9 @@ class InventoryCheck(ActionBase):
         batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
         if skipped := [name for name in members if name in batch and not self.inventory.get_result(name, register)]:
             yield (
-                f"[ROLE_SKIPPED_ON_MEMBERS] {', '.join(skipped)}: did not run the role, but every host of the play "
-                "is a member by default. Name the group of the members in cistern_groups"
+                f"[ROLE_SKIPPED_ON_MEMBERS] {', '.join(skipped)}: skipped the role, but by default Cistern treats "
+                "every host of the play as one of its servers. Put the servers in an inventory group, and name that "
+                "group in cistern_groups"
             )
 
     def find_report(self, name, register):

@@ -70,8 +70,8 @@ def find_unused_certificates(directory, hosts, role):
     if unmatched and without:
         yield (
             f"[TLS_CERT_UNUSED] {role}_ca_dir: no inventory host matches "
-            f"{', '.join(f'{name}.crt' for name in unmatched)} in {directory}/{DIRECTORY}. "
-            f"Name a certificate for {' or '.join(without)} after its host, such as {without[0]}.crt"
+            f"{', '.join(f'{name}.crt' for name in unmatched)} in {directory}/{DIRECTORY}. To use a certificate for "
+            f"{' or '.join(without)}, name the file after the inventory host, such as {without[0]}.crt"
         )
 
 
@@ -99,8 +99,8 @@ def _check_certificate(authorities, source, pair, address, role, is_shown):
     # cryptography can load the first certificate although a later one is corrupt, but a server rejects the file.
     if not leaf or not certificates.is_valid_pem_file(path):
         yield (
-            "[TLS_CERT_UNREADABLE] or its key cannot be read. Provide a PEM certificate and a PEM key "
-            "without a passphrase"
+            "[TLS_CERT_UNREADABLE] cannot be loaded: the certificate or its private key is unreadable. Provide a PEM "
+            "certificate and a PEM key without a passphrase"
         )
         return
     if key and key.public_key() != leaf.public_key():

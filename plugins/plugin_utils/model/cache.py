@@ -316,7 +316,10 @@ class Operations(Cache):
         primaries = [result for result in results if result.get("role") == "primary"]
         problem = _describe_missing_primary([result["slots"] for result in primaries], "deleted")
         if not problem and any(result["moved"] for result in primaries):
-            return "[CACHE_SLOTS_MOVED] Slots migrated during the run, so stale keys may remain in them. Run it again."
+            return (
+                "[CACHE_SLOTS_MOVED] Cluster slots migrated during the run, so stale keys may remain in them. Run "
+                "the playbook again."
+            )
         return problem
 
 

@@ -67,7 +67,7 @@ class RestoreModel(ClusterModel):
         if self.is_limited:
             errors.append("[RESTORE_LIMIT_NOT_ALLOWED] --limit: a restore must include all nodes. Remove --limit")
         if self.source and (missing := [key for key in ("repository", "password") if key not in self.source]):
-            errors.append(f"[VAR_MISSING] citus_restore_backup: has no {' and no '.join(missing)}")
+            errors.append(f"[VAR_MISSING] citus_restore_backup: has no `{'` and no `'.join(missing)}` key")
         return errors
 
     def build_args(self):
@@ -146,13 +146,13 @@ class RotationModel(ClusterModel):
         """Return the reason why the password cannot be rotated now, or ""."""
         roles = self.list_application_roles()
         if self.is_limited:
-            return "[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a rotation must include all nodes. Remove --limit"
+            return "[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a password rotation must include all nodes. Remove --limit"
         if not roles:
             return f"[CITUS_ROLE_MISSING] The role {self['citus_user']} does not exist yet. Run playbooks/citus.yml"
         if all(role["whole"] for role in roles):
             return (
                 f"[CITUS_PASSWORD_UNCHANGED] citus_password: {self['citus_database']} already accepts only this "
-                "citus_password. Set the new password first"
+                "password, so there is nothing to rotate. Set citus_password to the new password first"
             )
         if not roles[0]["next"]:
             return (

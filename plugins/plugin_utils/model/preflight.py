@@ -19,8 +19,9 @@ def run_preflight(variables):
     for name in GROUPS_OF_PLAYBOOKS:
         if hidden := {*inventory.groups[name]} - {*actual.get(name, [])}:
             raise AnsibleError(
-                f"[INVENTORY_GROUP_MISSING] The playbooks run on the group {name}, which lacks {min(hidden)}. Make the "
-                f"group in cistern_groups a child of {name}, or apply the role in your own play."
+                f"[INVENTORY_GROUP_MISSING] The playbooks run on the group {name}, which lacks the host "
+                f"{min(hidden)}. Make the group that you named in cistern_groups a child of {name}, or apply the role "
+                "in your own play."
             )
     if not any(map(actual.get, names)):
         raise AnsibleError(

@@ -212,7 +212,7 @@ class Backup(RedisInstance):
                 "needs the backup jobs"
             )
         if external and (missing := [key for key in ("repository", "password") if key not in external]):
-            errors.append(f"[VAR_MISSING] redis_restore_backup: has no {' and no '.join(missing)}")
+            errors.append(f"[VAR_MISSING] redis_restore_backup: has no `{'` and no `'.join(missing)}` key")
         if source and not external and source not in choices:
             errors.append(
                 f"[RESTORE_SOURCE_INVALID] redis_restore_source: {source} is not a deployment with redis_backup; "
@@ -226,7 +226,8 @@ class Backup(RedisInstance):
         hosts = [host for host in self.groups["redis"] if self.inventory[host]["redis_deployment"] == target]
         if not hosts:
             return [
-                "[RESTORE_TARGET_INVALID] cistern_target: is missing or not a deployment; name a scratch deployment"
+                "[RESTORE_TARGET_INVALID] cistern_target: is missing or not a deployment; name a Redis deployment "
+                "whose data the restore test may overwrite"
             ]
         if others := [host for host in hosts if host not in self.groups["redis_restore_test"]]:
             return [

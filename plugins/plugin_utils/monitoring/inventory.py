@@ -165,8 +165,9 @@ def list_warnings(hosts, playing):
         for host in members:
             if prometheus_hosts and host.name in playing and not set(prometheus_hosts) & set(playing):
                 found.append(
-                    f"[MONITORING_HOST_SKIPPED] {host.name}: "
-                    f"skipped, because its machine runs Prometheus; include {prometheus_hosts[0]} in the run"
+                    f"[MONITORING_HOST_SKIPPED] {host.name}: monitoring setup skipped, because this host shares a "
+                    f"machine with the Prometheus host {prometheus_hosts[0]}, which is not in this run. Include both "
+                    "hosts"
                 )
         for host in [host for host in members if host.node][1:]:
             found.append(

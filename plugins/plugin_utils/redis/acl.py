@@ -218,7 +218,7 @@ class _RuleValidator:
             return (
                 None
                 if name[1:] in CATEGORIES or self.modules
-                else f"[ACL_CATEGORY_UNKNOWN] names {name!r}, which is not a category"
+                else f"[ACL_CATEGORY_UNKNOWN] names {name!r}, which is not an ACL category"
             )
         command, bar, sub = name.partition("|")
         unknown = (
@@ -234,7 +234,7 @@ class _RuleValidator:
             is_invalid = sign == "-" or not sub or (self.series < (6, 2) and self.granted)
             return (
                 f"[ACL_SUBCOMMAND_UNSUPPORTED] has {sign + name!r}, but before Redis 7.0 a subcommand can only be "
-                "allowed, and only if its command is not"
+                "allowed, not denied, and only if its parent command is not already allowed"
                 if is_invalid
                 else None
             )

@@ -51,7 +51,7 @@ def validate_backup(instance):
     where = format_label(instance, NAME)
     for key in ("repository", "password"):
         if not declared.get(key):
-            yield f"[VAR_MISSING_KEY] {where}: has no {key}"
+            yield f"[VAR_MISSING_KEY] {where}: has no `{key}`, which is required"
     if isinstance(declared.get("repository"), str) and declared["repository"]:
         yield from (add_context(where, text) for text in _validate_repository(declared, instance))
     password = declared.get("password")
@@ -97,7 +97,10 @@ def _validate_environment(declared):
     values = declared.get("environment")
     for name, value in values.items() if isinstance(values, dict) else ():
         if name in RESERVED_ENVIRONMENT:
-            yield f"[BACKUP_ENVIRONMENT_RESERVED] environment: {name} is reserved. Use the keys repository and password"
+            yield (
+                f"[BACKUP_ENVIRONMENT_RESERVED] environment: {name} is reserved. Set `repository` and `password` in "
+                "redis_backup instead"
+            )
         elif not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", str(name)):
             yield f"[BACKUP_ENVIRONMENT_NAME_INVALID] environment: {name!r} is not a valid variable name"
         elif not isinstance(value, str):
@@ -124,7 +127,7 @@ def _validate_retention(declared):
     for name in [name for name, count in counts.items() if count < 0]:
         yield f"[VAR_OUT_OF_RANGE] keep: {name} must be 0 or more, not {counts[name]}"
     if not any(counts.values()):
-        yield "[BACKUP_RETENTION_EMPTY] keep: retains no backups. Keep at least one, such as {daily: 7}"
+        yield "[BACKUP_RETENTION_EMPTY] `keep` retains no backups. Set at least one count above 0, such as {daily: 7}"
 
 
 def check_repositories(instances):

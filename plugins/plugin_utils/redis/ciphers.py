@@ -38,8 +38,8 @@ def validate_ciphers(instance):
     elif named and "TLSv1.3" in enabled and not {*named} & {*DEFAULT_SUITES}:
         # Allowing TLS 1.2 as well does not help, because the version is negotiated first.
         yield (
-            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.locate_definition(DIRECTIVES[2])[0]}: "
-            f"clients offer none of these by default. Add {DEFAULT_SUITES[0]}"
+            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.locate_definition(DIRECTIVES[2])[0]}: clients offer none of these "
+            f"cipher suites by default. Add {DEFAULT_SUITES[0]}"
         )
     if ciphers:
         error = _validate_tls12_ciphers(

@@ -50,9 +50,9 @@ def validate_cluster(deployment, members, options):
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
         yield (
             False,
-            "[REDIS_PERSISTENCE_DISABLED] persistence is disabled (no save, no appendonly). "
-            "A primary that restarts within cluster-node-timeout comes back empty, "
-            "and its replicas then lose their data too. Keep a save point",
+            "[REDIS_PERSISTENCE_DISABLED] persistence is disabled (no save, no appendonly). A primary that restarts "
+            "within cluster-node-timeout comes back empty, and its replicas then lose their data too. Keep at least "
+            "one `save` rule",
         )
     for text in check_failure_timeout(
         parse_integer_or_default(settings.get("cluster-node-timeout"), MIN_FAILURE_TIMEOUT_MS)
@@ -80,8 +80,8 @@ def check_failure_timeout(timeout):
     """Yield a warning if a failure detection timeout, in milliseconds, is too short."""
     if timeout < MIN_FAILURE_TIMEOUT_MS:
         yield (
-            f"[REDIS_FAILURE_TIMEOUT_SHORT] a primary that is busy for {timeout} ms would be considered down. "
-            f"Use {MIN_FAILURE_TIMEOUT_MS} or more"
+            f"[REDIS_FAILURE_TIMEOUT_SHORT] a primary that is busy for only {timeout} ms would be considered down. "
+            f"Use a timeout of {MIN_FAILURE_TIMEOUT_MS} ms or more"
         )
 
 

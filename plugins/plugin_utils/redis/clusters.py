@@ -116,8 +116,8 @@ def compare_clusters(deployments, observed):
 def check_partial_removal(deployments, playing):
     """Return an error for each cluster from which nodes are removed while --limit excludes all remaining nodes."""
     return [
-        f"[CLUSTER_REMOVAL_PARTIAL] deployment {name}: none of its remaining hosts is in this run, "
-        "but they must forget the removed nodes. Run without --limit"
+        f"[CLUSTER_REMOVAL_PARTIAL] deployment {name}: the remaining cluster nodes must run CLUSTER FORGET for the "
+        "removed nodes, but none of them is in this run. Run without --limit"
         for name, deployment in deployments.items()
         if deployment.get("leaving") and not {node["host"] for node in deployment["nodes"]} & {*playing}
     ]

@@ -65,8 +65,8 @@ def find_errors(text: str, settings: dict, baseline) -> list[str]:
         if not _is_equal(name, expected.get(name, []), actual.get(name, [])):
             errors.append(
                 f"[REDIS_TEMPLATE_MISMATCH] redis_conf_template: {name} is {_format_directive(name, actual)} in the "
-                f"rendered file, but must be {_format_directive(name, expected)}. "
-                "Write it from `settings` with cistern.core.redis_lines."
+                f"rendered file, but must be {_format_directive(name, expected)}. Render it from the template "
+                "variable `settings` with the filter cistern.core.redis_lines."
             )
     for name in sorted(RESERVED & actual.keys() - names):
         default = directives.get_default(name, known, None) if name in known else None

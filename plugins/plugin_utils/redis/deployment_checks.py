@@ -141,9 +141,9 @@ def _find_risks(deployment, members):
     settings = members[0].directives()
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
         yield (
-            "[REDIS_PERSISTENCE_DISABLED] persistence is disabled (no save, no appendonly). "
-            "A primary that restarts within down-after-milliseconds comes back empty, "
-            "and its replicas then lose their data too. Keep a save point"
+            "[REDIS_PERSISTENCE_DISABLED] persistence is disabled (no save, no appendonly). A primary that restarts "
+            "within down-after-milliseconds comes back empty, and its replicas then lose their data too. Keep at "
+            "least one `save` rule"
         )
 
 
@@ -155,13 +155,14 @@ def _validate_sentinels(deployment, members, by_name):
     if not 1 <= quorum <= count:
         yield (
             True,
-            f"[SENTINEL_QUORUM_INVALID] {where}: {quorum} is not possible with {count} Sentinels. "
-            f"Use 1 to {count}, or remove it to use the majority",
+            f"[SENTINEL_QUORUM_INVALID] {where}: a quorum of {quorum} is not possible with {count} Sentinels. Use 1 "
+            f"to {count}, or remove it to use the majority",
         )
     elif quorum == 1 < count:
         yield (
             False,
-            f"[SENTINEL_QUORUM_ONE] {where}: with 1, a single Sentinel that cannot reach the primary starts a failover",
+            f"[SENTINEL_QUORUM_ONE] {where}: with a quorum of 1, a single Sentinel that cannot reach the primary "
+            "starts a failover",
         )
     machines = {each.machine for each in hosts}
     if len(machines) < len(hosts):

@@ -233,8 +233,8 @@ def find_split_by_serial(declared, batch, playing):
         members = {each["host"] for each in [*deployment["nodes"], *deployment["sentinels"]]} & playing
         if members & batch and members - batch:
             yield (
-                f"[PLAY_SERIAL_UNSUPPORTED] serial: splits the deployment {name}, whose members must be changed "
-                "together. Remove serial: the role already restarts one instance at a time"
+                f"[PLAY_SERIAL_UNSUPPORTED] serial: this play keyword splits the deployment {name}, whose members "
+                "must be changed together. Remove `serial`: the role already restarts one instance at a time"
             )
 
 

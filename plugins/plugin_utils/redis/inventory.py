@@ -185,8 +185,8 @@ def _check_memory(instances, options):
                 is_error,
                 (
                     f"[REDIS_MEMORY_OVERCOMMITTED] maxmemory: the instances on {group[0].machine[0]} may need {need} "
-                    f"MiB including headroom, but the machine has {total} MiB. "
-                    "Lower it, or set redis_insufficient_memory_action: warn"
+                    f"MiB including headroom, but the machine has {total} MiB. Lower maxmemory, or set "
+                    "redis_insufficient_memory_action: warn"
                 ),
                 list(limits),
             )

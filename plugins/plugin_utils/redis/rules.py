@@ -38,7 +38,8 @@ def _check_user_sources(config: Rows) -> list[tuple[str, str]]:
         [
             (
                 "aclfile",
-                "[REDIS_DIRECTIVE_CONFLICT] cannot be combined with user: the server loads users from only one source",
+                "[REDIS_DIRECTIVE_CONFLICT] cannot be combined with the `user` directive: the server loads users "
+                "from only one source",
             )
         ]
         if both
@@ -69,7 +70,7 @@ def _check_cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
             )
         )
     if config.get("bind") == [[""]] and series >= (7, 0):
-        out.append(("bind", "[CLUSTER_BIND_EMPTY] must name an address in a cluster"))
+        out.append(("bind", "[CLUSTER_BIND_EMPTY] must contain at least one address when cluster-enabled is yes"))
     return out
 
 
@@ -94,7 +95,7 @@ def _check_tls_files(config: Rows) -> list[tuple[str, str]]:
     if not reason:
         return []
     out = [
-        (reason, f"[TLS_DIRECTIVE_MISSING] needs {name}")
+        (reason, f"[TLS_DIRECTIVE_MISSING] needs {name} to be set as well")
         for name in ("tls-cert-file", "tls-key-file")
         if not _get_value(config, name)
     ]

@@ -192,15 +192,16 @@ def validate_tls(instance, options, version=None):
     yield from _check_default_ports(instance, options)
     if instance.tls() == REQUIRED and parse_integer_or_default(instance.values.get("redis_announce_port"), 0):
         yield (
-            f"[TLS_ANNOUNCE_PORT_CONFLICT] {format_label(instance, 'redis_announce_port')}: applies to the plain port, "
-            "which redis_tls: required closes. Remove it, and set redis_tls_port to the port that other hosts use"
+            f"[TLS_ANNOUNCE_PORT_CONFLICT] {format_label(instance, 'redis_announce_port')}: applies to the plaintext "
+            "port, which is closed when redis_tls is `required`. Remove it, and set redis_tls_port to the port that "
+            "other hosts use"
         )
     series = tuple(int(part) for part in version.split(".")[:2]) if version else CERTIFICATE_LOGIN_MIN_VERSION
     if instance.has_certificate_login() and series < CERTIFICATE_LOGIN_MIN_VERSION:
         where = format_label(instance, "redis_tls_clients")
         yield (
-            f"[TLS_CERT_LOGIN_UNSUPPORTED] {where}: certificate authentication requires Redis 8.6 or later, "
-            f"but the server is {version}. Use the value both"
+            f"[TLS_CERT_LOGIN_UNSUPPORTED] {where}: certificate authentication requires Redis 8.6 or later, but the "
+            f"server is {version}. Set `redis_tls_clients: both`"
         )
     if modes.get_mode(instance.mode()).has_slots and series < CLUSTER_TLS_MIN_VERSION:
         where = format_label(instance, "redis_tls")

@@ -152,10 +152,13 @@ def _validate_name(name, names):
 def _validate_user(instance, user):
     password = user.get("password")
     if not password and not instance.has_certificate_login():
-        return "[ACL_PASSWORD_MISSING] has no password. Set one from the vault, or set state: absent"
+        return "[ACL_PASSWORD_MISSING] has no password. Set one from the vault, or set `state: absent`"
     if not password and len(user["name"]) > LONGEST_COMMON_NAME:
         limit = f"at most {LONGEST_COMMON_NAME} characters"
-        return f"[ACL_USER_NAME_TOO_LONG] must fit a certificate's common name, which has {limit}. Use a shorter name"
+        return (
+            "[ACL_USER_NAME_TOO_LONG] has no password, so its name must fit in a client certificate's common name "
+            f"({limit}). Use a shorter name"
+        )
     if password and not isinstance(password, str):
         return ""
     if password and len(password) < validation.MIN_PASSWORD_LENGTH:
@@ -171,14 +174,16 @@ def _validate_user(instance, user):
             "Use a separate password"
         )
     if not has_cache(user) and user.get("rules", "") == "":
-        return "[ACL_RULES_MISSING] has no permissions. Set rules, or cache: true"
+        return "[ACL_RULES_MISSING] has no permissions. Set `rules`, or set `cache: true`"
     if has_cache(user) and not instance.cached:
-        return "[ACL_CACHE_DISABLED] has cache: true, but the deployment has cache_families: null. Set rules instead"
+        return (
+            "[ACL_CACHE_DISABLED] has `cache: true`, but the deployment has `cache_families: null`. Set `rules` instead"
+        )
     login = next((rule for rule in str(user.get("rules", "")).split() if _PASSWORD_RULE.fullmatch(rule)), "")
     # Mask the password or hash that follows the prefix.
     return (
         f"[ACL_RULE_SETS_PASSWORD] has the rule {re.sub('(?<=^[><#!]).*', '...', login)}, which changes passwords. "
-        "Remove it and use the key password"
+        "Remove the rule and set the user's `password` instead"
         if login
         else ""
     )
@@ -216,6 +221,6 @@ def _find_removed_server_users(instance, users, where):
     ):
         if user and user != redis_users.DEFAULT and user not in [each["name"] for each in users]:
             yield (
-                f"[ACL_USER_NEEDED_BY_SERVER] {where}: does not list {user!r}, which {name} refers to, "
-                "so redis_users_policy: exact would remove it. Add the user"
+                f"[ACL_USER_NEEDED_BY_SERVER] {where}: does not list {user!r}, which the setting `{name}` refers to, "
+                "so `redis_users_policy: exact` would remove it. Add the user"
             )

@@ -121,7 +121,7 @@ def _check_flags(line: list[str], spec: dict) -> str | None:
     words = [word.lower() for word in line]
     wrong = next((found for found in (_check_enum(word, spec) for word in words or [""]) if found), None)
     both = {"save", "nosave"} <= set(words)
-    return wrong or ("[REDIS_DIRECTIVE_CONFLICT] must not contain both save and nosave" if both else None)
+    return wrong or ("[REDIS_DIRECTIVE_CONFLICT] must not contain both `save` and `nosave`" if both else None)
 
 
 def _check_addresses(line: list[str], spec: dict) -> str | None:

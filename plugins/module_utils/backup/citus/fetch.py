@@ -57,8 +57,8 @@ def restore_and_verify(job, pgbackrest, request):
 def _check_restored_node(found, group):
     if group not in (None, found["group"]):
         raise BackupFailed(
-            f"[RESTORE_WRONG_NODE_GROUP] the restored data belongs to node group {found['group']}, expected group "
-            f"{group}"
+            f"[RESTORE_WRONG_NODE_GROUP] the restored data belongs to Citus node group {found['group']} (`groupid` in "
+            f"pg_dist_node), but this node needs the data of group {group}"
         )
     if found["missing"]:
         examples = ", ".join(found["missing"][:5])

@@ -17,7 +17,7 @@ def main(job):
     with open_repository(job, job.request()) as pgbackrest:
         found = pgbackrest.info()
     return {
-        "text": f"[BACKUP_LIST] {len(list_points(found))} restore points",
+        "text": f"[BACKUP_LIST] the backup repository contains {len(list_points(found))} restore points",
         "points": list_points(found),
         "backups": list_backups(found),
     }

@@ -35,9 +35,9 @@ def publish_required_points(job):
 
 def describe_shrink(job, name, drop):
     return (
-        f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe_size_drop(drop)}. "
-        f"Backups and WAL from {drop['from']} onwards do not expire. If the deletion was intended, "
-        f"run playbooks/citus_backup.yml -e cistern_target={job.deployment} -e cistern_confirm={job.deployment}"
+        f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe_size_drop(drop)}. Data may have been lost, so "
+        f"backups and WAL from {drop['from']} onwards do not expire. If the data was deleted on purpose, run "
+        f"playbooks/citus_backup.yml -e cistern_target={job.deployment} -e cistern_confirm={job.deployment}"
     )
 
 
@@ -48,7 +48,10 @@ def expire_old_backups(job):
     """
     required = _read_required_points(job)
     if not required:
-        return "[BACKUP_EXPIRY_DEFERRED] no backup expires until the coordinator reports a restore point"
+        return (
+            "[BACKUP_EXPIRY_DEFERRED] old backups are not deleted until the coordinator has published the list of "
+            "restore points to keep"
+        )
     backups = listing.list_backups(job.pgbackrest.info()).get(job.stanza, [])
     job.pgbackrest.call("expire", *build_retention_options(job.keep, backups, required, job.stanza))
     return ""

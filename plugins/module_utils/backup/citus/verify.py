@@ -54,7 +54,7 @@ def _run_test_restore(job, directory, backup, target):
     if free < backup["bytes"] + SPARE_BYTES:
         raise BackupFailed(
             f"[BACKUP_NO_SPACE] {parent} has {free >> 20} MiB free, but the test restore needs "
-            f"{backup['bytes'] >> 20} MiB. Free disk space, or set verify: '' in citus_backup and test restores on "
+            f"{backup['bytes'] >> 20} MiB. Free disk space, or set `verify: ''` in citus_backup and test restores on "
             "another host"
         )
     shutil.rmtree(directory, ignore_errors=True)

@@ -20,7 +20,11 @@ def main(job):
         restic, series = job.source(request)
         found = list_backups(restic.snapshots(series))
         wanted = select_backup(found, request["from"]) if request.get("from") else None
-    return {"text": f"[BACKUP_LIST] {len(found)} backups", "snapshots": found, "snapshot": wanted}
+    return {
+        "text": f"[BACKUP_LIST] the repository contains {len(found)} backups",
+        "snapshots": found,
+        "snapshot": wanted,
+    }
 
 
 def select_backup(found, wanted):
@@ -49,7 +53,7 @@ def select_backup(found, wanted):
         return {**covering[-1], "moment": int(until), "shrunk": None, "baseline": _find_baseline(before)}
     if not before:
         raise BackupFailed(
-            f"[RESTORE_TIME_TOO_EARLY] no backup is as old as {wanted}; the oldest is from "
+            f"[RESTORE_TIME_TOO_EARLY] no backup was taken at or before {wanted}; the oldest is from "
             f"{format_timestamp(regular[-1]['at'])}"
         )
     return before[0]

@@ -115,5 +115,8 @@ def validate_rdb(path):
 def _parse_count(pattern, output):
     found = re.search(pattern, output)
     if not found:
-        raise BackupFailed(f"[BACKUP_RDB_CHECK_UNPARSABLE] the output of redis-check-rdb does not match {pattern}")
+        raise BackupFailed(
+            "[BACKUP_RDB_CHECK_UNPARSABLE] cannot parse the output of redis-check-rdb: it does not match the regular "
+            f"expression {pattern}"
+        )
     return int(found[1])

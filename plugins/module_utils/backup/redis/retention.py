@@ -32,7 +32,7 @@ def describe_shrink(deployment, backup):
     if not drop:
         return ""
     return (
-        f"[BACKUP_SHRUNK] Backup {backup['id']} has {shrink.describe_size_drop(drop)}. "
-        f"Backup {drop['from']} does not expire. If the deletion was intended, "
-        f"run playbooks/redis_backup.yml -e cistern_target={deployment} -e cistern_confirm={deployment}"
+        f"[BACKUP_SHRUNK] Backup {backup['id']} has {shrink.describe_size_drop(drop)}. Data may have been lost, so "
+        f"backup {drop['from']} does not expire. If the data was deleted on purpose, run playbooks/redis_backup.yml "
+        f"-e cistern_target={deployment} -e cistern_confirm={deployment}"
     )

@@ -49,7 +49,9 @@ def elect_backup_source(job, client):
             break
         time.sleep(1)
     if not shard or not shard.slots:
-        return Election(False, "primary", f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} serves no slots")
+        return Election(
+            False, "primary", f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} serves no slots, so it has no keys to back up"
+        )
     in_sync = make_sync_probe(job.cluster_password, job.user)
     return elect_instance_to_scan(replication, job.host, select_shard_nodes(job.nodes, shard), in_sync)
 

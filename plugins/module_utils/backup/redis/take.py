@@ -42,7 +42,7 @@ def main(job):
             text, latency = (
                 _take_backup(job, start, set_fields, job.deployment in request.get("confirm", ()))
                 if election.mine
-                else (f"[BACKUP_SKIPPED] skipped on this instance: {strip_code(election.why)}", {})
+                else (f"[BACKUP_SKIPPED] backup skipped on this instance: {strip_code(election.why)}", {})
             )
         except (BackupFailed, OSError, redis.RedisError) as error:
             metrics.record_job_results(

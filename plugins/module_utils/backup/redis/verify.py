@@ -35,7 +35,7 @@ def main(job):
             text = (
                 run_verification(job)
                 if election.mine
-                else f"[BACKUP_SKIPPED] skipped on this instance: {strip_code(election.why)}"
+                else f"[BACKUP_SKIPPED] backup verification skipped on this instance: {strip_code(election.why)}"
             )
         except (BackupFailed, OSError, redis.RedisError) as error:
             # Only corruption counts as a failed verification. Other errors show in the age of the last success.
@@ -108,8 +108,8 @@ def download_snapshot(restic, snapshot, directory):
     for name in ("keys", "bytes", "rdb"):
         if found[name] != manifest[name]:
             raise Damaged(
-                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} has {found[name]} {name}, but its manifest "
-                f"records {manifest[name]}"
+                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} is damaged: its `{name}` value is {found[name]}, "
+                f"but its manifest records {manifest[name]}"
             )
     return manifest
 

@@ -54,7 +54,7 @@ def run(job):
     election = elect_instance_to_scan(client.info("replication"), job["host"], nodes)
     if not election.mine:
         remove_file_if_exists(job["file"])
-        return f"[CACHE_SCAN_SKIPPED] {election.why}"
+        return f"[CACHE_SCAN_SKIPPED] key scan skipped on this instance: {election.why}"
     # Use plain commands, so that the user needs no permission to run scripts.
     found = scan_databases(
         connect, job["policy"], job["rate"] / (PRIMARY_RATE_DIVISOR if election.role == "primary" else 1), "commands"
@@ -62,7 +62,7 @@ def run(job):
     # The shard label must not depend on which instance is scanned or is the primary.
     name = min([job["host"], *(node["host"] for node in nodes)]) if shard else ""
     atomic.write_atomically(job["file"], metrics.format_metrics(found, job["policy"], time.time(), name))
-    return f"[CACHE_SCAN_KEYS] {election.why}: {found['scan']['keys']} keys in {found['scan']['seconds']:.1f} s"
+    return f"[CACHE_SCAN_KEYS] {election.why}: scanned {found['scan']['keys']} keys in {found['scan']['seconds']:.1f} s"
 
 
 def remove_file_if_exists(path):

@@ -73,7 +73,7 @@ class Packer:
         try:
             value = row["value"]
         except KeyError as error:
-            raise InvalidRow("[CACHE_ROW_COLUMN_MISSING] has no column value") from error
+            raise InvalidRow("[CACHE_ROW_COLUMN_MISSING] has no column named `value`") from error
         if value is None:
             raise EmptyRow
         if self.type == "string":
@@ -118,11 +118,14 @@ def _make_key_builder(pattern):
 def _format_key_part(name, value):
     if isinstance(value, bool) or not isinstance(value, (str, int)):
         raise InvalidRow(
-            f"[CACHE_ROW_KEY_WRONG_TYPE] has {_encode_json(value)} as {name}, which must be a string or an integer"
+            f"[CACHE_ROW_KEY_WRONG_TYPE] has {_encode_json(value)} in the key column {name}, which must be a string "
+            "or an integer"
         )
     text = str(value)
     if not text or ":" in text:
-        raise InvalidRow(f"[CACHE_ROW_KEY_INVALID] has {text!r} as {name}, which must not be empty or contain a colon")
+        raise InvalidRow(
+            f"[CACHE_ROW_KEY_INVALID] has {text!r} in the key column {name}, which must not be empty or contain a colon"
+        )
     return text
 
 
@@ -217,7 +220,7 @@ FATAL_ERRORS = {
     "OOM": ("full", "[CACHE_WARM_OUT_OF_MEMORY] the server is out of memory and rejects writes (OOM)"),
     "READONLY": (
         "interrupted",
-        "[CACHE_WARM_PRIMARY_DEMOTED] this server became a replica; the new primary is warmed from its own host",
+        "[CACHE_WARM_PRIMARY_DEMOTED] this server became a replica; cache warming runs only on the primary",
     ),
     "NOREPLICAS": (
         "interrupted",
@@ -225,7 +228,10 @@ FATAL_ERRORS = {
     ),
     "LOADING": ("interrupted", "[CACHE_WARM_SERVER_LOADING] the server is still loading its data"),
     "MASTERDOWN": ("interrupted", "[CACHE_WARM_PRIMARY_DOWN] this server is a replica that has lost its primary"),
-    "NOSCRIPT": ("interrupted", "[CACHE_WARM_SCRIPT_FLUSHED] the script was removed from the server (SCRIPT FLUSH)"),
+    "NOSCRIPT": (
+        "interrupted",
+        "[CACHE_WARM_SCRIPT_FLUSHED] the Lua script that writes the keys was removed from the server (SCRIPT FLUSH)",
+    ),
     "MISCONF": (
         "failed",
         "[CACHE_WARM_PERSISTENCE_FAILED] the server cannot save its data and rejects writes (MISCONF); see its log",

@@ -19,7 +19,7 @@ def describe_progress(reports):
         return (
             f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} families done"
             if reports
-            else "[CACHE_WARM_START] starting"
+            else "[CACHE_WARM_START] starting cache warming"
         )
     counts = (
         f"{current['from'] + current['read']} rows read, {current['written']} keys written, "

@@ -188,7 +188,9 @@ class FamilyWarmer:
             self._count_replies(*self._sent.popleft())
             if self._probe and not self.report["written"] and self.report["kept"] >= WARM_PROBE_KEYS:
                 raise _FamilyStopped(
-                    "warm", f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present"
+                    "warm",
+                    f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present, so the "
+                    "remaining keys are skipped",
                 )
 
     def _drain_replies(self):

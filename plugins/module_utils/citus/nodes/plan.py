@@ -247,10 +247,10 @@ def describe_step(step: Step, hosts) -> str:
         if not step["off"]:
             return "[CITUS_REBALANCE_START] rebalance the shards"
         if step["rebalance"]:
-            return f"[CITUS_NODE_DRAIN_AND_REBALANCE] {off} and rebalance the others"
+            return f"[CITUS_NODE_DRAIN_AND_REBALANCE] {off} and rebalance the shards of the remaining nodes"
         return f"[CITUS_NODE_DRAIN] {off}"
     return {
-        "add": f"[CITUS_NODE_ADD] add {host}",
+        "add": f"[CITUS_NODE_ADD] add {host} to the cluster",
         "activate": f"[CITUS_NODE_ACTIVATE] activate {host}",
         "sync": "[CITUS_METADATA_WAIT] wait for metadata to sync to all nodes",
         "take_shards": f"[CITUS_NODE_ALLOW_SHARDS] allow shards on {host} again",

@@ -30,7 +30,7 @@ def _assess_replace(step, want, have):
     if drop and not step["is_resumed"]:
         yield Risk(
             f"[RESTORE_BACKUP_SHRUNK] Restore point {step['point']} has {drop['after']} {drop['measure']}, down from "
-            f"{drop['before']}.",
+            f"{drop['before']} in an earlier restore point, so it may have been created after a data loss.",
             f"Restore the last point before the drop with -e citus_restore_to={drop['from']} instead.",
             want["database"],
         )

@@ -123,7 +123,9 @@ def _create_cluster(want: Want, have: Have):
     directories.make_directory(os.path.dirname(want["data_dir"]))
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=CREATE_SECONDS)
     if done.returncode:
-        raise RuntimeError(f"[CITUS_CLUSTER_CREATE_FAILED] pg_createcluster: {(done.stderr or done.stdout).strip()}")
+        raise RuntimeError(
+            f"[CITUS_CLUSTER_CREATE_FAILED] pg_createcluster failed: {(done.stderr or done.stdout).strip()}"
+        )
     # A systemd generator creates the cluster's unit.
     systemd.run_systemctl("daemon-reload")
 

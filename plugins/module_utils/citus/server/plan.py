@@ -104,7 +104,7 @@ def collect_notes(want: Want, have: Have) -> list[str]:
             remedy = "ALTER SYSTEM RESET {name}"
         if origin not in (None, want["conf"]["path"]):
             found.append(
-                f"[CITUS_SETTING_OVERRIDDEN] {name} is {known['shown']} because {origin} overrides the inventory; to "
-                f"fix: {remedy.format(name=name)}"
+                f"[CITUS_SETTING_OVERRIDDEN] the setting {name} is {known['shown']} because {origin} overrides the "
+                f"inventory; to fix: {remedy.format(name=name)}"
             )
     return found

@@ -94,14 +94,20 @@ def _check_foreign_key(
                 "the distribution columns of both tables"
             )
     elif kinds[0] == "distributed" and kinds[1] == "local":
-        yield f"[CITUS_FK_DISTRIBUTED_TO_LOCAL] {link}, which stays local; make it a reference table, or drop the key"
+        yield (
+            f"[CITUS_FK_DISTRIBUTED_TO_LOCAL] {link}, which stays local (not distributed); make the referenced table "
+            "a reference table, or drop the foreign key"
+        )
     elif kinds[1] == "distributed":
         yield (
             f"[CITUS_FK_TO_DISTRIBUTED] {link}, but a {kinds[0]} table cannot reference a distributed table; "
-            "distribute it too, or drop the key"
+            "distribute both tables, or drop the foreign key"
         )
     elif kinds == ("reference", "local"):
-        yield f"[CITUS_FK_REFERENCE_TO_LOCAL] {link}, which stays local; make it a reference table too, or drop the key"
+        yield (
+            f"[CITUS_FK_REFERENCE_TO_LOCAL] {link}, which stays local (not distributed); make the referenced table a "
+            "reference table too, or drop the foreign key"
+        )
     elif (
         kinds == ("local", "reference")
         and other in pending

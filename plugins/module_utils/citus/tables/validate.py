@@ -28,7 +28,7 @@ def validate_tables(tables):
 
 def _validate_table(spec, names):
     if not isinstance(spec, dict):
-        yield f"[VAR_WRONG_TYPE] must be a mapping with a type, not {spec!r}"
+        yield f"[VAR_WRONG_TYPE] must be a mapping with the key `type`, not {spec!r}"
         return
     yield from (
         f"[VAR_UNKNOWN_KEY] has an unknown key '{key}'{format_spelling_hint(key, KEYS)}"
@@ -43,12 +43,12 @@ def _validate_table(spec, names):
         for key in ("column", "colocate_with", "shard_count"):
             if spec.get(key) is not None:
                 yield (
-                    f"[CITUS_TABLE_OPTION_NOT_APPLICABLE] is a {kind} table, so {key} does not apply; remove it, or "
-                    "set type: distributed"
+                    f"[CITUS_TABLE_OPTION_NOT_APPLICABLE] is a {kind} table, so {key} does not apply; remove that "
+                    "key, or set `type: distributed`"
                 )
         return
     if not isinstance(spec.get("column"), str):
-        yield "[CITUS_DISTRIBUTION_COLUMN_REQUIRED] has no distribution column; set column"
+        yield "[CITUS_DISTRIBUTION_COLUMN_REQUIRED] has no distribution column; set `column`"
     count = spec.get("shard_count")
     if count is not None and (isinstance(count, bool) or not isinstance(count, int) or not 1 <= count <= 64000):
         yield f"[CITUS_SHARD_COUNT_INVALID] has an invalid shard_count {count!r}; use an integer from 1 to 64000"

@@ -152,9 +152,9 @@ def _check_clusters(claims, found):
             wanted_versions = [each.split("/")[0] for each in ours if each.split("/")[1] == name]
             if wanted_versions:
                 yield (
-                    f"[HOST_POSTGRESQL_VERSION_MISMATCH] postgresql_version: {text}; "
-                    f"Cistern does not migrate a cluster to PostgreSQL {wanted_versions[0]}. Set it to '{version}', "
-                    f"or change citus_cluster and {claim['variable']}"
+                    f"[HOST_POSTGRESQL_VERSION_MISMATCH] postgresql_version: {text}; Cistern does not migrate a "
+                    f"cluster to PostgreSQL {wanted_versions[0]}. Set postgresql_version to '{version}', or change "
+                    f"citus_cluster and {claim['variable']}"
                 )
                 continue
             yield (

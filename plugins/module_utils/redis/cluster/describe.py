@@ -16,7 +16,7 @@ MESSAGES = {
     "detach": "[CLUSTER_DETACH_REPLICA] detach the replica {at} from {of} and make it an empty primary",
     "copy functions": "[CLUSTER_COPY_FUNCTIONS] copy the function libraries {libraries} from {at} to {to}",
     "move": "[CLUSTER_MIGRATE_SLOTS] move {slots} from {at} to {to}",
-    "take back": "[CLUSTER_RETURN_KEYS] move the stray keys in {slots} from {at} back to {to}",
+    "take back": "[CLUSTER_RETURN_KEYS] move the stray keys in {slots} from {at} back to the slot owner {to}",
     "close": "[CLUSTER_CLOSE_SLOTS] clear the migration state of {slots} on {at}",
     "forget": "[CLUSTER_FORGET_NODE] remove {at} ({id}) from the cluster",
 }

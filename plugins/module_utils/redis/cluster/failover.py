@@ -131,7 +131,8 @@ def fail_over_to_best_replica(deployment, passwords) -> None:
     ]
     if not replicas:
         raise Failed(
-            f"[CLUSTER_NO_FAILOVER_CANDIDATE] {nodes.hosts[me]} has no synchronized replica with enough maxmemory"
+            f"[CLUSTER_NO_FAILOVER_CANDIDATE] cannot fail over: {nodes.hosts[me]} has no synchronized replica with "
+            "enough maxmemory for its data"
         )
     promote_replica(nodes, max(replicas, key=lambda endpoint: views[endpoint]["offset"]), me)
 

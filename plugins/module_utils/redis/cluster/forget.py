@@ -60,7 +60,7 @@ def require_completed_failover(want: Want, now: Topology) -> None:
             raise Refused(
                 f"[CLUSTER_FAILOVER_PENDING] {host} is gone and still owns {slots} of {want['name']}. Its replica "
                 f"{hosts.get(successor, _format_endpoint(successor))} takes over after cluster-node-timeout; rerun "
-                "then. If it does not, promote it with playbooks/redis_failover.yml"
+                "after that. If the replica does not take over, promote it with playbooks/redis_failover.yml"
             )
 
 

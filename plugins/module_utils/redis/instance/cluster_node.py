@@ -63,6 +63,7 @@ def check_bus(want: Want, have: Have) -> list[str]:
             return [
                 f"[CLUSTER_BUS_NOT_LISTENING] The cluster bus does not listen on {address} port {port}, and Redis "
                 "cannot move it while running, so the other nodes would lose this node. Stop it with `systemctl stop "
-                f"{want['unit']}` and rerun. Switch a primary over first; see docs/redis-cluster.md."
+                f"{want['unit']}` and rerun. If the node is a primary, fail over to its replica first; see "
+                "docs/redis-cluster.md."
             ]
     return []

@@ -10,7 +10,7 @@ FILE_AND_UNIT_MESSAGES = {
     "write": "[FILE_WRITE] write {path}",
     "remove": "[FILE_REMOVE] remove {path}",
     "rewrite aof": "[REDIS_REWRITE_AOF] rewrite the AOF so that the new configuration can load it",
-    "reload units": "[UNIT_DAEMON_RELOAD] reload units",
+    "reload units": "[UNIT_DAEMON_RELOAD] run systemctl daemon-reload",
     "enable": "[UNIT_ENABLE] enable {unit}",
     "start": "[UNIT_START] start {unit}",
 }
@@ -50,7 +50,7 @@ def describe_step(step: Step) -> str:
     if do == "reconnect":
         return f"[REDIS_RECONNECT_REPLICA] reconnect to {step['of']} to announce the new address"
     if do == "switch over":
-        return "[REDIS_SWITCH_OVER] switch over to a replica"
+        return "[REDIS_SWITCH_OVER] switch the primary role over to a replica"
     if do in (*TLS_MESSAGES, *USER_MESSAGES):
         return {**TLS_MESSAGES, **USER_MESSAGES}[do].format(**step)
     if do == "certificate":

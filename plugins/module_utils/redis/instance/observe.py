@@ -121,7 +121,8 @@ def _refuse_non_cluster_server(want: Want, have: Have):
     if have["keys"]:
         raise LosesData(describe_joining_keys(want["host"], have["keys"], want["deployment_name"]))
     raise Refused(
-        f"[CLUSTER_MODE_DISABLED] cluster-enabled is off. Stop it with `systemctl stop {want['unit']}` and rerun."
+        "[CLUSTER_MODE_DISABLED] The running server cannot join the cluster because cluster-enabled is off. Stop the "
+        f"server with `systemctl stop {want['unit']}` and rerun."
     )
 
 

@@ -96,9 +96,9 @@ def _assess_replica_start(want: Want, have: Have, primary):
 def _build_overwrite_risk(want: Want, have: Have, primary) -> Risk:
     host, name = want["host"], _get_host(want, primary)
     return Risk(
-        f"[REDIS_REPLICA_HAS_KEYS] {host} has {_get_local_data(have)}, which joining {want['deployment']['name']} as a "
-        f"replica of {name} ({_get_peer_data(have, primary)}) would overwrite.",
-        f"To keep them, stop Redis on the other members, start it on {host}, run REPLICAOF NO ONE there and rerun.",
+        f"[REDIS_REPLICA_HAS_KEYS] {host} has {_get_local_data(have)}. Joining {want['deployment']['name']} as a "
+        f"replica of {name} ({_get_peer_data(have, primary)}) would overwrite this data.",
+        f"To keep it, stop Redis on the other members, start Redis on {host}, run REPLICAOF NO ONE there and rerun.",
         host,
     )
 

@@ -52,7 +52,7 @@ def _assess_paths(subject, old, new, _want, _have):
             yield Risk(
                 f"[REDIS_DATA_PATH_CHANGED] {variable} is {new.get(name)}, but {subject} stores its data in "
                 f"{old[name]} and would start empty.",
-                f"Move the data while the server is stopped, or set it to {old[name]}.",
+                f"Move the data while the server is stopped, or restore the previous value, {old[name]}.",
             )
 
 
@@ -79,7 +79,8 @@ def _assess_keyspace(subject, old, new, want, have):
 
 def _build_unverified_risk(subject, setting, want):
     return Risk(
-        f"[REDIS_SETTING_UNVERIFIED] {subject} is stopped, and its files do not show whether the data fits {setting}.",
+        f"[REDIS_SETTING_UNVERIFIED] {subject} is stopped, and Cistern cannot determine from its data files whether "
+        f"{setting} is safe for the existing data.",
         f"Run `systemctl start {want['unit']}` there and rerun, or keep the previous value.",
         want["deployment_name"],
     )

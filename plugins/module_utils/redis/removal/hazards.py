@@ -41,8 +41,8 @@ def _assess_last_data_copy(_step: Step, want: Want, have: Have) -> typing.Iterat
         name = want["deployment"]["name"]
         others = f"its primary has only {primary['keys']} keys" if primary["answers"] else "no primary responds"
         yield Risk(
-            f"[REDIS_REMOVAL_LAST_COPY] {want['host'] or want['unit']} may hold the only or newest copy of data of "
-            f"{name}: it has {amount}, and {others}.",
+            f"[REDIS_REMOVAL_LAST_COPY] {want['host'] or want['unit']} may hold the only or newest copy of some data "
+            f"of the deployment {name}: it has {amount}, and {others}.",
             "Repair the deployment with playbooks/redis.yml first. A confirmed removal keeps the data files.",
             want["host"] or name,
         )

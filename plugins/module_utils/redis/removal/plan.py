@@ -11,7 +11,7 @@ ACTIONS = {
     "disable": "[UNIT_DISABLE] disable",
     "set aside": "[FILE_RENAME] append .removed to the name of",
     "delete": "[FILE_REMOVE] delete",
-    "reload units": "[UNIT_DAEMON_RELOAD] reload units",
+    "reload units": "[UNIT_DAEMON_RELOAD] run systemctl daemon-reload",
 }
 
 

@@ -175,7 +175,8 @@ class Restore:
         self._undo.append(lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, original))
         if int(self.have["settings"][LAG]) == 0:  # A lag of 0 disables min-replicas-to-write.
             raise Refused(
-                f"[RESTORE_CANNOT_BLOCK_WRITES] Cannot block writes because {LAG} is 0; set it to a positive value"
+                f"[RESTORE_CANNOT_BLOCK_WRITES] Cannot block writes during the restore because {LAG} is 0; set it to "
+                "a positive value"
             )
         self.servers.command(self.me, "CONFIG", "SET", REPLICAS, step["to"])
 
@@ -261,7 +262,7 @@ class Restore:
                     counts = (
                         f"{key_counts.get(number, 0)} keys in database {number}, but the backup has {expected['keys']}"
                     )
-                    raise Failed(f"[RESTORE_KEY_COUNT_MISMATCH] {host} has {counts}")
+                    raise Failed(f"[RESTORE_KEY_COUNT_MISMATCH] after the restore, {host} has {counts}")
         self._compare_values()
 
     def _compare_values(self):

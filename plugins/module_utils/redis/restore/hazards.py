@@ -16,7 +16,7 @@ def assess_replacement(deployment, snapshot, journal):
         when = " at the requested time" if snapshot.get("moment") else ""
         yield Risk(
             f"[RESTORE_BACKUP_SHRUNK] Backup {snapshot['id']} has {drop['after']} {drop['measure']}{when}, down from "
-            f"{drop['before']}.",
+            f"{drop['before']} in an earlier backup, so it may have been taken after a data loss.",
             f"Restore the last backup before the drop with -e redis_restore_to={drop['from']} instead.",
             deployment,
         )

@@ -70,7 +70,7 @@ def describe_step(step: Step) -> str:
         "flush": f"[SENTINEL_FLUSH_CONFIG] save the Sentinel's configuration to {step.get('path')}",
         "write": f"[FILE_WRITE] write {step.get('path')}",
         "remove": f"[FILE_REMOVE] remove {step.get('path')}",
-        "reload units": "[UNIT_DAEMON_RELOAD] reload units",
+        "reload units": "[UNIT_DAEMON_RELOAD] run systemctl daemon-reload",
         "enable": f"[UNIT_ENABLE] enable {step.get('unit')}",
         "start": f"[UNIT_START] start {step.get('unit')}",
     }

@@ -16,8 +16,8 @@ def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted,
     before = _read_primary(client, name)
     if before["trouble"]:
         raise RuntimeError(
-            f"[SENTINEL_RESET_UNSAFE] Cannot reset the monitor {name}: its primary {before['endpoint']} has the flags "
-            f"{', '.join(before['trouble'])}"
+            f"[SENTINEL_RESET_UNSAFE] Cannot run SENTINEL RESET {name} while the primary is down or failing over: "
+            f"{before['endpoint']} has the flags {', '.join(before['trouble'])}"
         )
     client.execute_command("SENTINEL", "RESET", name)
     deadline = time.monotonic() + seconds
@@ -27,7 +27,7 @@ def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted,
             return
         if time.monotonic() > deadline:
             raise TimeoutError(
-                f"[SENTINEL_RESET_TIMEOUT] {seconds} s after the reset, the Sentinel {'; '.join(problems)}"
+                f"[SENTINEL_RESET_TIMEOUT] {seconds} s after SENTINEL RESET, the Sentinel {'; '.join(problems)}"
             )
         time.sleep(0.5)
 

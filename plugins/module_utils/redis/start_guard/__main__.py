@@ -82,7 +82,7 @@ class Guard:
                     return True
                 attempts, next_attempt = attempts + 1, time.monotonic() + RECOVERY_RETRY_SECONDS
             elif decision.action is not Action.RECOVER:
-                self.log(f"[REDIS_START_DELAYED] {decision.reason}")
+                self.log(f"[REDIS_START_DELAYED] Waiting to start Redis. {decision.reason}")
             time.sleep(POLL_SECONDS)
             request = new if (new := state.take_request(self.unit)) is not None else request
         self.log(f"[REDIS_START_OVERRIDDEN] Starting {self.unit} without comparing its data with the other members.")
@@ -156,7 +156,8 @@ class Guard:
         files = data_files.observe(self.settings)
         if files["free_bytes"] < 2 * sum(files["files"].values()):
             self.log(
-                "[REDIS_DATA_NOT_KEPT] A copy of the previous data files would leave no disk space for a snapshot."
+                "[REDIS_DATA_NOT_KEPT] The previous data files are not kept, because a copy would leave no disk "
+                "space for a snapshot."
             )
         elif message := data_files.make_safety_copy(self.settings, "confirmed" if is_confirmed else "automatic"):
             self.log(message)

@@ -36,7 +36,7 @@ def _assess_attach_replica(step: Step, want: Want, have: Have):
         yield Risk(
             f"[SWITCHOVER_INSTANCE_DIVERGED] {hosts[endpoint]} is not a replica of {hosts[primary]} and may hold "
             "writes of its own.",
-            "Run playbooks/redis.yml first, which reports what attaching it would discard.",
+            "Run playbooks/redis.yml first, which reports the data that this server would lose as a replica.",
         )
 
 

@@ -153,7 +153,8 @@ class TemporaryChanges:
                 if time.monotonic() > until:
                     lag = f"{self.hosts[endpoint]} is {behind} bytes behind {self.hosts[self.old]}"
                     raise Failed(
-                        f"[SWITCHOVER_CATCH_UP_TIMEOUT] {lag} {CATCH_UP_TIMEOUT_SECONDS:.0f} s after the pause"
+                        "[SWITCHOVER_CATCH_UP_TIMEOUT] the replica did not catch up within "
+                        f"{CATCH_UP_TIMEOUT_SECONDS:.0f} s after writes were paused: {lag}"
                     )
                 time.sleep(POLL_SECONDS)
 

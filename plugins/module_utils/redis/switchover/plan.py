@@ -164,7 +164,7 @@ def _select_coordinator(deployment: Deployment, have: Have, needed):
         elif state["primary"] != have["primary"]:
             problems.append(f"[SENTINEL_MONITOR_MISSING] {name} does not monitor {deployment['name']}")
         elif state["quorum"]:
-            problems.append(f"[SENTINEL_NO_QUORUM] {name} reports: {state['quorum']}")
+            problems.append(f"[SENTINEL_NO_QUORUM] {name} has no quorum for a failover: {state['quorum']}")
         elif state["tilt"]:
             problems.append(
                 f"[SENTINEL_TILT_MODE] {name} is in TILT mode after a clock change or a stall, and resumes within 30 s"

@@ -161,8 +161,8 @@ class Restore:
         # Keys with a TTL may have expired.
         if not 0 <= missing <= self._expires:
             raise Failed(
-                f"[RESTORE_KEY_COUNT_MISMATCH] {self.want['name']} has {self._sent - missing} keys, but {self._sent} "
-                "were sent"
+                f"[RESTORE_KEY_COUNT_MISMATCH] {self.want['name']} has {self._sent - missing} keys after the restore, "
+                f"but {self._sent} keys were sent to it from the backup"
             )
         for endpoint in cluster_state.select_reachable(self.nodes.observe()):
             persist_data_to_disk(self.nodes.client(endpoint))
