@@ -14,7 +14,7 @@ class NotReachable(BackupFailed):
 
 
 class OtherCluster(BackupFailed):
-    """The stanza belongs to a different database cluster."""
+    """The pgBackRest stanza in the repository belongs to a different PostgreSQL cluster."""
 
 
 class NoRepository(BackupFailed):

@@ -21,7 +21,7 @@ CHILD_EXIT_TIMEOUT_SECONDS = 10
 
 
 class Job:
-    """A backup job. Its configuration keys are attributes; subclasses add the repository client."""
+    """Base class of the Redis and Citus backup jobs. Each key of the job's configuration becomes an attribute."""
 
     def __init__(self, declared, credentials, state):
         self.declared, self.state = declared, state
@@ -42,7 +42,7 @@ class Job:
         return os.path.join(self.state, *names)
 
     def update_state(self, **facts):
-        """Merge `facts` into the persistent state. The write is durable and safe against concurrent jobs."""
+        """Merge the keyword arguments into the job's JSON state file, atomically and under a file lock."""
         with open(self.path("facts.lock"), "w", encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             atomic.write_atomically(
@@ -69,7 +69,7 @@ class Job:
         return found
 
     def result(self, operation, **found):
-        """Write an operation's result for the Ansible module that started it."""
+        """Write a backup operation's result to a file, for the Ansible module that started the operation."""
         found = {
             "invocation": os.environ.get("INVOCATION_ID", ""),
             "at": time.time(),
@@ -80,7 +80,7 @@ class Job:
 
     @contextlib.contextmanager
     def locked(self, name="lock", seconds=None):
-        """Hold a file lock that excludes other backup jobs of this instance. The kernel releases it on a kill."""
+        """Hold a file lock so that no other backup job of this server runs. The lock ends if the process dies."""
         with open(self.path(name), "w", encoding="utf-8") as file:
             until = time.monotonic() + (LOCK_SECONDS if seconds is None else seconds)
             while True:
@@ -95,7 +95,7 @@ class Job:
 
 
 def load_job(kind):
-    """Load the current systemd unit's job as an instance of the Job subclass `kind`."""
+    """Read a backup job's configuration from systemd credentials, and return it as an instance of the class `kind`."""
     credentials = os.environ["CREDENTIALS_DIRECTORY"]
     lines = read_text(os.path.join(credentials, "job.json")).splitlines()
     declared = json.loads("\n".join(line for line in lines if not line.startswith("#")))
@@ -108,7 +108,7 @@ def read_text(path):
 
 
 def run_operation(operation, main, kind):
-    """Run an operation and write its result. On failure, exit with status 1 and a one-line message."""
+    """Run a backup operation and write its result file. On failure, exit with status 1 and a one-line message."""
     job = load_job(kind)
     job.operation = operation
     try:

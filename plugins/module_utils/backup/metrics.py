@@ -1,4 +1,4 @@
-"""Text format and schedule intervals for the backup metrics, which node_exporter's textfile collector reads."""
+"""Format backup metrics for node_exporter's textfile collector, and compute the intervals of backup schedules."""
 
 import contextlib
 import os
@@ -15,7 +15,7 @@ ITERATIONS = 1000
 
 
 def format_prometheus_metrics(prefix, metrics, deployment, values):
-    """Format backup metrics in the Prometheus text format, omitting values that are None. Pure.
+    """Format backup metrics in the Prometheus text format, omitting values that are None. Does no I/O.
 
     `metrics` is {name: help text} and `values` is {name: value}.
     """

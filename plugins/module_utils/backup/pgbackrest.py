@@ -69,7 +69,7 @@ class PgBackRest:
         self.config, self.stanza = config, stanza
 
     def call(self, command, *options, seconds=None, stanza=True):
-        """Run a command and return its output. `seconds` is a timeout. Raises BackupFailed."""
+        """Run a pgBackRest command with a timeout of `seconds`, and return its output. Raises BackupFailed."""
         words = [BINARY, f"--config={self.config}", *([f"--stanza={self.stanza}"] if stanza else [])]
         words += ["--log-level-console=off", "--log-level-stderr=error", *options, command]
         try:

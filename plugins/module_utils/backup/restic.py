@@ -143,7 +143,7 @@ class Restic:
 
 
 def _has_only_ownership_errors(text):
-    """Whether a restore failed only to set file owners, so that its data is complete.
+    """Whether `restic restore` failed only to set file owners, in which case the restored data is complete.
 
     The UIDs of another host are not mapped in the unit's user namespace.
     """

@@ -1,4 +1,4 @@
-"""Detect backups that follow a sharp drop in the amount of data, and select the backups that retention must keep."""
+"""Detect a sharp drop in data size between backups, so that the last backup before a data loss is not expired."""
 
 # Smaller amounts halve too often by chance.
 SIGNIFICANT = {"keys": 100, "bytes": 1 << 20}
@@ -7,11 +7,11 @@ GRACE_SECONDS = 7 * 86400
 
 
 def find_size_drop(before, after):
-    """Compare two backups' key counts and sizes, and return the first one that fell by more than half, or None.
+    """Compare two backups' key counts and sizes, and return the first value that fell by more than half, or None.
 
-    The result is {measure, before, after}.
-    The arguments are {measure: amount}. A measure starts with its unit, as in "keys in database 0". A bare unit is the
-    total, for which a loss of 90% counts at any size. Measures that only one side has are ignored.
+    Both arguments are {measure: amount}, such as {"keys": 900, "keys in database 0": 500}, and the result is {measure,
+    before, after}. Measures that only one backup has are ignored. Small amounts are ignored unless a total, such as
+    "keys", fell by 90%.
     """
     for measure, old in before.items():
         new = after.get(measure, old)
@@ -22,15 +22,13 @@ def find_size_drop(before, after):
 
 
 def find_backups_after_size_drop(backups, compare, key="id"):
-    """Find the backups that follow a sharp drop in the amount of data, and the backups that retention must keep.
+    """Find the backups taken after a sharp drop in data size, and the backups that must not be expired.
 
-    Return ({name of a shrunk backup: its drop}, names of the protected backups).
-    `backups` are dicts with their name in `key` and their time in "at", newest first. `compare(older, newer)` returns
-    a drop as find_size_drop() does; the result adds "from", the name of the last backup before the drop.
-
-    Backups count as shrunk until the data has grown back to half or a backup is "accepted". The last backup before a
-    drop is protected. So are the first one after it, whose log covers the time of the loss, and the last shrunk one,
-    which dates the grace period.
+    Return ({backup name: drop}, names to keep). `backups` are dicts, newest first, with the name under `key` and the
+    time under "at". `compare(older, newer)` returns a drop as find_size_drop() does. Each drop in the result also has
+    "from", the last backup before it. A drop is reported until the data has grown back to half or the operator has
+    accepted it. Three backups are kept: the last one before the drop, the first one after it (its log covers the time
+    of the loss), and the last one that is still too small (the grace period counts from it).
     """
     shrunk: dict = {}
     candidates: list = []

@@ -38,7 +38,7 @@ def find_keys(client, target):
 
 
 def count_keys(client, target, earlier=()):
-    """Count the keys that match an invalidation pattern, excluding keys that an `earlier` pattern matches.
+    """Count the keys that match a cache invalidation pattern but none of the `earlier` patterns, already counted.
 
     Return (count, up to three example keys).
     """

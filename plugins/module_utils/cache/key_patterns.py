@@ -64,12 +64,12 @@ class Pattern:
         return glob, re.compile(regex, re.DOTALL)
 
     def get_hash_tag_parts(self):
-        """Return the parts of the key pattern that determine the hash slot: its hash tag, or else all parts."""
+        """Return the parts of the key pattern inside its Redis Cluster hash tag, or all parts if it has no hash tag."""
         begin = self.parts.index(("text", "{")) if ("text", "{") in self.parts else None
         return self.parts if begin is None else self.parts[begin + 1 : self.parts.index(("text", "}"))]
 
     def matches_many(self, values):
-        """Return whether the pattern can still match several keys after substituting `values`."""
+        """Return whether the key pattern can match more than one key once its placeholders are replaced by `values`."""
         return any(kind == "any" or (kind == "name" and value not in values) for kind, value in self.parts)
 
 
@@ -136,7 +136,7 @@ def _find_joint_transitions(steps, left, right):
 
 
 class Families:
-    """Finds the cache key family of a Redis key, using the key patterns of a validated cache policy."""
+    """Classifies Redis keys by matching them against the key pattern of each key family in the cache policy."""
 
     def __init__(self, policy):
         self.names = list(policy["families"])

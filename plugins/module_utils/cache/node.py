@@ -36,7 +36,7 @@ def run_key_commands(client, commands):
 
 
 class Node:
-    """A client adapter for deleting keys on a cluster node. It sends one command per key.
+    """Wraps a Redis client to delete keys on one Redis Cluster node, with one command per key.
 
     It ignores orphaned keys that a failed migration left in slots that the node neither owns nor imports.
     """

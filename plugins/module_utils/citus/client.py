@@ -26,7 +26,7 @@ class Absent(Exception):
 
 
 class Busy(Exception):
-    """Another run holds the advisory lock."""
+    """Another playbook run is changing this database and holds the PostgreSQL advisory lock."""
 
 
 @contextlib.contextmanager
@@ -103,7 +103,7 @@ def connect_to_local_server(params):
 
 @contextlib.contextmanager
 def connect_with_lock(module):
-    """Yield a PostgreSQL connection that holds the advisory lock against concurrent runs, except in check mode."""
+    """Yield a PostgreSQL connection with an advisory lock that excludes other playbook runs (no lock in check mode)."""
     connection = connect_to_local_server({**module.params, **LOCK_TIMEOUT})
     try:
         if not module.check_mode:

@@ -37,7 +37,7 @@ _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d
 
 
 def format_refusal(error):
-    """Format the reasons of a Refused exception as one message."""
+    """Combine the reasons why a change was refused into one error message that states that nothing was changed."""
     if len(error.args) == 1:
         return add_context("Nothing was changed", f"{error}.")
     return "\n".join(
@@ -74,7 +74,7 @@ def identify_server(connection) -> Server:
 
 
 def observe(connection, endpoints) -> Cluster:
-    """Return the cluster's state. `endpoints` are additional nodes to probe, which may not be registered yet."""
+    """Return the Citus cluster's nodes, shards and rebalance job. Also probe the unregistered nodes in `endpoints`."""
     server, known = identify_server(connection), read_nodes(connection)
     answered = probe_nodes(connection, [*known, *endpoints])
     metadata = collect_metadata(connection, known, answered)
@@ -126,7 +126,7 @@ def _collect_metadata_once(connection, known, answered) -> dict[str, Metadata]:
 
 
 def find_damage(metadata: dict[str, Metadata], hosts) -> list[Risk]:
-    """Return a risk for each node whose Citus metadata shows lost shards or another node's data.
+    """Find the Citus nodes that have lost shards or hold another node's data, and return a data loss risk for each.
 
     `metadata` is Cluster["metadata"]. The operator cannot override these risks with cistern_confirm.
     `hosts` is {endpoint: inventory name}, with the coordinator first.
@@ -142,7 +142,7 @@ def find_damage(metadata: dict[str, Metadata], hosts) -> list[Risk]:
 
 
 def is_intact(have: Cluster) -> bool:
-    """Whether every registered node responds and holds its shards."""
+    """Whether every node in pg_dist_node is reachable and has all the shards that the Citus metadata assigns to it."""
     return _is_all_reachable(have["nodes"], have["answers"]) and not find_damage(have["metadata"], {})
 
 

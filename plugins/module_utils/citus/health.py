@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 
 
 def evaluate_health(have: Cluster, hosts) -> list[str]:
-    """Return a message for each node that is unreachable, inactive, read-only, out of sync or missing data. Pure.
+    """Return a message for each node that is unreachable, inactive, read-only, out of sync or missing data. No I/O.
 
     `hosts` is {endpoint: inventory host}.
     """

@@ -1,6 +1,6 @@
-"""Identify Citus nodes by the metadata and shard tables that they hold, instead of by their addresses.
+"""Detect Citus nodes that were wiped or swapped, by comparing their metadata and shard tables with the coordinator's.
 
-Validation, the planners, the health check and the doctor all use find_damage(), so they agree.
+Validation, planning, the health check and doctor.yml all use find_damage(), so they report the same problems.
 """
 
 from __future__ import annotations
@@ -58,9 +58,9 @@ def count_sole_copies(metadata: Metadata, group) -> int:
 
 
 def find_damage(coordinator: Member, workers: list[Member]) -> dict[str, Risk]:
-    """Find the nodes that have lost their data or hold another node's data. Return {host: risk}.
+    """Find the Citus nodes that have lost their data or hold another node's data. Return {host: Risk}.
 
-    Only the risk of an empty node has a target, so that the operator can confirm it.
+    The operator can override the risk with `cistern_confirm` only if the node is empty.
     """
     if coordinator.metadata["group"] != 0:
         return {coordinator.host: _describe_group_mismatch(coordinator, 0)}

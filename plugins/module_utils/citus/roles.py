@@ -52,7 +52,7 @@ def derive_role_names(role: str) -> list[str]:
 
 
 def observe(connection, roles: list[str], password: str) -> dict[str, Role]:
-    """Return whether each existing role can log in, has a password, and has the given password.
+    """Return whether each of the application's PostgreSQL roles can log in, has a password, and has the given one.
 
     The result is {name: {login, has, fits}}.
     """
@@ -86,7 +86,10 @@ def determine_rotation_state(roles: list[str], have: dict[str, Role]) -> State |
 
 
 def plan(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> list[Step]:
-    """Return the steps that set the password on `role`. If `alone` is true, the other role's password is removed."""
+    """Return the steps that create the PostgreSQL role `role` if necessary and set its password.
+
+    The application alternates between two login roles. If `alone` is true, the other role's password is removed.
+    """
     steps: list[Step] = [
         {"do": "allow login" if name in have else "make", "role": name}
         for name in dict.fromkeys([roles[0], role])

@@ -10,12 +10,10 @@ CHUNK = 1024
 
 
 def observe(connection: redis_queries.Connection):
-    """Return a node's view of the Redis Cluster, with unanswered pings and stray keys; {} if cluster mode is off.
+    """Return a node's view of the Redis Cluster, its unanswered pings, and its keys in slots that it does not own.
 
-    The result is a NodeView (redis/cluster/contract.py) with two more keys.
-
-    `unanswered` is {node ID: seconds since an unanswered bus ping}. `stray` lists the slot ranges, as strings, that
-    have keys on this node although it does not own them.
+    The result is a NodeView (redis/cluster/contract.py), or {} if cluster mode is off. It adds `unanswered`, which is
+    {node ID: seconds since an unanswered cluster bus ping}, and `stray`, the slot ranges with such keys.
     """
     text = connection.query("CLUSTER", "NODES")
     if not text:

@@ -1,4 +1,4 @@
-"""The doctor's queries to Redis and Sentinel, with decoded replies and a deadline."""
+"""Query Redis and Sentinel for the diagnostic playbook doctor.yml, with a time limit and decoded replies."""
 
 import socket
 import time
@@ -34,7 +34,7 @@ class _DeadlineSocket:
 
 
 class Connection(redis_connection.Connection):
-    """A Redis connection whose commands share one deadline. `shown` is the client (certificate, key) for mTLS."""
+    """A Redis connection with one time limit for all its commands. `shown` is the mTLS client (certificate, key)."""
 
     def __init__(self, address, port, seconds=TIMEOUT_SECONDS, shown=()):
         self.client_certificate = shown
@@ -105,10 +105,9 @@ def describe_error(error):
 def probe_endpoint(state, address, port, passwords, read):
     """Test whether a Redis server or Sentinel accepts a connection and a login at one address and port.
 
-    Returns {connects, login} or {connects, why}.
-
-    `state` is the server's evidence. The first endpoint that accepts a login adds the result of `read(connection)` to
-    it. `passwords` contains the inventory's password, then the one in the server's configuration file if it differs.
+    Returns {connects, login} or {connects, why}. `state` collects the findings for all addresses of the server. After
+    the first successful login, the result of `read(connection)` is added to it. `passwords` contains the inventory's
+    password, then the one in the server's configuration file if it differs.
     """
     connects, users = False, redis_connection.list_login_users(port)
     try:

@@ -1,4 +1,4 @@
-"""Find causes of a failed Redis start that retrying cannot fix: a blocked start or corrupt data. Read-only."""
+"""Diagnose why Redis does not start: the pre-start check found a risk of data loss, or a data file is corrupt."""
 
 import json
 import os
@@ -16,7 +16,7 @@ STARTED = "eady to accept connections"
 
 
 def find_blocked_start(unit):
-    """Return the reason why the pre-start data check (start guard) blocked the unit's last start, or None.
+    """Return why the pre-start check, which protects newer data on other instances, kept Redis from starting, or None.
 
     The result is {message, waits_for: [host]}.
     """

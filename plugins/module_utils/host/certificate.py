@@ -98,7 +98,7 @@ def find_client_renewal_reason(tls: Certificate, common_name="") -> str:
 
 
 def find_urgent_client_renewal_reason(tls: Certificate | None) -> str:
-    """Return the reason to replace the client certificate immediately, or "". A change of CA is deferred."""
+    """Return why the mTLS client certificate must be replaced now, or "". A change of CA alone does not count."""
     reason = find_client_renewal_reason(tls) if tls else ""
     return "" if reason == OTHER_CA else reason
 
@@ -106,7 +106,7 @@ def find_urgent_client_renewal_reason(tls: Certificate | None) -> str:
 def find_client_ca_change(tls: Certificate | None) -> str:
     """Return a renewal reason if the client certificate is from an old CA and this host already trusts the new CA.
 
-    Otherwise return "". Servers that do not trust the new CA would reject the run that updates their CA bundle.
+    Otherwise return "". Renewing earlier would lock Cistern out of servers that do not trust the new CA yet.
     """
     return (
         OTHER_CA
@@ -228,7 +228,7 @@ def _normalize_name(name):
 
 
 def restrict_rotation_to_phase(tls, may_rotate):
-    """Return the TLS options with certificate rotation turned off, unless this phase of the run may rotate."""
+    """Return a copy of the TLS options in which certificate rotation is turned off unless `may_rotate` is true."""
     return {**tls, "rotate": tls["rotate"] and may_rotate} if tls else None
 
 
@@ -249,7 +249,7 @@ def _read_text_or_none(path):
 
 
 def install_certificate_and_key(tls: Certificate, user):
-    """Install the new key and certificate back to back, to minimize the time in which they do not match."""
+    """Install a new TLS key and certificate in quick succession, so that the two files mismatch only briefly."""
     if not tls["certificate_content"]:
         raise RuntimeError("[TLS_CERT_NOT_SIGNED] no signed certificate is available to install")
     attributes = {"owner": user, "group": user}

@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import add
 
 
 def mark_changed(module):
-    """Make every later fail_json() report `changed`. Call it before a change, because a failed step may be partial."""
+    """Make any later fail_json() of the module report `changed`, because a failed step may have changed the host."""
     if not module.check_mode:
         module.fail_json = functools.partial(module.fail_json, changed=True)
 
@@ -37,7 +37,7 @@ def apply_and_verify_steps(module, steps, apply_all, replan, describe, result):
 
 
 def fail_unless_converged(module, remaining, describe, result):
-    """Fail the module if steps remain after a run, which means that something else has reverted a change."""
+    """Fail the module if the host still needs changes after they were applied: something else has reverted them."""
     if remaining:
         pending = "; ".join(map(describe, remaining))
         module.fail_json(

@@ -1,4 +1,4 @@
-"""Module errors, classified by their effect on the host."""
+"""Exceptions of the Ansible modules. The class shows whether the host was changed before the error."""
 
 
 class Refused(Exception):

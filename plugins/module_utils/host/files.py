@@ -151,9 +151,9 @@ def write_managed_file(want, modified=None):
 
 
 def write_once(want, modified=None):
-    """Write a file that several instances on a host share, under a lock and only if it differs.
+    """Write a file shared by several instances on a host, under a lock and only if it differs from the desired state.
 
-    A second write would bump its mtime.
+    Rewriting an unchanged file would update its mtime, which makes it look changed.
     """
     with lock.hold_machine_lock("files"):
         if list_differences(want, _observe_path(want["path"])):

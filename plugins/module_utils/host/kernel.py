@@ -30,9 +30,9 @@ def is_container():
 
 
 def is_sufficient(name, have, want):
-    """Return whether a kernel setting's current value satisfies the wanted value.
+    """Return whether a kernel setting's current value is acceptable.
 
-    A higher somaxconn does, and so does `never` for huge pages.
+    Besides the wanted value, a higher somaxconn is acceptable, and so is `never` for transparent huge pages.
     """
     if name == _THP:
         return have in (want, "never")

@@ -1,4 +1,4 @@
-"""Expiring locks on a managed host.
+"""Locks on a managed host that expire unless they are renewed.
 
 A lock is a directory with at most one lease, a JSON file that is named after its holder's ID. A holder releases the
 lock by deleting that file, so a late release cannot remove the lease of a successor.

@@ -1,4 +1,4 @@
-"""Serialize changes to files that the instances on a machine share."""
+"""A host-wide lock, so that concurrent tasks for several instances do not write the same file at once."""
 
 import contextlib
 import fcntl

@@ -1,4 +1,4 @@
-"""Run backup jobs from a module through their systemd units, which alone have the repository's credentials."""
+"""Run backup jobs from an Ansible module by starting their systemd units. Only the units have the credentials."""
 
 import contextlib
 import json
@@ -26,7 +26,7 @@ class BackupJobRunner:
         self._unit, self.state, self._playbook = unit, state, playbook
 
     def run(self, operation, request=None):
-        """Run an operation and return its JSON result. Raises Refused with the job's message if it fails."""
+        """Run a backup operation in its systemd unit and return the JSON result. Raises Refused if the job fails."""
         if not os.path.isdir(self.state):
             raise Refused(f"[BACKUP_NOT_INSTALLED] {self.state} does not exist; run playbooks/{self._playbook} first")
         while True:
@@ -35,9 +35,9 @@ class BackupJobRunner:
                 return result
 
     def _run_once(self, operation, request):
-        """Start the backup unit once, and return (whether its result belongs to this request, the result).
+        """Start the backup unit once. Return (whether the result is for this request, the result).
 
-        The unit may still be serving the request of a killed module.
+        The unit may still be working on an earlier request from an Ansible module that was killed.
         """
         self._remove_state_file(f"{operation}.json")  # The previous result.
         request_id = uuid.uuid4().hex
@@ -85,7 +85,7 @@ class BackupJobRunner:
             file.write(content)
 
     def copy(self, path, name):
-        """Copy a file into the state directory. Raises Refused if there is not enough space."""
+        """Copy a file into the backup job's state directory. Raises Refused if there is not enough disk space."""
         if shutil.disk_usage(self.state).free < os.path.getsize(path) + MIN_FREE_BYTES:
             raise Refused(f"[BACKUP_NO_SPACE] {self.state} does not have enough free space for a copy of {path}")
         with open(path, "rb") as source, self._open_for_job(name) as file:

@@ -1,4 +1,4 @@
-"""Distinguish lasting problems from transient states, such as a failover or a replica that reconnects."""
+"""Wait for temporary problems, such as a failover or a reconnecting replica, to clear before reporting them."""
 
 import time
 

@@ -1,8 +1,8 @@
-"""The data-safety guard, which checks every plan before its first step is applied.
+"""Refuse planned changes that endanger data, unless the operator has confirmed them with `cistern_confirm`.
 
-Each planner has a table, `STEP_HAZARDS`, that classifies all of its step types. A hazard describes what a step type
-can do. A risk describes what one step would do to the observed data. The guard refuses a plan unless the operator has
-confirmed the target of each risk in `cistern_confirm`.
+This check (the data-safety guard) runs before the first step of every plan. Each planner classifies all of its step
+types in a table, `STEP_HAZARDS`. A Hazard describes what a step type can do. A Risk describes what one step would do to
+the observed data, and names the host, deployment or database that the operator must confirm.
 """
 
 import enum

@@ -1,4 +1,4 @@
-"""Start a server that reports startup errors in its own log file instead of the journal."""
+"""Start a systemd service and, if it fails, report the errors from its own log file, which the journal lacks."""
 
 import os
 

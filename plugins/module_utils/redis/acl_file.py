@@ -176,9 +176,8 @@ def validate_password(path, state, password):
 def has_conflicting_default_user(text, password, default_user=True):
     """Whether a `user default` line in redis.conf would override the inventory's settings at the next start.
 
-    These settings are the password and `default_user`, which is whether the user is enabled.
-
-    CONFIG REWRITE adds such a line, and it takes precedence over requirepass. Disabling `default` requires such a line.
+    The line could change the password, or whether the user is enabled (`default_user`). CONFIG REWRITE adds such a
+    line, and it takes precedence over requirepass. Disabling `default` requires such a line.
     """
     state = parse_default_user(text)
     if not default_user:
@@ -248,7 +247,7 @@ def check_file_mode(path):
 
 
 def adapt_for_temporary_server(text):
-    """Return the ACL file with an unrestricted `default` user for the temporary server. Line numbers are preserved."""
+    """Return an ACL file for a temporary validation server: `default` is unrestricted, line numbers are kept."""
     lines = []
     for line in text.split("\n"):
         words = _split_line(line)
@@ -257,7 +256,7 @@ def adapt_for_temporary_server(text):
 
 
 def raise_acl_errors(output, temporary_path, path):
-    """Raise Unusable if the temporary server's output reports ACL errors. It read the file as `temporary_path`."""
+    """Raise Unusable if the Redis server that test-loaded the ACL file (copied to `temporary_path`) logged errors."""
     found = re.search(r"because of ACL errors: (.*?)( WARNING: ACL errors detected.*)?$", output, re.MULTILINE)
     if found:
         words = found[1].replace(temporary_path, path).replace(DEFAULT_USER_ALIAS, USER).strip(" .")

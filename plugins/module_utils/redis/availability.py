@@ -18,7 +18,7 @@ ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 
 
 class Member(typing.NamedTuple):
-    """The observed state of one instance, its cluster view if any, and the reasons why it rejects writes as primary."""
+    """The health of one Redis instance: its state, its CLUSTER NODES view, and any reasons for rejecting writes."""
 
     host: str
     state: typing.Any

@@ -25,7 +25,7 @@ _NOT_SETTINGS = {"replicaof", "slaveof", "daemonize", "supervised", "cluster-con
 
 
 class Link:
-    """Holds the client of the local server, or None if it is not running. A restart replaces the client."""
+    """A shared reference to the local Redis connection, which is replaced after a restart and None while it is down."""
 
     def __init__(self):
         self.client: typing.Any = None
@@ -121,7 +121,7 @@ def _connect_to_first_available(endpoints, passwords, **options):
 
 
 def is_logged_in_error(error):
-    """Whether an error reply shows that the login succeeded, although the server cannot serve requests now."""
+    """Whether a Redis error reply means that the password was accepted but the command could not run."""
     return str(error).startswith(LOGGED_IN_ERRORS)
 
 
@@ -189,7 +189,7 @@ def set_config_at_runtime(client, values, version):
 
 
 def switch_append_only(client, value, seconds=3600):
-    """Set appendonly to "yes" or "no", and wait until the file that the next start loads is complete.
+    """Enable or disable the AOF, and wait until the file that Redis would load at its next start is complete.
 
     After enabling AOF, a start before the rewrite has finished would lose all keys. After disabling it, the snapshot is
     written last, so that it is newer than the abandoned AOF.

@@ -36,9 +36,9 @@ def _parse_endpoint(text):
 
 
 def list_active_addresses(client, user):
-    """Return the sorted addresses of the clients that are logged in as a user.
+    """Return the sorted addresses of the clients that are logged in as an ACL user, ignoring brief health checks.
 
-    A client that may be only checking health counts if it is still connected one second later.
+    A connection that looks like a health check is included only if it is still open one second later.
     """
     entries = _list_user_clients(client, user)
     transient_ids = {entry["id"] for entry in entries if _may_be_health_check(entry)}

@@ -96,10 +96,10 @@ def __getattr__(name):
 
 
 def list_login_users(port):
-    """Return the users that may have redis_password on a port, the more likely one first. "" is `default`.
+    """Return the ACL users to try when logging in with redis_password on a port, the more likely one first.
 
-    The order comes from this machine's configuration files, and avoids failed logins in the ACL log. A server on
-    another machine is assumed to be configured like the local ones.
+    "" is `default`. The order depends on whether the local redis.conf files disable `default`, which avoids failed
+    logins in the ACL log. A server on another machine is assumed to be configured like the local ones.
     """
     is_default_off = {}
     for path in glob.glob(CONFIG_FILES):
@@ -249,7 +249,7 @@ class Connection:
         self._socket.close()
 
     def is_closed_by_server(self):
-        """Whether the server is known to have closed the connection. No reply may be outstanding."""
+        """Whether the server has closed the connection. Call this only when no reply is pending."""
         poller = select.poll()
         poller.register(self._socket, select.POLLIN)
         return bool(poller.poll(0))
@@ -259,7 +259,7 @@ class Connection:
         return time.monotonic() - self._last_reply >= IDLE_SECONDS
 
     def reconnect_if_closed(self):
-        """Reconnect if PING finds the connection closed, and return whether it was. No reply may be outstanding."""
+        """Send PING, reconnect if the connection is closed, and return True if so. No reply may be pending."""
         try:
             self.call("PING")
         except ErrorReply:  # For example MISCONF. The connection works.

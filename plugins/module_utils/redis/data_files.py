@@ -1,4 +1,4 @@
-"""The RDB and AOF files of a Redis instance: what the server would load, and safety copies.
+"""Inspect the RDB and AOF files that a Redis instance would load, and copy them before risky changes.
 
 `settings` is always {directive: value} as CONFIG GET reports it; missing directives have their default values.
 The start guard uses this module on the host, so its imports are relative.

@@ -1,4 +1,4 @@
-"""Determine which of two Redis instances, running or stopped, has the newer data. Pure.
+"""Determine which of two Redis instances, running or stopped, has the newer data. Does no I/O.
 
 Replication IDs and offsets give an exact answer. They are missing from AOF files, a server remembers only one previous
 ID, and before Redis 7.0 a restarted primary remembers none. In those cases the comparison uses ages and key counts.
@@ -88,7 +88,7 @@ def build_from_data_files(files, origin) -> DataSet:
 
 
 def has_all_writes_of(source: DataSet, copy: DataSet) -> bool:
-    """Whether `source` is known to have received every write in `copy`."""
+    """Whether replication IDs and offsets show that the data set `source` has every write in the data set `copy`."""
     ids = {copy.replication_id, copy.previous_id if copy.offset < copy.fork_offset else None} - {None}
     return (
         not copy.has_data
@@ -98,7 +98,7 @@ def has_all_writes_of(source: DataSet, copy: DataSet) -> bool:
 
 
 def has_diverged(primary: DataSet, copy: DataSet) -> bool:
-    """Whether `copy` is known to contain writes that a running primary never received."""
+    """Whether replication IDs and offsets show that `copy` has writes that the running primary never received."""
     if not copy.replication_id or has_all_writes_of(primary, copy):
         return False
     if copy.replication_id in (primary.replication_id, primary.previous_id):
@@ -112,7 +112,7 @@ def has_restarted_since(server: DataSet, copy: DataSet) -> bool:
 
 
 def is_much_smaller(source: DataSet, copy: DataSet) -> bool:
-    """Whether `source` has less than half the keys of `copy`, for reasons other than expiry and eviction."""
+    """Whether the data set `source` has fewer than half as many keys as `copy`, not explained by expiry or eviction."""
     if not source.exact and not source.keys:
         return False
     return copy.has_data and 2 * (source.keys + source.expired) < max(copy.keys, 1)
@@ -123,9 +123,9 @@ def has_fewer_keys(source: DataSet, copy: DataSet) -> bool:
 
 
 def find_newest(primary: DataSet, replica: DataSet) -> Newest:
-    """Return whether a stopped primary's files or one of its replicas has the newer data, or Newest.UNCLEAR.
+    """Compare a stopped primary's data files with a replica's data, and return which is newer, or Newest.UNCLEAR.
 
-    The replica is either running, or has `age` None.
+    `replica.age` is None unless the replica is running.
     """
     if has_all_writes_of(primary, replica):
         return Newest.PRIMARY
@@ -148,7 +148,7 @@ def find_newest(primary: DataSet, replica: DataSet) -> Newest:
 
 
 def select_replicas(primary: DataSet, replicas: typing.Mapping[str, DataSet], verdict: Newest) -> dict[str, DataSet]:
-    """Return the replicas for which find_newest() returns `verdict`."""
+    """Return the replicas whose data, compared with the primary's, gives the result `verdict` (which one is newer)."""
     return {name: data for name, data in replicas.items() if find_newest(primary, data) is verdict}
 
 

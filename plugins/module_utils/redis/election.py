@@ -1,4 +1,4 @@
-"""Elect the instance whose keys are scanned: a synchronized replica, or else the primary. Each shard elects one.
+"""Choose one Redis instance per shard for key scans and backups: a synchronized replica, or else the primary.
 
 Each instance decides locally. With the deployment's password, it queries the replication state of the others. Without
 it, a replica can only tell that a peer is up, not whether it is in sync. The primary knows which replicas are online,

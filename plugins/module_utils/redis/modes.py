@@ -1,4 +1,4 @@
-"""The deployment modes and their properties. Other code tests these properties instead of mode names."""
+"""The Redis deployment modes, such as Sentinel and cluster, and the properties that distinguish them."""
 
 import typing
 

@@ -1,4 +1,4 @@
-"""The TLS migration level of a server, and the endpoints of instances that listen on two ports. Pure functions."""
+"""Detect how far a Redis server has migrated to TLS, and map between its plaintext and TLS ports."""
 
 from __future__ import annotations
 
@@ -23,9 +23,10 @@ MIGRATION_FAILOVER_TIMEOUT = ("failover-timeout", "86400000")
 
 
 def detect_level(settings):
-    """Return a server's TLS migration level (off, both, linked or required) from its settings, or "" without any.
+    """Return how far a Redis server has migrated to TLS, according to its settings, or "" if there are none.
 
-    A server whose certificate Cistern does not manage has the level `off`.
+    The levels are `off` (no TLS with a certificate that Cistern manages), `both` (plaintext and TLS ports are open),
+    `linked` (replication or the cluster bus also uses TLS) and `required` (the plaintext port is closed).
     """
     if not settings:
         return ""
@@ -37,12 +38,12 @@ def detect_level(settings):
 
 
 def map_alternative_endpoints(nodes) -> dict[str, str]:
-    """Map the second endpoint of each instance that has both a plaintext and a TLS port to its inventory endpoint."""
+    """For instances with both a plaintext and a TLS port, map the other "address port" to the one in the inventory."""
     return {node["other"]: Endpoint(node["address"], node["port"]).key() for node in nodes if "other" in node}
 
 
 def normalize_node_endpoints(view: NodeView, nodes) -> NodeView:
-    """Return a node's cluster view with each peer's second (plaintext or TLS) endpoint replaced by the inventory's."""
+    """Return a node's CLUSTER NODES view with each peer's port (TLS or plaintext) replaced by its inventory port."""
     declared = map_alternative_endpoints(nodes)
     if not declared or "knows" not in view:
         return view
@@ -54,7 +55,7 @@ def normalize_node_endpoints(view: NodeView, nodes) -> NodeView:
 
 
 def normalize_endpoints(view: View, deployment: Deployment) -> View:
-    """Return a deployment's state with each instance under its inventory endpoint, not its other (TLS or plain) one."""
+    """Return a deployment's state with each instance's port (TLS or plaintext) replaced by its inventory port."""
     declared = map_alternative_endpoints(deployment["nodes"])
     if not declared:
         return view

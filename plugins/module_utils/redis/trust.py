@@ -62,7 +62,7 @@ def _is_local_address(address):
 
 
 def find_client_certificate(path):
-    """Return the paths (certificate, key) to present to servers that use this CA file, or None if none are readable.
+    """Return the paths of the mTLS client (certificate, key) for servers that use this CA file, or None if unreadable.
 
     A Sentinel-only machine has a client certificate for only one of its deployments, which share a CA.
     """

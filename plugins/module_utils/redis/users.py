@@ -103,7 +103,7 @@ def format_line(user):
 
 
 def list_managed_users(names, users, former=()):
-    """Return the names of the ACL users that Cistern manages: all of `users`, and those in `names` to be removed."""
+    """Return the names of the ACL users to create, update or remove: all `users`, plus obsolete users among `names`."""
     removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
     return sorted((removable | {user["name"] for user in users}) - {DEFAULT})
 
@@ -148,7 +148,7 @@ def _normalize_rules(words):
 def plan_changes(wanted, running):
     """Return the steps that create, update or remove ACL users so that the `running` settings match `wanted`.
 
-    See KEY for how users appear in the settings.
+    In both dictionaries, a user's rules are stored under the key "user NAME".
     """
     return [
         {"do": "user" if text else "remove user", "name": key[len(KEY) :]}

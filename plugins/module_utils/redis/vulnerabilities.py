@@ -1,4 +1,4 @@
-"""Find the known vulnerabilities of a Redis package from its version and changelog. Pure.
+"""Find the known vulnerabilities of a Redis package from its version and changelog. Does no I/O.
 
 This module is installed on hosts with the metrics job, so it imports nothing else from the collection.
 """

@@ -1,6 +1,6 @@
-"""Conditions under which a Redis primary rejects writes. Pure; shared by the health check and the doctor.
+"""Detect from INFO and the settings why a Redis primary rejects writes, for the health check and doctor.yml.
 
-They follow processCommand() in the server's src/server.c, so no test key has to be written.
+The conditions follow processCommand() in the server's src/server.c, so no test key has to be written.
 """
 
 SETTINGS = ("min-replicas-to-write", "save", "stop-writes-on-bgsave-error")

@@ -1,4 +1,4 @@
-"""Validate candidate files with the program that reads them, before they replace the current files."""
+"""Validate new configuration files with the program that reads them, before they replace the current files."""
 
 import os
 import re
@@ -14,7 +14,7 @@ ROOT = "{root}"
 
 
 def select_checks(want: Want, steps: list[Step]):
-    """Select the validation commands for the files that the planned steps write or make a unit read."""
+    """Return the validation commands for each file that the plan writes, or that a unit changed by the plan reads."""
     read_by = {unit["name"]: unit["files"] + unit["reloads"] for unit in want["units"]}
     paths = [path for step in steps for path in [step.get("path", ""), *read_by.get(step.get("unit", ""), [])]]
     return [check for check in want["checks"] if any(path.startswith(tuple(check["files"])) for path in paths)]

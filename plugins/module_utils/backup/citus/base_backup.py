@@ -1,4 +1,4 @@
-"""Select the base backup from which a node can be recovered to a restore point. Pure."""
+"""Select the base backup from which a node can be recovered to a restore point. Does no I/O."""
 
 from .. import shrink
 
@@ -28,7 +28,7 @@ def find_base_backup(node, backups, at):
 
 
 def find_shrunk_points(points):
-    """Find the restore points that follow a sharp drop in data size, and the points that retention must keep.
+    """Find the restore points created after a sharp drop in database size, and those that must not be expired.
 
     `points` belong to one cluster, newest first. See shrink.find_backups_after_size_drop() for the result.
     """
@@ -38,7 +38,7 @@ def find_shrunk_points(points):
 
 
 def _measure_restore_point(point):
-    """Return the total and per-node data sizes of a restore point, for detecting data loss.
+    """Return the database sizes (total and per node) recorded with a restore point, to detect data loss.
 
     A node is compared only while its shard count is unchanged, so that a rebalance is not taken for a loss.
     """

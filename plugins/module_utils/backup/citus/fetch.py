@@ -69,7 +69,10 @@ def _check_restored_node(found, group):
 
 
 def _prepare_directory(directory):
-    """Empty the restore directory, unless --delta can resume an interrupted restore there. Return True to resume."""
+    """Empty the restore directory, unless it holds an interrupted restore that `pgbackrest --delta` can resume.
+
+    Return True if the restore can be resumed.
+    """
     entries = set(os.listdir(directory))
     if entries & {"backup.manifest", "PG_VERSION"}:
         # The temporary server was killed together with the job.

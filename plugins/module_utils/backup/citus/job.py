@@ -12,7 +12,7 @@ USER = "postgres"
 
 
 class Job(job.Job):
-    """The configuration and state of a node's backup job, with a pgBackRest client for the node's stanza."""
+    """The configuration, saved state and pgBackRest client of one Citus node's backup job."""
 
     def __init__(self, declared, credentials, state):
         super().__init__(declared, credentials, state)

@@ -36,8 +36,8 @@ METRICS = {
 def record_job_results(job, **runs):
     """Save the results of backup jobs in the state file, and write the Prometheus metrics file.
 
-    The keywords are run, check, verify and point.
-    Return the newest backup, or None if there is none or the repository is unreachable.
+    Each keyword argument (run, check, verify, point) is the result of one kind of job. Return the newest backup, or
+    None if there is none or the repository is unreachable.
     """
     known = job.load_state()
     facts: dict = {name: {**known.get(name, {}), **each} for name, each in runs.items()}
@@ -73,7 +73,7 @@ def record_job_results(job, **runs):
 
 
 def compute_metric_values(facts, periods, coordinates):
-    """Compute each backup metric's value from the saved job results. Unknown values are None. Pure."""
+    """Compute each backup metric's value from the saved job results. Unknown values are None. Does no I/O."""
     run, check, verify, point = (facts.get(name, {}) for name in ("run", "check", "verify", "point"))
     previous, newest = [*[{}, {}], *facts.get("backups", [])][-2:]
     return {

@@ -1,4 +1,4 @@
-"""Queries and locks on the other nodes of the cluster, with the connection settings that Citus itself uses."""
+"""Run queries and take locks on the other Citus nodes, using the connection settings that Citus itself uses."""
 
 import contextlib
 import json
@@ -89,7 +89,7 @@ def query_all_nodes(connection, command):
 
 @contextlib.contextmanager
 def pause_worker_commits(connection, database):
-    """Block the commits of distributed transactions that started on a worker.
+    """Block distributed transactions that started on a worker from committing while a restore point is created.
 
     Before Citus 14.0, a restore point locks only the coordinator, so such a transaction could be committed before the
     point on one node and after it on another.

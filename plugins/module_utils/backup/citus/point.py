@@ -79,7 +79,7 @@ def main(job):
 def _validate_name(job, name):
     """Raise BackupFailed if a restore point name is invalid or already in use.
 
-    Recovery stops at the first point with a name, which could differ by node.
+    Names must be unique: recovery stops at the first restore point with the name, which could differ between nodes.
     """
     if not re.fullmatch(NAME, name):
         raise BackupFailed(

@@ -1,5 +1,6 @@
-"""Expire a node's backups without breaking the newest restore point or the last one before a sharp shrink.
+"""Delete a Citus node's old backups, but keep those that the cluster's required restore points depend on.
 
+The newest restore point is required, and so is the last one before a sharp drop in database size.
 pgBackRest counts each node's backups separately, but a restore needs all nodes. The coordinator therefore publishes the
 required restore points in its data directory. Workers read them over SQL, because they may not share its repository.
 """
@@ -42,9 +43,10 @@ def describe_shrink(job, name, drop):
 
 
 def expire_old_backups(job):
-    """Expire this node's old backups according to the retention setting `keep`.
+    """Run `pgbackrest expire` to delete this node's old backups according to the retention setting `keep`.
 
-    Return a message if expiry is deferred, otherwise ''.
+    Return '', or a warning if nothing was deleted because the coordinator has not yet listed the restore points to
+    keep.
     """
     required = _read_required_points(job)
     if not required:

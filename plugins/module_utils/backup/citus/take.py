@@ -1,4 +1,4 @@
-"""The `full` and `differential` operations: back up this node while no other node is being backed up."""
+"""The `full` and `differential` backup operations of a Citus node. Only one node is backed up at a time."""
 
 import time
 

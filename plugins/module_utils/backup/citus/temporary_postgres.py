@@ -104,12 +104,12 @@ class TemporaryServer:
             time.sleep(0.3)
 
     def database(self, name=None):
-        """Return a context manager that yields a connection and closes it."""
+        """Return a context manager that connects to a database of the temporary server and closes the connection."""
         where = {"port": PORT, "socket_dir": self._work, "user": USER, "database": name or self._database}
         return contextlib.closing(client.connect_to_local_server(where))
 
     def settle(self, addresses):
-        """Reset the recovery settings, disable subscriptions and update the node addresses.
+        """Prepare a restored node for use: reset recovery settings, disable subscriptions, update node addresses.
 
         `addresses` is {group: [address, port]}. The Citus catalogs are updated directly, because the Citus functions
         would connect to the other nodes.
@@ -181,7 +181,7 @@ def _disable_subscriptions(connection):
 
 
 def _read_limits(binaries, directory):
-    """Return the max_* settings from pg_controldata. Recovery needs values at least as high."""
+    """Return the max_* settings from pg_controldata. PostgreSQL refuses to run recovery with lower values."""
     names = {
         "max_connections": "max_connections",
         "max_worker_processes": "max_worker_processes",

@@ -1,4 +1,4 @@
-"""The `fetch` operation: download and verify the requested backup (see Job.request()) before a restore."""
+"""The `fetch` operation: download a Redis backup from the repository and verify it before it is restored."""
 
 import os
 import shutil
@@ -43,7 +43,7 @@ def main(job):
 
 
 def _find_shard_snapshot(found, original_id):
-    """Find a shard's restic snapshot in a cluster backup by its original ID, since tagging changes the current ID."""
+    """Find the restic snapshot of one Redis Cluster shard by its original ID. restic changes IDs when tags change."""
     [part] = [each for each in found["parts"] if each["was"] == original_id] or [None]
     if part is None:
         raise BackupFailed(
@@ -53,7 +53,7 @@ def _find_shard_snapshot(found, original_id):
 
 
 def _recover_to_time(directory, manifest, moment):
-    """Replace the RDB file with the data as of a Unix time, by truncating, loading and saving the AOF."""
+    """Rebuild the backup's RDB file as of a given Unix time: truncate the AOF there, load it, and save the result."""
     name = aof.truncate_aof(directory, moment)
     os.unlink(os.path.join(directory, DUMP))
     with TemporaryServer(directory, manifest["memory"], (aof.DIRECTORY, name)) as shadow:

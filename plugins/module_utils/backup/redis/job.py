@@ -31,14 +31,14 @@ class Job(job.Job):
             self.restic.timeout = REPOSITORY_LOCK_SECONDS
 
     def at(self, node):
-        """Return a copy of this job that connects to another cluster node with the shared password."""
+        """Return a copy of this backup job that connects to another Redis Cluster node, with the cluster's password."""
         there = {"host": node["host"], "addresses": [node["address"]], "port": node["port"], "aof": {}}
         return _RemoteNodeJob({**self.declared, **there}, self._credentials, self.state)
 
     def source(self, request):
-        """Return the restic client and snapshot host name (series) of the repository to restore from.
+        """Return the restic client for the repository to restore from, and the restic host name of its snapshots.
 
-        This is the repository in the request, or else the deployment's repository.
+        The repository is the one that the restore request names, by default the deployment's own.
         """
         source = request.get("source")
         if not source:

@@ -1,4 +1,4 @@
-"""List a deployment's backups from their snapshot tags, and select one by ID or time."""
+"""List the Redis backups in a restic repository, and select one by ID or time."""
 
 import re
 from datetime import datetime
@@ -14,7 +14,7 @@ NUMBERS = ("keys", "bytes", "rdb", "aof_since", "aof_until", "aof_bytes", "taken
 
 
 def main(job):
-    """Run the `list` operation: return the backups, newest first, and the one that the request selects."""
+    """Run the `list` operation: return all Redis backups, newest first, and the one that was requested."""
     with job.locked():
         request = job.request()
         restic, series = job.source(request)
@@ -26,9 +26,8 @@ def main(job):
 def select_backup(found, wanted):
     """Select a backup by `latest`, an ID prefix or a timestamp. Raises BackupFailed if none matches.
 
-    See timestamps.parse_timestamp() for the timestamp syntax.
-    For a timestamp that a backup's AOF covers, the result has it in `moment`. Otherwise, the result is the newest
-    backup up to that time.
+    If a backup's AOF covers the timestamp, return that backup with the timestamp in `moment`. Otherwise, return the
+    newest backup taken up to that time. See timestamps.parse_timestamp() for the timestamp syntax.
     """
     until = None if wanted == "latest" else parse_timestamp(wanted)
     named = [each for each in found if wanted and (each["id"].startswith(wanted) or each["was"].startswith(wanted))]
@@ -56,9 +55,9 @@ def select_backup(found, wanted):
 
 
 def _find_baseline(earlier):
-    """Return the ID and key count of the newest backup that does not follow a sharp drop in data, or None.
+    """Return {id, keys} of the newest backup that was not taken after a sharp drop in data size, or None.
 
-    A point-in-time restore is compared with this {id, keys}.
+    A point-in-time restore compares its key count with this backup's, to detect data loss.
     """
     good = [each for each in earlier if not each.get("shrunk") and "keys" in each]
     return {"id": good[0]["id"], "keys": good[0]["keys"]} if good else None
@@ -67,10 +66,9 @@ def _find_baseline(earlier):
 def list_backups(snapshots):
     """Convert restic snapshots into a list of Redis backups, newest first.
 
-    Each is {id, was, at, verified, kept, host, redis, *NUMBERS}.
-    `was` is the original ID. `kept` marks a safety backup taken before a restore, which can be selected only by ID. A
-    cluster's shard snapshots are combined by sets.merge_shard_snapshots().
-    For `shrunk`, see shrink.find_backups_after_size_drop().
+    Each is {id, was, at, verified, kept, host, redis} plus the statistics in NUMBERS. `was` is the original snapshot
+    ID. `kept` marks a safety backup taken before a restore, which can be selected only by ID. `shrunk` is set after a
+    sharp drop in data size. The shard snapshots of a Redis Cluster are combined into one backup.
     """
     return _sort_and_mark_shrunk(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
 
@@ -93,7 +91,7 @@ def _sort_and_mark_shrunk(backups):
 
 
 def find_shrunk_backups(found):
-    """Find the complete backups that follow a sharp drop in data, and the backups that retention must keep.
+    """Find the backups taken after a sharp drop in data size, and the backups that must not be expired.
 
     See shrink.find_backups_after_size_drop() for the result.
     """

@@ -52,7 +52,7 @@ def record_job_results(job, run=None, verify=None):
 
 
 def format_metrics(deployment, facts, periods):
-    """Return the content of the metrics file. Pure."""
+    """Return the content of the metrics file. Does no I/O."""
     run, verify, snapshots = facts.get("run", {}), facts.get("verify", {}), facts.get("snapshots", [])
     newest, previous = [*snapshots[:2], {}, {}][:2]
     # In a cluster, each host verifies only its own shard.

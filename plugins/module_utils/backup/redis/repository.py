@@ -29,7 +29,10 @@ def main(job):
 
 
 def _wait_for_creation(job):
-    """Wait for a preceding host to create the repository. Return False if this host must create it."""
+    """Wait for a host listed earlier in the inventory to create the restic repository.
+
+    Return True if the repository then exists, and False if this host must create it.
+    """
     # Count machines: the jobs of one machine start sequentially, so waiting for another instance would block it.
     machines = {node["host"]: node["address"] for node in job.nodes}
     position = list(dict.fromkeys(machines.values())).index(machines[job.host])

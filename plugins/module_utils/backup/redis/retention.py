@@ -1,14 +1,14 @@
-"""Protect backups from expiry after a sharp drop in the amount of data, and warn about the drop. Pure."""
+"""Protect backups from expiry after a sharp drop in the amount of data, and warn about the drop. Does no I/O."""
 
 from .. import shrink
 from .listing import filter_usable_backups, find_shrunk_backups
 
 
 def build_keep_options(found):
-    """Return `restic forget` options that keep the backups from before and after a sharp drop in data.
+    """Return `restic forget` options that keep the backups from before and after a sharp drop in data size.
 
-    `found` is the result of listing.list_backups(). The newest backup whose drop the operator accepted is also kept.
-    Without it, later backups would count as shrunk again.
+    `found` is the result of listing.list_backups(). The newest backup whose drop the operator marked as intended is
+    also kept. Without it, the same drop would be reported again for later backups.
     """
     protected = find_shrunk_backups(found)[1]
     accepted = [each for each in filter_usable_backups(found) if each.get("accepted")][:1]

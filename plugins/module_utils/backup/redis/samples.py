@@ -1,4 +1,4 @@
-"""Sample digests of random keys, to verify that a backup contains the same values."""
+"""Hash the values of randomly chosen keys, so that a test restore can verify that a backup has the same values."""
 
 import random
 import time
@@ -35,7 +35,7 @@ def compute_key_digest(client, key):
 
 
 def filter_unchanged_samples(connect, drawn):
-    """Return the sampled keys whose value and expiry are unchanged. A backup taken meanwhile must contain them."""
+    """Return the sampled keys whose value and expiry have not changed since sampling, so the backup must match them."""
     return {
         (number, key): was
         for (number, key), was in drawn.items()
@@ -44,7 +44,7 @@ def filter_unchanged_samples(connect, drawn):
 
 
 def is_same_sample(one, other):
-    """Whether two samples have the same value and expiry time, with a tolerance of 2 seconds."""
+    """Whether two samples of a key have the same value hash, and expiry times within 2 seconds of each other."""
     return one[0] == other[0] and bool(one[0]) and abs(one[1] - other[1]) < 2
 
 

@@ -1,4 +1,4 @@
-"""Combine the shard snapshots of one scheduled time into one Redis Cluster backup, called a set. Pure."""
+"""Combine the restic snapshots of all shards from one backup run into one Redis Cluster backup (a "set")."""
 
 import typing
 
@@ -15,7 +15,7 @@ def format_slots_tag(ranges):
 
 
 def parse_slots_tag(tagged):
-    """Return the slot ranges in a snapshot's tags or manifest."""
+    """Return the hash slot ranges recorded in the restic tags or the manifest of a shard's snapshot."""
     return [text for text in tagged[SLOTS].split(_COMMA) if text]
 
 
@@ -25,10 +25,10 @@ def format_set_id(moment):
 
 
 def merge_shard_snapshots(found):
-    """Combine the per-shard snapshots of each cluster backup (set) into one entry. Other snapshots are unchanged.
+    """Combine the per-shard snapshots of each Redis Cluster backup into one entry. Other snapshots are unchanged.
 
-    A set has `parts`, each with the `slots` to restore from it; `lacks`, the slots that no snapshot covers; and
-    `copies`, the IDs of all its snapshots, including superseded ones.
+    The entry has `parts` (the snapshots to restore, each with its hash `slots`), `lacks` (the slots that no snapshot
+    covers) and `copies` (the IDs of all its snapshots, including superseded ones).
     """
     sets: dict = {}
     for each in found:
@@ -83,14 +83,14 @@ def _aggregate_shard_statistics(parts):
 
 
 def has_first_slot(ranges):
-    """Whether the hash slot ranges include slot 0, whose shard runs the cluster-wide backup tasks."""
+    """Whether the hash slot ranges include slot 0. The shard that owns slot 0 runs the cluster-wide backup tasks."""
     return bool(ranges) and 0 in redis_slots.expand_ranges(ranges)
 
 
 def find_assigned_parts(backup, ranges):
-    """Return the snapshots of a cluster backup that the shard owning these hash slots must verify.
+    """Return the snapshots of a Redis Cluster backup that the shard with the hash slots `ranges` must test-restore.
 
-    Each snapshot is assigned to exactly one shard.
+    A snapshot is assigned to the shard that now owns its first slot, so that exactly one shard tests it.
     """
     own = set(redis_slots.expand_ranges(ranges))
     return [part for part in backup.get("parts", []) if redis_slots.expand_ranges(part[SLOTS])[0] in own]

@@ -122,7 +122,7 @@ def copy_without_migration(job, client, copy):
 
 
 def find_primaries(job):
-    """Return the nodes of the deployment that serve slots."""
+    """Return the inventory's Redis Cluster nodes that own hash slots. Raises BackupFailed if an owner is not listed."""
     known_nodes = cluster_nodes.parse_cluster_nodes(wait_for_migrations(job).text.splitlines())[0]
     serving = {each["endpoint"] for each in known_nodes.values() if each["slots"]}
     found = [node for node in job.nodes if normalize_endpoint(node["address"], node["port"]) in serving]

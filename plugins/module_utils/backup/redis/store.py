@@ -1,4 +1,4 @@
-"""The `store` operation: upload an RDB file from the state directory as a safety backup before a restore.
+"""The `store` operation: upload an RDB file of the current data, so that a restore can be undone.
 
 The primary saved the file while writes were blocked. Retention never deletes this backup.
 """

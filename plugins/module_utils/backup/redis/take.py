@@ -1,4 +1,4 @@
-"""The `take` (scheduled) and `now` (manual) operations: back up one elected instance and apply retention."""
+"""The `take` (scheduled) and `now` (manual) operations: back up one Redis instance and delete old backups."""
 
 import json
 import os
@@ -31,7 +31,7 @@ REPEAT_SECONDS = 60
 
 
 def main(job):
-    """Take a backup if this instance is elected as the backup source, and always update the metrics."""
+    """Take a backup if this instance is the one chosen to be backed up. Update the backup metrics in either case."""
     with job.locked():
         start, election = time.time(), None
         try:
@@ -58,7 +58,7 @@ def main(job):
 
 
 def _choose_cluster_backup_time(job, request):
-    """Return the Unix time that all shards use as the ID of this cluster backup (set).
+    """Return the Unix time that identifies this Redis Cluster backup. All shards use it, so their snapshots match up.
 
     This is the last scheduled time, or the time in a manual request.
     """
@@ -67,7 +67,7 @@ def _choose_cluster_backup_time(job, request):
 
 
 def _find_unused_cluster_backup_id(job, moment):
-    """Return a cluster backup ID (a Unix time) at or just after `moment` that no complete backup uses.
+    """Return a Unix time at or just after `moment` that is not yet the ID of a complete Redis Cluster backup.
 
     With a used ID, the new snapshots would replace those of the existing backup.
     """
@@ -170,9 +170,9 @@ def _describe_server(client):
 
 
 def write_manifest(job, client, path, at, keys, drawn, **more):
-    """Write and return the backup's manifest, against which it is later verified.
+    """Write and return the backup's manifest: a JSON file of key counts and value hashes that a test restore checks.
 
-    `keys` are the key counts before and after the download. `drawn` are the samples that did not change during it.
+    `keys` are the key counts before and after the download. `drawn` are the sampled keys that did not change meanwhile.
     """
     manifest = {
         "deployment": job.deployment,
@@ -194,7 +194,10 @@ def delete_local_copy(job):
 
 
 def upload_snapshot(job, manifest, at, *tags):
-    """Upload the local backup files with restic and return the snapshot ID. Tags hold the data for listings."""
+    """Upload the local backup files with restic and return the snapshot ID.
+
+    Statistics such as key counts are stored as restic tags, so that backups can be listed without downloading them.
+    """
     manifest_tags = [f"{name}={manifest[name]}" for name in TAGS if name in manifest]
     databases = "+".join(f"{number}:{keys}" for number, keys in manifest["keyspace"]["after"].items())
     manifest_tags += [f"databases={databases}", f"taken={int(at * 1000)}"]
@@ -206,10 +209,10 @@ def upload_snapshot(job, manifest, at, *tags):
 
 
 def _apply_retention(job, *tags):
-    """Apply the deployment's retention rules to the scheduled backups of all its hosts.
+    """Delete old Redis backups according to the deployment's retention rules, whichever host took them.
 
-    Manual backups are kept for a week. The last verified backup, safety backups and the backups that
-    retention.build_keep_options() protects are always kept.
+    Manual backups are kept for a week. These are always kept: the last verified backup, backups taken before a restore,
+    and the backups from before and after a sharp drop in data size.
     """
     protected = retention.build_keep_options(list_backups(job.restic.snapshots(job.series)))
     rules = [word for name, count in job.keep.items() for word in (f"--keep-{name}", str(count))]

@@ -20,7 +20,7 @@ WEEK = 7 * 86400
 
 
 def main(job):
-    """Test-restore the newest backup if this instance is elected to verify it, and update the metrics."""
+    """Test-restore the newest backup if this instance is the one chosen to do so, and update the backup metrics."""
     with job.locked():
         start = time.time()
         try:
@@ -62,7 +62,7 @@ def _verify_newest_backup(job):
 
 
 def _verify_shard(job):
-    """Verify the snapshots of the newest cluster backup that are assigned to this shard."""
+    """Test-restore this shard's part of the newest Redis Cluster backup."""
     newest = select_backup(list_backups(job.restic.snapshots(job.series)), "latest")
     slots = shards.observe_shard(take.make_connector(job)(0)).slots
     own = sets.find_assigned_parts(newest, slots)
@@ -115,7 +115,7 @@ def download_snapshot(restic, snapshot, directory):
 
 
 def find_differences(shadow, manifest):
-    """Yield a message for each difference between a loaded backup and its manifest."""
+    """Yield a message for each difference between the restored data and what the backup's manifest file recorded."""
     loaded, expired = shadow.loaded()
     if loaded is not None and loaded + expired != manifest["keys"]:
         yield (
@@ -149,7 +149,7 @@ def find_differences(shadow, manifest):
 
 
 def _mark_verified(job, snapshots, verified):
-    """Move the restic tag `verified` to a snapshot. If that fails, as on an append-only repository, only log it."""
+    """Tag a restic snapshot as `verified` and untag the others. Failures (append-only repository) are only logged."""
     try:
         _remove_verified_tag(job, [each for each in snapshots if each["short_id"] != verified])
         _add_verified_tag(job, verified)

@@ -1,4 +1,4 @@
-"""Aggregate the scanned keys of one database by cache key family, and compare them with the cache policy."""
+"""Summarize a Redis database's keys by key family (keys that share a pattern), and count cache policy violations."""
 
 import heapq
 
@@ -11,7 +11,7 @@ TOLERANCE = 1000
 
 
 class Tally:
-    """Accumulates statistics per cache key family from scanned keys. `families` is a key_patterns.Families."""
+    """Counts scanned keys, their memory use and their policy violations per key family (keys that share a pattern)."""
 
     def __init__(self, policy, families):
         self._find_family = families.find_family
@@ -38,7 +38,7 @@ class Tally:
 
 
 class _KeyStats:
-    """Totals, the largest keys, and a few sample keys for each type of policy violation."""
+    """Statistics for a group of Redis keys: totals, the largest keys, and examples of each cache policy violation."""
 
     def __init__(self):
         self.keys = self.bytes = self.without = 0

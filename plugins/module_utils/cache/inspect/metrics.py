@@ -1,4 +1,4 @@
-"""Format the results of a cache key scan for node_exporter's textfile collector. Pure."""
+"""Format the results of a cache key scan for node_exporter's textfile collector. Does no I/O."""
 
 from ...host import textfile
 

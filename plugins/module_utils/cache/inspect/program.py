@@ -1,7 +1,7 @@
-"""The `metrics` operation, which a timer runs to export key family metrics.
+"""The `metrics` operation, run by a systemd timer: scan the cache and export Prometheus metrics per key pattern.
 
-It runs on every instance, but only the elected one is scanned. The others delete their metrics file so that it cannot
-become stale. The job and the password are systemd credentials.
+It runs on every Redis instance, but only one, preferably a replica, is scanned. The others delete their metrics file so
+that it cannot become stale. The job's configuration and the password are systemd credentials.
 """
 
 import json
@@ -43,7 +43,7 @@ def _read_credential(name):
 
 
 def run(job):
-    """Scan the keys and write the metrics file, if this instance is elected to do so. Return a log message."""
+    """Scan the keys and write the metrics file, if this instance is the one chosen for scans. Return a log message."""
 
     def connect(number):
         return connection.connect_to_first_address(job["addresses"], job["port"], job["password"], job["user"], number)

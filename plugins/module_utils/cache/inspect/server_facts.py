@@ -57,7 +57,7 @@ def sample_info(client):
 
 
 def summarize_samples(before, after):
-    """Return server statistics from two INFO samples: current values, and their changes under "interval"."""
+    """Return a Redis server's current statistics and, under "interval", their change between two INFO samples."""
     info = after["info"]
     gauges = {name: info.get(field) for name, field in {**GAUGES, **COUNTERS}.items()}
     seconds = max(after["at"] - before["at"], 1e-3)
@@ -89,7 +89,7 @@ def _select_databases(info):
 
 
 def count_hits(info):
-    """Return keyspace_hits without PTTL and TYPE calls, which key scans issue and the server counts as hits."""
+    """Return keyspace_hits minus the number of PTTL and TYPE calls, so that key scans do not inflate the hit rate."""
     by_scans = sum(info.get(f"cmdstat_{name}", {}).get("calls", 0) for name in ("pttl", "type"))
     return max(0, info.get("keyspace_hits", 0) - by_scans)
 

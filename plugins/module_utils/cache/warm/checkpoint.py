@@ -1,4 +1,4 @@
-"""Store the warming progress of each cache key family. Writes are atomic, so the file survives a killed run."""
+"""Save the progress of cache warming in a file, so that an interrupted run can resume where it stopped."""
 
 import json
 import os
@@ -34,19 +34,19 @@ def read_json_file(path):
 
 
 class Checkpoint:
-    """The saved positions from which interrupted cache warming resumes, one per cache key family.
+    """Stores how far cache warming has read each data source, so that an interrupted run can resume there.
 
-    A position is valid while the source and the server are unchanged and no key can have expired. `server` is the
-    server's run ID. A restarted server may have lost the keys.
+    A saved position is discarded if the source has changed, if warmed keys may have expired, or if Redis has restarted
+    and may have lost them. `server` is the Redis run ID.
     """
 
     def __init__(self, path, server="", now=time.time):
         self._path, self.server, self._now, self._began = path, server, now, {}
 
     def get_resume_position(self, name, digest, shortest):
-        """Return the source position at which warming resumes, or None to start over.
+        """Return the position in the data source at which cache warming resumes, or None to start from the beginning.
 
-        `shortest` is the minimum TTL in seconds.
+        `shortest` is the shortest TTL of the warmed keys, in seconds.
         """
         positions = self._get_valid_entry(read_json_file(self._path), name, digest)
         return tuple(positions["position"]) if positions and self._now() - positions["began"] <= shortest else None
@@ -59,9 +59,9 @@ class Checkpoint:
         return read_json_file(self._path).get(name, {}).get("first", [])
 
     def begin_family(self, name):
-        """Discard the saved position of a cache key family, and record when its warming starts.
+        """Start warming a key family from the beginning: discard its saved position and record the start time.
 
-        Key expiry is calculated from that time.
+        The start time is later used to determine whether warmed keys may have expired.
         """
         self.discard_position(name)
         self._began[name] = self._now()

@@ -1,4 +1,4 @@
-"""Convert source rows into Redis commands, and limit their rate and memory use."""
+"""Convert rows from a file or SQL query into Redis commands for cache warming, and limit their rate and memory use."""
 
 import json
 import random
@@ -33,7 +33,7 @@ class InvalidRow(Exception):
 
 
 class EmptyRow(Exception):
-    """A row has no value and is skipped without an error."""
+    """A row from the warming source has no value to cache. It is skipped and does not count as an error."""
 
 
 def compute_min_ttl(family):
@@ -42,9 +42,9 @@ def compute_min_ttl(family):
 
 
 class Packer:
-    """Encodes the source rows of one cache key family as Redis write commands (RESP).
+    """Encodes rows from a warming source (a file or an SQL query) as Redis write commands in wire format (RESP).
 
-    `script` is the SHA of SCRIPT, needed for collections.
+    `script` is the SHA of the Lua script SCRIPT, which writes collection types such as hashes.
     """
 
     def __init__(self, family, existing="keep", script="", chance=random.random):
@@ -131,7 +131,7 @@ def _encode_json(value):
 
 
 def _encode_elements(kind, value):
-    """Return the command arguments for the elements of a collection."""
+    """Return the Redis command arguments for the elements of a collection value, such as a hash or a list."""
     if isinstance(value, str):
         try:
             value = json.loads(value)
@@ -188,7 +188,8 @@ class RateLimiter:
 class MemoryBudget:
     """Tracks how much Redis memory cache warming may still use.
 
-    INFO is queried again before half of the headroom is used.
+    The budget is half of the memory left below the limit. It is recomputed from INFO when it runs out, and every
+    second.
     """
 
     def __init__(self, connection, share, now=time.monotonic):
@@ -207,7 +208,7 @@ class MemoryBudget:
         self.text = f"{used >> 10} KB of {limit >> 10} KB are in use, and cache_warm_maxmemory_ratio is {self._share}"
 
     def try_reserve(self, cost):
-        """Deduct `cost` bytes from the budget and return whether they fit."""
+        """Deduct `cost` bytes from the Redis memory that warming may use. Return False if that exceeds the budget."""
         self._budget -= cost
         return self._budget >= 0
 

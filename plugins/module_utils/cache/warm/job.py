@@ -1,4 +1,4 @@
-"""Warm the cache key families of one Redis instance in sequence.
+"""Run a cache warming job: load each key family (keys that share a pattern) into one Redis instance in turn.
 
 A job is {host, port, user, password, families, database, rate, memory, seconds}. `families` has the policy's format.
 `database` includes the password and the statement timeout in `seconds`. The job's optional `seconds` limits the whole

@@ -1,4 +1,4 @@
-"""The warming services: `warm [FAMILY ...]`, started by a timer, and the long-running `warm-watch`.
+"""The cache warming services: `warm` runs on a timer, and `warm-watch` warms after a Redis restart or failover.
 
 The job and its passwords are systemd credentials. Each family's result is logged to the journal.
 """
@@ -97,9 +97,9 @@ def warm_cache_once(*names):
 
 
 def warm_cache_on_events():
-    """Monitor Redis, and after each restart or failover warm the cache key families configured for that event.
+    """Monitor Redis, and warm the cache again after each restart or failover.
 
-    A family lists its events in `warm.after`.
+    Only the key families that list the event in their `warm.after` setting are warmed.
     """
     job, directory = read_job()
     os.makedirs(directory, exist_ok=True)

@@ -23,9 +23,9 @@ class Slots:
         return not self.divided or compute_key_slot(key) in self._own
 
     def digest(self, source):
-        """Return a string that identifies the source and this node's hash slots, for validating a checkpoint.
+        """Return a digest of the warming source and this node's hash slots. Warming resumes only if it is unchanged.
 
-        It includes the slots because a change makes skipped rows relevant.
+        After a change of slots, rows that were skipped earlier may belong to this node.
         """
         return " ".join([source.digest, *convert_to_ranges(self._own)])
 

@@ -26,7 +26,7 @@ class Failed(Exception):
 
 
 class SourceLost(Failed):
-    """The connection to a source was lost. The next run resumes."""
+    """The connection to the data source was lost during cache warming. The next run resumes where this one stopped."""
 
 
 def open_source(family, database):

@@ -1,4 +1,4 @@
-"""Warm one key family from its source, in resumable batches and within rate and memory limits."""
+"""Load one key family (keys that share a pattern) into Redis in resumable batches, within rate and memory limits."""
 
 import collections
 import time

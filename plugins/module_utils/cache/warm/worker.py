@@ -17,7 +17,7 @@ RESULT_RETENTION_SECONDS = 3600
 
 
 class JobLost(Exception):
-    """A warming job ended without a result."""
+    """A background cache warming job is unknown, or was killed before it wrote its result."""
 
 
 def get_state_path(directory, name):
@@ -25,7 +25,7 @@ def get_state_path(directory, name):
 
 
 def start_background_job(job, directory):
-    """Start a job and return its ID. Raises Busy if another job is running."""
+    """Start cache warming in a background process and return the job ID. Raises Busy if a job is already running."""
     name = uuid.uuid4().hex
     with warm_job.hold_warming_lock(directory):
         # Remove old results that were never collected.
@@ -102,7 +102,7 @@ def poll_job_state(directory, name, until):
 
 
 def request_job_stop(directory, name):
-    """Signal a job to stop after its current batch."""
+    """Signal a background cache warming job to stop after its current batch of keys."""
     state = checkpoint.read_json_file(get_state_path(directory, name))
     if state.get("pid"):
         with contextlib.suppress(ProcessLookupError):
@@ -110,14 +110,14 @@ def request_job_stop(directory, name):
 
 
 def stop_and_wait(directory, names):
-    """Stop the jobs, and wait up to ten seconds for each."""
+    """Stop background cache warming jobs, and wait up to ten seconds for each to exit."""
     for name in names:
         request_job_stop(directory, name)
         poll_job_state(directory, name, time.monotonic() + 10)
 
 
 def list_running_jobs(directory):
-    """Return the IDs of the running jobs."""
+    """Return the IDs of the background cache warming jobs that are still running."""
     if not os.path.isdir(directory):
         return []
     found = [name[4:-5] for name in os.listdir(directory) if name.startswith("job-")]

@@ -1,4 +1,4 @@
-"""Types for the desired state, observed state and steps of cluster membership."""
+"""Types for adding and removing Citus nodes: desired state, observed state and planned steps."""
 
 from __future__ import annotations
 

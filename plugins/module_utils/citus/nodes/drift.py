@@ -26,8 +26,8 @@ def observe(connection, want: Want) -> Have:
 def detect_membership_drift(params):
     """Check whether the cluster's nodes differ from the inventory, and report their health.
 
-    Return {differs, notes, health, refused}. Errors other than LosesData count as drift, so that citus_node reports
-    them.
+    Return {differs, notes, health, refused}. Any error except a data loss refusal is treated as a difference, so that
+    the citus_node module runs and reports it.
     """
     want = typing.cast("Want", {**params, "check": True})
     try:

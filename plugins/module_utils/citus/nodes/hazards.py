@@ -1,4 +1,4 @@
-"""Risks of the steps that change a cluster's nodes. Pure."""
+"""Declare which steps of adding, draining or removing Citus nodes can lose data or block writes."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_damage
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want

@@ -1,4 +1,4 @@
-"""Plan the steps that make a cluster's nodes match the inventory. Pure."""
+"""Plan the steps that make a cluster's nodes match the inventory. Does no I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
     COORDINATOR,
@@ -66,7 +66,7 @@ def _list_absent_workers(want: Want) -> list[Worker]:
 
 
 def _list_nodes_to_drain(want: Want, have: Have) -> list[Worker]:
-    """Return the registered nodes that must not keep any shards."""
+    """Return the registered Citus nodes whose shards must all be moved to other nodes."""
     nodes = [node for node in want["nodes"] if node["state"] == "absent" or not node["shards"]]
     return [node for node in nodes if format_endpoint(node) in have["nodes"]]
 
@@ -76,7 +76,7 @@ def _is_empty_and_unreachable(endpoint, have: Have):
 
 
 def _is_replaceable(endpoint, have: Have):
-    """Whether a worker that has lost its data can rejoin as a new node, because it held only reference tables."""
+    """Whether a wiped Citus worker can rejoin as a new node without data loss, because it had only reference tables."""
     node, metadata = have["nodes"][endpoint], have["metadata"]
     if not node["active"] or endpoint not in metadata or not is_empty(metadata[endpoint]):
         return False
@@ -122,7 +122,7 @@ def _plan_moves(want: Want, have: Have, steps: list[Step], drained) -> list[Step
 
 
 def _find_blockers(want: Want, have: Have, steps: list[Step], drained) -> list[str]:
-    """Return the problems that prevent the steps from running."""
+    """Return the problems that prevent the planned Citus node changes from being applied."""
     if not steps:
         return []
     forgotten = [step["endpoint"] for step in steps if step["do"] == "forget"]
@@ -283,7 +283,7 @@ def format_nodes(nodes, hosts):
 
 
 def make_empty_state(want: Want) -> Have:
-    """Return the state of a cluster that does not exist yet."""
+    """Return a placeholder state with no nodes or shards, for planning a Citus cluster that does not exist yet."""
     return {
         "extension": "",
         "group": 0,

@@ -1,4 +1,4 @@
-"""Plan a rebalance of a Citus cluster. Pure."""
+"""Plan a rebalance of a Citus cluster. Does no I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
     find_damage,

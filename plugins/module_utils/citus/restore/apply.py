@@ -1,4 +1,4 @@
-"""Run the phases of a restore on one node. A journal lets a rerun skip the work that is already done."""
+"""Restore one Citus node from a backup, phase by phase. Progress is saved in a file, so that a rerun can resume."""
 
 import contextlib
 import glob
@@ -39,7 +39,7 @@ class Restore:
         self.unit = f"postgresql@{node['version']}-{node['cluster']}.service"
 
     def _start_journal(self, **entries):
-        """Write a new restore journal, discarding all existing entries.
+        """Start a new restore progress file (the journal), discarding the entries of any earlier restore.
 
         Otherwise, the data directory that an earlier restore replaced could be mistaken for this restore's.
         """
@@ -53,7 +53,7 @@ class Restore:
         return self.journal.get("state", "")
 
     def _is_in_progress(self):
-        """Whether the requested restore was already started on this node and is still unfinished on any node."""
+        """Whether this node has started restoring the requested restore point, and some node has yet to finish."""
         ended = self._state == "done" and not self.plan.get("is_resumed")
         return not ended and self.journal.get("point") == self.plan["point"]
 
@@ -108,7 +108,7 @@ class Restore:
         return former
 
     def _discard_fetched(self):
-        """Delete a restored data directory that was never swapped in, and its tablespaces."""
+        """Delete a downloaded data directory and its tablespaces if it never replaced the live data directory."""
         if self._state in ("fetching", "fetched") and self.journal["point"] != FORMER:
             for path in (self.journal["incoming"], self.journal["tablespaces"]):
                 shutil.rmtree(path, ignore_errors=True)

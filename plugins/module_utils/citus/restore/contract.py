@@ -1,4 +1,4 @@
-"""Types for a node's restore plan and journal."""
+"""Types for the restore plan of a Citus node and for the file that records the restore's progress (the journal)."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import typing
 
 
 class Plan(typing.TypedDict, total=False):
-    """The restore plan of one node. It has no backup fields if the data is already on the node."""
+    """The restore plan of one Citus node. The backup fields are omitted if the node already has the restored data."""
 
     # Name of the restore point.
     point: str
@@ -52,5 +52,5 @@ FORMER = "former"
 
 
 def is_admitting_clients(journal: Journal) -> bool:
-    """Whether clients are admitted: the restore has not blocked them yet, or has finished."""
+    """Whether applications may connect to the node: the restore has not locked them out yet, or has finished."""
     return journal.get("state") not in ("closed", "replaced")

@@ -1,4 +1,4 @@
-"""Messages for the phases of a restore, which are the same in check mode. Pure."""
+"""Operator messages that describe each phase of a Citus restore, in both normal and check mode."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, Plan
 

@@ -1,4 +1,4 @@
-"""Observe the file system that receives a node's restored data."""
+"""Check the free space on the file system to which a Citus node's backup is restored."""
 
 import contextlib
 import os

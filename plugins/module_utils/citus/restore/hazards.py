@@ -1,4 +1,4 @@
-"""Data-safety checks for the phases of a Citus restore.
+"""Check each phase of a Citus restore for the risk of data loss. A step is a node's Plan plus "do" (phase) and "host".
 
 A step is a node's Plan with its phase in "do" and its "host".
 """

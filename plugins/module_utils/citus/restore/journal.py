@@ -12,7 +12,7 @@ CLOSED = "restoring"
 
 
 def read_journal(state) -> Journal:
-    """Return the journal in the state directory, or {} if no restore was started."""
+    """Return the saved progress of this node's restore, or {} if no restore was started."""
     try:
         with open(os.path.join(state, NAME), encoding="utf-8") as file:
             return json.load(file)

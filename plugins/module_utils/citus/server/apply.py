@@ -31,7 +31,7 @@ READY_SECONDS, CREATE_SECONDS = 60, 600
 
 
 def apply(step: Step, want: Want, have: Have) -> None:
-    """Run one step of the plan."""
+    """Apply one planned change to a Citus node's PostgreSQL server, such as writing a file, a reload or a restart."""
     do = step["do"]
     if do == "create cluster":
         _create_cluster(want, have)

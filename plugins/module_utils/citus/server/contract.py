@@ -18,7 +18,7 @@ class Database(typing.TypedDict, total=False):
 
 
 class Request(typing.TypedDict):
-    """The options of the citus_server module."""
+    """The arguments passed to the citus_server module, which describe the desired PostgreSQL server."""
 
     host: str
     confirm: list[str]
@@ -46,7 +46,7 @@ class Request(typing.TypedDict):
 
 
 class Want(Request):
-    """The request, plus the settings computed for this host."""
+    """The desired state of a PostgreSQL server: the module's arguments plus the settings computed for this host."""
 
     settings: dict[str, typing.Any]
     restart: bool

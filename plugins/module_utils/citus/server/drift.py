@@ -26,7 +26,7 @@ AT_START = "postmaster"
 
 
 def build_desired_state(params, have: Have) -> Want:
-    """Return the desired state, including the settings computed for this host."""
+    """Return the PostgreSQL server's desired state: the module's arguments plus the settings computed for this host."""
     machine = {"memory_mb": have["facts"]["memory_mb"], "cores": have["facts"]["cores"]}
     cluster = {
         key: params[key] for key in ("nodes", "clients", "address", "addresses", "port", "archive_command", "tls")

@@ -1,4 +1,4 @@
-"""Risks of the steps that change a node's PostgreSQL server. Pure."""
+"""Declare which changes to a Citus node's PostgreSQL server can lose data, reduce durability or block writes."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""Plan the steps that make a node's PostgreSQL server match the inventory. Pure."""
+"""Plan the steps that make a node's PostgreSQL server match the inventory. Does no I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Running, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import format_value

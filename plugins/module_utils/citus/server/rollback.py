@@ -1,4 +1,4 @@
-"""Keep a node's last working settings until the server runs with the new ones.
+"""Keep a copy of the last working PostgreSQL settings file, to roll back if the server fails with the new one.
 
 The copy is a file because the restart happens in a later module call, or in a later run.
 """
@@ -35,7 +35,7 @@ def discard_settings_backup(want: Want) -> None:
 def restore_previous_settings(want: Want, have: Have) -> bool:
     """Roll back the PostgreSQL configuration files. Return whether any file was restored.
 
-    The settings come from the saved copy, and the other files from `have`.
+    The settings file is restored from its backup copy. The others get the content observed before the change (`have`).
     """
     restored = False
     for file in want["files"]:

@@ -1,4 +1,4 @@
-"""Compute a Citus node's PostgreSQL settings from its hardware and the cluster's size. Pure.
+"""Compute a Citus node's PostgreSQL settings from its hardware and the cluster's size. Does no I/O.
 
 `machine` is {memory_mb, cores}.
 `cluster` is {version, citus, nodes, clients, address, addresses, port, archive_command, tls: {ca, certificate, key}}.
@@ -59,7 +59,7 @@ def has_plugin_allowlist(version):
 
 
 def compute_baseline(machine, cluster):
-    """Return the default settings, which the inventory may override."""
+    """Return Cistern's default PostgreSQL settings for a Citus node, which the inventory may override."""
     return {
         "shared_preload_libraries": "citus",
         **_compute_memory_settings(machine["memory_mb"], compute_connections(cluster)["max_connections"]),
@@ -81,7 +81,7 @@ def compute_baseline(machine, cluster):
 def _compute_memory_settings(total, clients):
     """Compute the PostgreSQL memory settings from the host's memory (`total`, in MB) and the connection limit.
 
-    A quarter goes to shared buffers, and a quarter to work_mem if one in four clients sorts.
+    shared_buffers gets a quarter of the memory. work_mem is sized to use another quarter if one in four clients sorts.
     """
     return {
         "shared_buffers": _format_megabytes(max(128, total // 4)),

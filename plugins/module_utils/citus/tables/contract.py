@@ -19,7 +19,7 @@ Want = dict[str, dict[str, typing.Any]]
 
 
 class Group(typing.TypedDict):
-    """A Citus colocation group, identified by the table or group name in `head`."""
+    """A Citus colocation group. `head` identifies it: the name of one of its tables, or a group name."""
 
     head: str
     default: bool

@@ -1,4 +1,4 @@
-"""Check unique and foreign keys before tables are distributed, and order the tables by their dependencies. Pure."""
+"""Check unique and foreign keys before tables are distributed, and order the tables by their dependencies. No I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.client import strip_public_schema
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Key, Table
@@ -170,7 +170,7 @@ def choose_session_settings(name, pending: dict[str, Table], have: Have) -> dict
 
 
 def _find_dependencies(name, pending: dict[str, Table], have: Have):
-    """Return the tables that must be distributed before this one, because its foreign keys reference them."""
+    """Return the tables that this table's foreign keys reference, which must be distributed before it."""
     needs = {key["to"] for key in have["keys"] if key["table"] == name}
     return (needs & set(pending)) - {name}
 

@@ -1,4 +1,4 @@
-"""Plan the steps that distribute tables as the inventory declares. Pure."""
+"""Plan the steps that distribute tables as the inventory declares. Does no I/O."""
 
 import typing
 
@@ -49,9 +49,9 @@ def _normalize_tables(want: Want) -> dict[str, Table]:
 
 
 def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, Group]:
-    """Assign each distributed table to its colocation group.
+    """Assign each distributed table to its Citus colocation group. Return {table: {head, default, shards}}.
 
-    Return {table: {head, default, shards}}. Tables with the same head are colocated.
+    `head` is the table or group name that identifies the colocation group.
     """
     distributed = {name: table for name, table in tables.items() if table["type"] == "distributed"}
     heads = {name: _resolve_colocation(name, distributed, tables, have) for name in distributed}
@@ -72,7 +72,7 @@ def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, 
 
 
 def _resolve_colocation(name, distributed, tables: dict[str, Table], have: Have):
-    """Follow colocate_with and return the table or group name at the end of the chain."""
+    """Follow a table's `colocate_with` setting from table to table, and return the last table or group name."""
     seen = [name]
     while True:
         to = distributed[seen[-1]]["colocate_with"] or DEFAULT
@@ -168,7 +168,7 @@ def _find_differences(name, table: Table, groups: dict[str, Group], have: Have):
 
 
 def _find_unwanted_colocation(name, groups: dict[str, Group], have: Have):
-    """Yield an error for each colocation group that shares this table's colocation, contrary to the inventory."""
+    """Yield an error if Citus has colocated this table with tables that the inventory declares as separate from it."""
     for head in {group["head"]: None for group in groups.values() if not group["default"]}:
         other = _find_first_distributed(head, groups, have)
         same = other and have["tables"][other]["colocation"] == have["tables"][name]["colocation"]

@@ -1,4 +1,4 @@
-"""Validate citus_tables, for both inventory validation and the citus_table module. Pure."""
+"""Validate citus_tables, for both inventory validation and the citus_table module. Does no I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code, strip_code
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint

@@ -1,4 +1,4 @@
-"""Find conflicts between the resources that a run requires and the observed state of a machine.
+"""Report ports, directories, systemd units and addresses that a deployment needs but cannot use on this host.
 
 See observe.py for the shapes. Each message names the variable, its location, the conflict and the remedy.
 """
@@ -186,7 +186,7 @@ def _check_directories(claims, found):
 
 
 def _check_boot_conflicts(claims, found):
-    """Yield an error for each stopped Redis server that would take a required port or directory at the next boot."""
+    """Yield an error for each stopped but enabled Redis service that would take a needed port or directory at boot."""
     running = [each["unit"] for each in found["servers"]]
     running += [each["process"]["unit"] for each in found["listeners"] if each["process"]]
     for each in found["at_boot"]:

@@ -123,7 +123,7 @@ def _get_file_id(path):
 
 
 def _probe_processes(owner, pids, probe):
-    """Call `probe(pid)` for each process of one user and combine the results, retrying as that user if denied.
+    """Call `probe(pid)` for each process of one OS user and combine the results. If root is denied, retry as that user.
 
     In a container, root may lack CAP_SYS_PTRACE and be unable to inspect other users' processes.
     """

@@ -51,7 +51,7 @@ def _pair_values_with_file(path, values):
 
 
 def _list_drop_in_names(unit):
-    """Return the names under which systemd looks for drop-ins: the unit, its template, its prefixes and its type."""
+    """Return the names under which systemd looks for a unit's drop-ins: its own name, template, prefixes and type."""
     stem, _dot, kind = unit.rpartition(".")
     names = [unit] + ([f"{stem.split('@')[0]}@.{kind}"] if "@" in stem else [])
     prefix = stem.split("@")[0]

@@ -45,7 +45,7 @@ class Run:
         return True
 
     def _mark_last_slots_importing(self, steps: list[Step]):
-        """Mark the last slot of each migration target as importing, so a later run detects unfinished migrations."""
+        """Set one slot to IMPORTING on each migration target, so a later run can detect an interrupted migration."""
         # Skip nodes that are still replicas: they reject SETSLOT, and a failover would leave a marked slot without an
         # owner.
         replicas = {step["at"] for step in steps if step["do"] in ("fail over", "detach")}
@@ -213,7 +213,10 @@ class Run:
         return True
 
     def _mark_import_on_new_primary(self, step, slot):
-        """If the migration target has failed over, mark a slot as importing on its new primary to resume there."""
+        """If the node that was receiving slots has failed over, set a slot to IMPORTING on its new primary.
+
+        The next run then resumes the migration to that primary.
+        """
         if not self._marks:
             return
         # Let the failover that interrupted the migration finish.

@@ -1,7 +1,7 @@
-"""Atomic slot migration (Redis 8.4 and later): the target replicates the slots, then takes them over at once.
+"""Migrate hash slots atomically (Redis 8.4 and later): the target copies the slots, then takes them over at once.
 
-A node does not start a migration task while it has an open slot. Open slots also tell a later run that the migration is
-unfinished, so they are closed only until the task has started.
+A node does not start an atomic migration while it has a slot in the IMPORTING or MIGRATING state. Cistern uses that
+state to mark unfinished migrations for a later run, so it clears the state only until the migration has started.
 """
 
 from __future__ import annotations
@@ -60,7 +60,7 @@ class AtomicMigrator(SlotMigrator):
         self.chunk = max(1, int(len(remaining) * min(4.0, TARGET_TASK_SECONDS / (time.monotonic() - began))))
 
     def _find_partly_migrated_slots(self, slots: list[int]) -> list[int]:
-        """Return the slots in which the target already has keys. An import task would delete those keys.
+        """Return the slots of which the target node already holds some keys. An atomic import would delete those keys.
 
         The target counts them only while the slot is importing, and a failover clears that state.
         """

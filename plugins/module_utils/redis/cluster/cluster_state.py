@@ -1,4 +1,4 @@
-"""Merge the views of all nodes into one topology: members, slot owners and replicas. Pure."""
+"""Merge the CLUSTER NODES output of all nodes into one topology: members, slot owners and replicas."""
 
 from __future__ import annotations
 
@@ -74,12 +74,12 @@ def list_own_slots(view: NodeView) -> list[int]:
 
 
 def select_serving_views(have: Have) -> dict[str, NodeView]:
-    """Return the cluster view of each reachable primary that owns slots, keyed by endpoint."""
+    """Return the cluster state as reported by each reachable primary that owns hash slots, keyed by "address port"."""
     return {endpoint: view for endpoint, view in select_reachable(have).items() if view["knows"][view["id"]]["slots"]}
 
 
 def get_shard_view(have: Have, endpoint: str) -> NodeView:
-    """Return the cluster view reported by a node's primary, or by the node itself if it has no reachable primary."""
+    """Return the cluster state as reported by a node's primary, or by the node itself if no primary is reachable."""
     view = have["nodes"][endpoint]
     primary = view["knows"][view["id"]]["of"] if view["answers"] else ""
     return next((each for each in select_reachable(have).values() if each["id"] == primary), view)

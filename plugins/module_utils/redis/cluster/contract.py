@@ -90,7 +90,7 @@ class NodeView(_Answers, total=False):
 
 
 class Have(typing.TypedDict):
-    """The observed state of a cluster: the view that each node reports, keyed by endpoint."""
+    """The observed state of a Redis Cluster: what each node reports about the cluster, keyed by "address port"."""
 
     nodes: dict[str, NodeView]
 

@@ -70,7 +70,7 @@ STEP_HAZARDS = {"fail over": Hazard(Effect.DESTROYS_DATA, _assess_lost_primary)}
 
 
 def check_colocation(have: Have, members: list[Member], replica: str, primary: str) -> list[str]:
-    """Return a warning if the failover puts at least half of the primaries on the replica's machine."""
+    """Return a warning if, after the failover, one machine would run at least half of the cluster's primaries."""
     serving = {name for name in compute_slot_owners(select_reachable(have).values()) if name}
     primaries = {endpoint for endpoint, view in select_reachable(have).items() if view["id"] in serving} - {primary} | {
         replica

@@ -1,4 +1,4 @@
-"""Plan CLUSTER FORGET for nodes that are permanently gone. Pure.
+"""Plan CLUSTER FORGET for nodes that are permanently gone. Does no I/O.
 
 A node in the inventory is expected to return. An unknown node may also return, so it is only reported.
 """
@@ -22,7 +22,7 @@ def _find_replicas_of_lost_primaries(want: Want, now: Topology) -> dict[str, lis
 
 
 def plan_lost_shards(want: Want, now: Topology) -> list[Step]:
-    """Return the CLUSTER FORGET steps for lost primaries that have no replica. The operator must confirm them."""
+    """Return CLUSTER FORGET steps for permanently lost primaries without a replica. The operator must confirm."""
     return [
         {
             **_build_step(name, now.endpoints.get(name) or now.unknown_nodes[name]),
@@ -45,7 +45,7 @@ def predict_state_after_forget(have: Have, ids: list[str]) -> Have:
 
 
 def require_completed_failover(want: Want, now: Topology) -> None:
-    """Raise Refused if a lost primary that is to be removed still owns slots because no replica has taken over yet."""
+    """Raise Refused if a failed primary cannot be removed yet, because none of its replicas has taken over."""
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     departing = _find_nodes_to_forget(want, now)
     for name, successors in _find_replicas_of_lost_primaries(want, now).items():

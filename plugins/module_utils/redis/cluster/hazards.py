@@ -1,4 +1,4 @@
-"""Data-safety classification of the steps of a Redis Cluster plan. Pure."""
+"""Declare which changes to a Redis Cluster can lose data or block writes, and assess their risks."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ CAPACITY_TOLERANCE = 0.05
 def refuse_unconfirmed_risks(
     steps: list[Step], want: Want, have: Have, confirm: typing.Iterable[str] = ()
 ) -> list[Risk]:
-    """Refuse planned cluster changes that risk unconfirmed data loss, and return the confirmed risks.
+    """Refuse planned cluster changes that could lose data unless the operator confirmed them. Return those risks.
 
-    Each step is assessed with all slot migrations of the plan, because their memory adds up.
+    The slot migrations are assessed together, because their memory use adds up on the receiving node.
     """
     moves = [step for step in steps if step["do"] == "move"]
     return safety.refuse_unconfirmed_risks(
@@ -33,7 +33,7 @@ def refuse_unconfirmed_risks(
 
 
 def is_too_small(replica: NodeView, primary: NodeView) -> bool:
-    """Whether a replica would exceed its maxmemory once promoted, because that limit is lower than its primary's."""
+    """Whether a replica's maxmemory is too low to hold its primary's data after a failover."""
     limit = replica.get("maxmemory", 0)
     is_lower = 0 < limit < (primary.get("maxmemory") or float("inf"))
     return is_lower and replica["memory"] + replica.get("overhead", 0) > limit

@@ -1,4 +1,4 @@
-"""Determine which nodes already form the cluster, and refuse nodes that cannot join safely. Pure."""
+"""Determine which nodes already form the cluster, and refuse nodes that cannot join safely. Does no I/O."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ JOINING_FLAGS = ("handshake",)
 
 
 def find_members(views: dict[str, NodeView]) -> list[str]:
-    """Return the endpoints of the cluster's members: nodes that know, and are known by, at least half of the nodes.
+    """Return the endpoints of the nodes that already belong to the Redis Cluster, according to CLUSTER NODES.
 
-    Both directions matter. A forgotten node still knows the others, and a reset node is still known but knows no
-    others.
+    A member lists at least half of the nodes, and at least half of them list it. Both tests are needed: a forgotten
+    node still lists the others, and a node that was reset is still listed by them.
     """
     groups = _find_connected_groups(views)
     if not groups:

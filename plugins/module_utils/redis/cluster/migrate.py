@@ -101,7 +101,7 @@ class SlotMigrator:
             time.sleep(elapsed * (1 - MAX_BUSY_RATIO) / MAX_BUSY_RATIO)
 
     def return_stray_keys(self, slot: int) -> None:
-        """Move stray keys to the target, which owns the slot. On a conflict, the target's value wins."""
+        """Move keys from a node that does not own their slot to the owner. If both have a key, keep the owner's."""
         self.target.execute_command("CLUSTER", "SETSLOT", slot, "STABLE")
         # A node accepts commands for a slot that it does not own only while the slot is open.
         self.source.execute_command("CLUSTER", "SETSLOT", slot, "IMPORTING", self._ids["target"])
@@ -146,13 +146,13 @@ class SlotMigrator:
             return False
 
     def _save_if_different(self, key, losing_client):
-        """Save a key's value on `losing_client` to the conflicts file, unless both nodes are known to hold the same."""
+        """Before one of two copies of a key is discarded, save it to a recovery file unless the values are equal."""
         one, other = (self._hash_value(each, key) for each in (self.source, self.target))
         if one != other or not one:
             self._save_value(losing_client, key)
 
     def _save_value(self, client, key):
-        """Append a key's value to the conflicts file before the value is discarded.
+        """Append a duplicate key's value to a recovery file (the conflicts file) before the value is discarded.
 
         A failover during a migration can leave a key on both nodes.
         """

@@ -1,4 +1,4 @@
-"""Plan the smallest set of slot migrations between primaries. Pure."""
+"""Plan the smallest set of slot migrations between primaries. Does no I/O."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ class Move(typing.NamedTuple):
 
 
 def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], settled: set[int]) -> list[Step]:
-    """Return the slot migrations that fill new primaries and drain surplus ones. Updates the topology `now`.
+    """Return the migrations that give slots to new primaries and move all slots off those that are no longer needed.
 
-    Otherwise the distribution is kept, because the operator may have balanced it by memory. An importing slot indicates
-    an interrupted migration, which is completed. The slots in `settled` are already being migrated.
+    No other slots move, because the operator may have balanced them by memory. An interrupted migration is completed.
+    The slots in `settled` are already being migrated. Updates the topology `now`.
     """
     serving = now.list_primaries()
     is_empty = any(name not in serving for name in chosen)
@@ -96,7 +96,7 @@ def compute_moves(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[
 
 
 def _make_contiguous(moves: list[Move]) -> list[Move]:
-    """Return equivalent moves with contiguous slots, because fewer ranges mean less gossip."""
+    """Rearrange slot moves so that each one transfers adjacent slots. Fewer slot ranges mean less cluster gossip."""
     given: dict[str, list[int]] = {}
     for move in moves:
         given.setdefault(move.of, []).extend(move.slots)

@@ -1,4 +1,4 @@
-"""Parse the output of CLUSTER NODES. Pure.
+"""Parse the output of CLUSTER NODES. Does no I/O.
 
 This module is installed on hosts, so its imports are few and relative.
 """

@@ -30,7 +30,7 @@ OVERHEAD = (
 
 
 def observe_view(client, info=None) -> NodeView:
-    """Return one node's view of the cluster. Pass `info` to reuse an earlier INFO reply."""
+    """Return the state of the Redis Cluster as one node reports it. Pass `info` to reuse an earlier INFO reply."""
     info = info or client.info()
     lines = client.execute_command("CLUSTER", "NODES").splitlines()
     cluster = dict(line.split(":", 1) for line in client.execute_command("CLUSTER", "INFO").splitlines() if ":" in line)
@@ -92,7 +92,7 @@ class Nodes:
             return {"answers": False, "why": str(error)}
 
     def observe(self) -> Have:
-        """Query all nodes in parallel."""
+        """Query all Redis Cluster nodes in parallel, and return the cluster state that each one reports."""
         with ThreadPoolExecutor(max_workers=16) as pool:
             have: Have = {"nodes": dict(zip(self.hosts, pool.map(self.query_view, self.hosts)))}
         self._count_keys_in_open_slots(have)
@@ -132,7 +132,7 @@ class Nodes:
 
 
 def predict_started_nodes(have: Have) -> Have:
-    """Return the cluster state expected after the playbook has started the stopped nodes that are not members yet."""
+    """Predict the cluster state after the playbook has started the stopped nodes that have yet to join the cluster."""
     known = {each["endpoint"] for view in have["nodes"].values() for each in view.get("knows", {}).values()}
     views = dict(have["nodes"])
     for endpoint, each in have["nodes"].items():

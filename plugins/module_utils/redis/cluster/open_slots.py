@@ -1,4 +1,4 @@
-"""Repair interrupted migrations: slots that are open or have keys on two nodes. Pure.
+"""Plan the repair of interrupted slot migrations: slots left MIGRATING or IMPORTING, or with keys on two nodes.
 
 Before Valkey 8 and Redis 8.4, a failover discards a primary's open slot states, but not its keys. The plan is therefore
 based on where the keys are, and on the owner with the highest epoch.
@@ -55,9 +55,9 @@ def plan_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> li
 
 
 def _find_migration_target(slot: int, owner: str, views: dict[str, NodeView], chosen: list[str]) -> str | None:
-    """Return the ID of the primary in `chosen` to which a slot was being migrated, or None.
+    """Return the ID of the primary in `chosen` that was receiving a slot when its migration was interrupted, or None.
 
-    Prefer the node on which both sides agree, then the importing node with the most keys, then the owner's target.
+    If the nodes disagree, prefer the importing node with the most keys over the target that the slot's owner reports.
     """
     importing = {
         name: view.get("held", {}).get(slot, 0)

@@ -1,4 +1,4 @@
-"""Place the primaries and replicas of a cluster on different machines and, if possible, in different zones. Pure."""
+"""Place the primaries and replicas of a cluster on different machines and, if possible, in different zones. No I/O."""
 
 from __future__ import annotations
 

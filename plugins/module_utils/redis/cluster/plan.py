@@ -1,4 +1,4 @@
-"""Plan the changes that make a Redis Cluster match the inventory. Pure.
+"""Plan the changes that make a Redis Cluster match the inventory. Does no I/O.
 
 The inventory declares the members, the replica count and the failure domains. The servers decide the current roles.
 Steps refer to nodes by endpoint. A run may be interrupted after any step, and the next run completes it.
@@ -96,7 +96,7 @@ def _require_reachable(want: Want, have: Have, action):
 
 
 def _list_managed_nodes(want: Want, now: Topology) -> list[Member]:
-    """Return the inventory's nodes, except replicas of a primary that is not in the inventory."""
+    """Return the cluster nodes in the inventory, excluding those that replicate a primary outside the inventory."""
     serving = {*now.owner}
     unmanaged = {name for name, of in now.of.items() if of in now.unknown_nodes and of in serving}
     return [

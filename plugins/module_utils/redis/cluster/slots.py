@@ -1,4 +1,4 @@
-"""Compute hash slots, and convert between slots and range strings such as "0-5460" or "7000". Pure."""
+"""Compute hash slots, and convert between slots and range strings such as "0-5460" or "7000". Does no I/O."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Spread primaries over machines after failovers. Losing half of the primaries prevents any failover. Pure."""
+"""Plan failovers that spread primaries over machines. Redis Cluster cannot fail over if half of them fail at once."""
 
 from __future__ import annotations
 

@@ -53,7 +53,7 @@ def find_active_import(client) -> Task | None:
 
 
 def list_open_slots(client) -> list[OpenSlot]:
-    """Return the last slot of the node's running atomic import as an importing slot, or [] if there is no import."""
+    """Represent the node's running atomic slot import as one IMPORTING slot (its last). Return [] if there is none."""
     found = find_active_import(client)
     return [OpenSlot(slot=found.slots[-1], state="importing", node=found.source)] if found else []
 

@@ -1,4 +1,4 @@
-"""Plan the changes to an instance's ACL users and TLS settings. Pure."""
+"""Plan the changes to a Redis instance's ACL users and TLS settings."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -16,11 +16,10 @@ class DefaultUserInUse(Refused):
 
 
 def plan_tls_preparation(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps that precede a TLS change: reload certificates, and suspend Sentinel's reconfiguration.
+    """Return the steps that prepare a Redis instance for a TLS change.
 
-    Setting a certificate's path again makes the server reload it.
-
-    Sentinels would revert a replica that switches to its primary's other port, so their reconfiguration is suspended.
+    They reload changed certificates and, if replication changes port, stop the Sentinels from reconfiguring replicas.
+    The Sentinels would otherwise point the replica back to the primary's previous port.
     """
     steps: list[Step] = []
     if want["certificate"] and running.get("tls-port", "0") != "0" and not {*CERTIFICATES} & {*drift}:
@@ -47,7 +46,7 @@ def plan_access(want: Want, have: Have, running: Settings, drift) -> list[Step]:
 
 
 def plan_default_password(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps that set the password of `default` where changing requirepass is not enough."""
+    """Return the steps that set the ACL user `default`'s password if requirepass cannot, as with an ACL file."""
     state = have["acl_default"]
     if state:
         if running["aclfile"] != have["acl_file"]:

@@ -1,4 +1,4 @@
-"""Apply the precedence of Redis settings: Cistern's defaults (the baseline), then included files, then the inventory.
+"""Resolve Redis settings by precedence: the inventory overrides included files, which override Cistern's defaults.
 
 `baseline` contains the redis.conf lines of the baseline directives that the inventory does not set. `aliases` is
 {alias: directive}. Unreadable included files are skipped here and reported when the configuration is validated.
@@ -10,9 +10,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import include 
 
 
 def apply_includes(text: str, baseline: list[str], aliases) -> str:
-    """Return redis.conf with Cistern's default (baseline) directives commented out where an included file sets them.
+    """Return redis.conf with each of Cistern's default directives commented out if an included file also sets it.
 
-    The order of lines cannot express this, because save points accumulate.
+    Putting the include last is not enough, because `save` lines add up instead of replacing each other.
     """
     included = _group_lines_by_directive(
         (line for path, _number, line in redis_include.iter_lines_with_location("", text) if path), aliases

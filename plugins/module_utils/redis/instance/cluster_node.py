@@ -1,4 +1,4 @@
-"""Observations of a Redis Cluster node that are only possible on its own host. Reads only."""
+"""Check a Redis Cluster node from its own host: test its cluster bus port and report its state. Read-only."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ CONNECT_TIMEOUT_SECONDS = 2
 
 
 def build_report(want: Want, have: Have) -> dict:
-    """Return this node's cluster view and the operator's confirmations, for planning on the Ansible controller.
+    """Return this node's view of the cluster and the `cistern_confirm` values, so the controller can plan changes.
 
     The result is {node, confirm}, or {} outside cluster mode.
     """
@@ -42,7 +42,7 @@ def _build_stopped_node_view(want: Want, have: Have) -> NodeView:
 
 
 def check_bus(want: Want, have: Have) -> list[str]:
-    """Return an error if a live change would announce an address at which the cluster bus does not listen.
+    """Return an error if changing a running node's address or port would make its cluster bus unreachable.
 
     CONFIG SET bind and port reopen only the client sockets (applyBind and updatePort in src/config.c).
     """

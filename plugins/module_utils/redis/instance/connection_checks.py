@@ -1,6 +1,7 @@
-"""Test new connections between the members of a deployment. Existing ones survive a wrong password or certificate.
+"""Test that a deployment's Redis servers and Sentinels can open new connections to each other.
 
-A connection is {as, address, port, user, password, words}. `as` describes the client, and `words` lists the commands.
+Existing connections would hide a wrong password or certificate. A connection to test is {as, address, port, user,
+password, words}. `as` describes the client, and `words` lists the commands to run.
 """
 
 import time
@@ -58,7 +59,7 @@ def list_sentinel_connections(want, have):
 
 
 def _list_peers(deployment, kind, hosts):
-    """Return the deployment's other instances or Sentinels that run on `hosts`. Those on other hosts may be down."""
+    """Return the deployment's other Redis instances or Sentinels, limited to `hosts` because the rest may be down."""
     return [
         each
         for each in (deployment or {}).get(kind, [])
@@ -106,10 +107,10 @@ def _format_failure(connection, why):
 
 
 def verify_sentinel(want, observe):
-    """Test a Sentinel's connections, then wait until it reports no problems. Raises Refused.
+    """Test a Sentinel's connections, then wait until it reports no problems. Raises Refused if a connection fails.
 
-    Returns ({monitor name: [problem]}, [error]). Problems are errors only for deployments whose members were all in the
-    run.
+    Returns ({monitor name: [problem]}, [error]). A problem is an error only if the play included all hosts of its
+    deployment.
     """
     verify_connections(list_sentinel_connections(want, observe()))
     complete = [each["name"] for each in want["deployments"] if _are_all_members_in_play(each, want["hosts_in_play"])]

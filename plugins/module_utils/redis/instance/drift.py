@@ -39,10 +39,8 @@ FAILURES = (Refused, ConfigRejected, redis_server.WrongPassword, redis_server.Re
 def detect_instance_drift(want: Want) -> dict:
     """Report whether a Redis instance differs from the inventory, with its health, role and configuration errors.
 
-    The result is {differs, notes, health, role, paths, wrong, ...}. Planning errors that are not in `wrong` are left to
-    the phase `change`.
-
-    `paths` are the paths that the server writes. `wrong` lists the errors that must stop the run.
+    The result is {differs, notes, health, role, paths, wrong, ...}. `paths` are the paths that the server writes.
+    `wrong` lists the errors that must stop the playbook. Other errors are reported later, when the changes are applied.
     """
     errors = want["template_errors"] + check_path_access(want)
     found = {"differs": True, "notes": [], "paths": redis_conf.resolve_written_paths(want["conf"]["content"])}

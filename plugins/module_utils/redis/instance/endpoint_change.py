@@ -1,4 +1,4 @@
-"""Changes to the endpoint that a replicated instance announces.
+"""Handle a change of the address or port that a Redis instance announces to its primary.
 
 A replica sends its address and port only when it connects (REPLCONF). Until it reconnects, the primary keeps listing
 the previous endpoint, and Sentinels discover replicas from that list.
@@ -48,9 +48,10 @@ def reconnect_to_primary(step: Step, want: Want, have: Have, client):
 
 
 def summarize_endpoint_change(have: Have, steps: list[Step], immutable) -> dict:
-    """Return the announced address, role and priorities that the controller needs to roll out an endpoint change.
+    """Return the facts that the controller needs to change a replicated instance's address or port safely.
 
-    plugin_utils/redis/rollout.py evaluates the result, which is empty unless the instance is replicated.
+    They include its announced address, its role and the replica priorities. The result is {} without replication, and
+    is evaluated by plugin_utils/redis/rollout.py.
     """
     state, seen, settings = have["state"], have["seen"], have["running"] or have["on_disk"] or {}
     if not seen:

@@ -1,4 +1,4 @@
-"""The data-safety classification of the steps in instance/plan.py."""
+"""Declare which changes to a Redis instance can lose data, reduce durability or block writes."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.replication_risks import (

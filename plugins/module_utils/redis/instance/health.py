@@ -1,4 +1,4 @@
-"""Derive the health problems of an instance, a Sentinel or a deployment from the observed state. Pure."""
+"""Derive the health problems of an instance, a Sentinel or a deployment from the observed state. Does no I/O."""
 
 import re
 
@@ -21,7 +21,7 @@ AVAILABILITY_SETTINGS = re.compile(
 
 
 def may_restore_availability(step: Step) -> bool:
-    """Whether a step could repair an unavailable deployment. Check mode does not fail if one is pending."""
+    """Whether a planned change could fix an outage. If so, check mode does not fail because of that outage."""
     if step["do"] == "set":
         return any(map(AVAILABILITY_SETTINGS.match, step["want"]))
     return step["do"] != "write" or not step["path"].endswith(".conf")

@@ -155,7 +155,7 @@ def _validate_files(want: Want):
 
 
 def _observe_acl(want: Want, have: Have, text):
-    """Read and validate the ACL user `default` in the ACL file or redis.conf, and store its state in `have`.
+    """Read and validate the rules of the ACL user `default`, and store them in the observed state `have`.
 
     Raises redis_acl_file.Unusable.
     """
@@ -247,7 +247,7 @@ def _observe_server(want: Want, have: Have, text, link: Link):
 
 
 def _list_plaintext_clients(client, running):
-    """Return the addresses of plaintext clients. Cistern's own services are excluded: their playbooks migrate them."""
+    """Return the addresses of clients connected without TLS, excluding Cistern's own services."""
     if redis_tls.detect_level(running) not in ("both", redis_tls.LINKED):
         return []
     found = client_list.list_addresses_by_user(client, running["port"])
@@ -257,7 +257,7 @@ def _list_plaintext_clients(client, running):
 
 
 def _observe_users(want: Want, have: Have, text, link: Link):
-    """Add the ACL rules of each managed user to the wanted, on-disk and running settings in `have`.
+    """Record each managed ACL user's desired, configured and active rules in the observed state `have`.
 
     "" means that the user does not exist.
 

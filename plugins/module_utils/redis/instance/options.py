@@ -35,7 +35,7 @@ INSTANCE = {
 
 
 def build_want(params, phase) -> Want:
-    """Convert the module options to the desired state of the instance for one phase of the playbook run."""
+    """Convert the Ansible module's options into the desired state of a Redis instance."""
     text = _remove_unsupported(params["conf"]["secret_content"], params["since"])
     found = {
         "force_restart": False,

@@ -39,7 +39,7 @@ def has_data_at_destination(have: Have) -> bool:
 
 
 def _override_data_paths(settings, wanted):
-    """Return a copy of the settings with the `wanted` data directory and file names, or None if they already match."""
+    """Return the settings with the data directory and file names taken from `wanted`, or None if they are the same."""
     paths = {name: wanted[name] for name in data_files.DEFAULTS if name in wanted and name in settings}
     return None if paths.items() <= settings.items() else _detect_persistence_format({**settings, **paths})
 
@@ -85,7 +85,7 @@ def rewrite_aof(client, old: Settings, new: Settings):
 
 @contextlib.contextmanager
 def discard_temporary_snapshot(settings: Settings):
-    """On leaving the `with` block, delete an RDB file that it created for a server without save points.
+    """When the `with` block ends, delete any RDB file created during it if the server has snapshots disabled.
 
     Otherwise a restart after a crash would bring back old keys.
     """
@@ -118,10 +118,10 @@ def verify_save(client, unit, old: Settings, new: Settings, carry):
 
 
 def needs_safety_copy(have: Have) -> bool:
-    """Whether the data needs a safety copy before the change is applied.
+    """Whether the RDB and AOF files must be copied before the change is applied.
 
-    It does if the operator confirmed a risk, or if a stopped server will load other files than its redis.conf
-    specifies.
+    They must if the operator confirmed a risk of data loss, or if `appendonly` in redis.conf does not match the data
+    files of a stopped server.
     """
     configured = have["running"] or have["on_disk"] or have["wanted"]
     return bool(have["confirmed"]) or configured.get("appendonly") != have["current"].get("appendonly")

@@ -1,4 +1,4 @@
-"""Plan the changes that make a Redis instance match the inventory. Pure."""
+"""Plan the changes that make a Redis instance match the inventory. Does no I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import WantedFile
@@ -51,7 +51,7 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def _preserve_mtime(file: WantedFile, have: Have):
-    """Return a unit file's current mtime if only its comments change, so that rewriting it causes no restart.
+    """Return a unit file's current mtime if only its comments change. A newer mtime would trigger a restart.
 
     The result is {modified: mtime}, or {} for any other change.
     """
@@ -158,9 +158,9 @@ def _needs_restart(name, pair, want: Want, have: Have):
 
 
 def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps for a required restart, with its reasons, or [] if none is required.
+    """Return the steps that restart Redis, with the reasons, or [] if no restart is needed.
 
-    Outside the restart phase, the step only reports the pending restart.
+    Before the playbook reaches its rolling restart, the step only reports that a restart is pending.
     """
     why = [
         name
@@ -194,10 +194,10 @@ def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step
 
 
 def select_restart_steps(steps: list[Step], want: Want, with_file=True) -> list[Step]:
-    """Return the steps that belong to a restart, or [] if there is no restart.
+    """Return the planned steps that must run together with the restart of Redis, or [] if no restart is planned.
 
-    They include writing redis.conf, because the CONFIG REWRITE of a switchover restores the running values. A forced
-    restart uses the file as it is.
+    They include writing redis.conf, because a preceding switchover runs CONFIG REWRITE, which writes the old values
+    back. A forced restart does not write the file.
     """
     if not any(step["do"] in RESTART for step in steps):
         return []

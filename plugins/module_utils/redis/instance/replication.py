@@ -1,4 +1,4 @@
-"""Determine an instance's replication role from the observed instances and Sentinels. Pure."""
+"""Determine an instance's replication role from the observed instances and Sentinels. Does no I/O."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def select_upstream(want: Want, have: Have) -> str | None:
 
 
 def plan_attach(want: Want, have: Have) -> list[Step]:
-    """Return the step that attaches a running instance to its primary, or []."""
+    """Return the step that runs REPLICAOF to make a running instance a replica of its primary, or [] if not needed."""
     primary, state = select_upstream(want, have), have["state"]
     if not primary or state is None or state["of"] == primary:
         return []

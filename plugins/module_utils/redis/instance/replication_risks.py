@@ -1,4 +1,4 @@
-"""Assessment of the data that a full synchronization would overwrite, in replication and Sentinel modes."""
+"""Detect when starting or reconfiguring a Redis server would cause a full resynchronization that overwrites data."""
 
 from __future__ import annotations
 
@@ -50,10 +50,10 @@ def assess_reconnect(_step: Step, want: Want, have: Have):
 
 
 def _assess_primary_start(want: Want, have: Have):
-    """Yield a risk for each replica that may have newer data than the stopped primary that is about to start.
+    """Yield a risk for each replica whose data may be newer than that of the stopped primary that is about to start.
 
-    A replica that is clearly newer is no risk, because the start guard copies its data. Confirming the primary makes
-    the guard also copy the data of a replica that only may be newer.
+    A replica that is certainly newer is not at risk, because the primary copies its data before starting. If the order
+    is unclear, the primary does so only when the operator names the primary in `cistern_confirm`.
     """
     files, (source, own) = _get_local_data(have), _find_recovery_source(want, have)
     replicas, me = _find_replica_data_sets(want, have), want["host"]
@@ -114,7 +114,7 @@ def _build_unverified_risk(want: Want, have: Have, primary) -> Risk:
 
 
 def describe_candidate(want: Want, have: Have) -> dict:
-    """Summarize an instance that has data and is not a replica, while its deployment has no established primary.
+    """Describe an instance that has data and could become primary, for a deployment that has no primary yet.
 
     The result is {"candidate": {data, running, is_elected, is_hidden, confirmed}}, or {} for any other instance.
     `is_elected` means that the instance is running and found no other with keys. `is_hidden` means that it is also
@@ -168,9 +168,10 @@ def describe_recovery(want: Want, have: Have) -> list[str]:
 
 
 def select_start_request(want: Want, have: Have) -> str:
-    """Return the kind of start (normal, recovery or confirmed) to request from the pre-start check (start guard).
+    """Return how the pre-start check should start Redis: normally, after copying a replica's data, or as confirmed.
 
-    The data-safety guard must already have accepted the start.
+    "Confirmed" means that the operator accepted a risk of data loss. Call this only after the plan's risks were
+    checked.
     """
     if _find_recovery_source(want, have)[0]:
         return start_guard.RECOVER
@@ -232,7 +233,7 @@ def _find_replica_data_sets(want: Want, have: Have) -> dict[str, DataSet]:
 def _is_managed_by_sentinels(want: Want, have: Have) -> bool:
     """Whether any Sentinel lists this instance as a replica.
 
-    If so, writes that missed the Sentinels' failover are an accepted loss.
+    If so, losing the writes that it received after a Sentinel failover is expected and needs no confirmation.
     """
     sentinels = have["seen"]["sentinels"].values() if have["seen"] else ()
     return any(want["deployment"]["me"] in sentinel["replicas"] for sentinel in sentinels)

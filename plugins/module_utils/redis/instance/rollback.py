@@ -1,4 +1,4 @@
-"""Restore the configuration that an instance had before a failed start of itself or of another member.
+"""Roll back a Redis instance's configuration after it, or another instance of its deployment, failed to start.
 
 The previous redis.conf cannot simply be put back. Since it was replaced, the server may have received a new password,
 primary or AOF state, and the old values would lock clients out or load stale data.
@@ -27,7 +27,7 @@ GUARDED_DIRECTIVES = ("replicaof", "slaveof", "appendonly", "maxmemory", "maxmem
 
 
 class StartFailed(RuntimeError):
-    """A server did not start, so the other members may be unable to start with the same configuration."""
+    """A Redis server failed to start. The other instances may fail too if restarted with the same configuration."""
 
 
 def record_running_config(want: Want, have: Have, client) -> dict:
@@ -133,7 +133,7 @@ def _restore(previous, paths):
 
 
 def revert(previous, paths):
-    """Restore `paths` from `previous`, the result of prepare_restart(), while the server keeps running."""
+    """Restore the configuration files in `paths` to their `previous` content, without restarting the server."""
     _restore(previous, paths)
     for path in paths:
         # A drop-in that is newer than the process would cause a restart.

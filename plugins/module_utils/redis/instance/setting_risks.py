@@ -1,4 +1,4 @@
-"""Find the setting changes and restarts that endanger an instance's current data. Pure."""
+"""Find the setting changes and restarts that endanger an instance's current data. Does no I/O."""
 
 import math
 
@@ -20,7 +20,10 @@ FSYNC_POLICIES = ("no", "everysec", "always")
 
 
 def get_next_settings(want: Want, have: Have) -> Settings:
-    """Return the settings that the server will run with. A forced restart reads the file as it is."""
+    """Return the Redis settings that will apply after the change: the desired ones, or those on disk if forced.
+
+    A forced restart does not rewrite redis.conf.
+    """
     return (have["on_disk"] if want["force_restart"] else None) or have["wanted"]
 
 

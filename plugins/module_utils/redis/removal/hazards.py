@@ -1,4 +1,4 @@
-"""Data-safety classification of the steps of a removal. Pure."""
+"""Declare which steps of removing a Redis instance or Sentinel can lose data, and assess their risks."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contrac
 
 
 def describe_unique_data(have: Have) -> str:
-    """Describe the instance's data, such as "120 keys", if its primary may lack some of it. Otherwise return ""."""
+    """Return the size of the instance's data, such as "120 keys", if removing it could lose data; otherwise "".
+
+    Data could be lost if the primary does not have all of it.
+    """
     state, stored, primary = have["state"], have["stored"], have["primary"]
     if primary and state and (state["keys"] or state["loading"]):
         is_copy = _is_data_on_primary(primary, state["history"][0], state["offset"], state["keys"])

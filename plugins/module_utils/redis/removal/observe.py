@@ -103,7 +103,7 @@ def _observe_shard_primary(deployment, passwords, own_id) -> NodeState | None:
 
 
 def _refuse_during_tls_migration(deployment: Deployment, conf):
-    """Raise Refused during a TLS migration, when the inventory's ports may not reach the other members."""
+    """Raise Refused if the deployment is switching TLS on or off, because its ports may differ from the inventory."""
     names = ("port", "tls-port", "tls-cert-file", "tls-replication", "tls-cluster")
     present = redis_tls.detect_level({name: redis_conf.get_value(conf, name, "0") for name in names} if conf else {})
     if present and present != deployment.get("tls", present):
@@ -115,7 +115,7 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
 
 
 def _observe_members(deployment: Deployment, passwords, sentinel_password):
-    """Query the deployment including the leaving instance, which may still be the primary."""
+    """Query the deployment's members, including the instance being removed, which may still be the primary."""
     whole: Deployment = {
         **deployment,
         "me": None,

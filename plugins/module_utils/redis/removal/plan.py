@@ -1,4 +1,4 @@
-"""Plan the removal of a server. Pure: `want` contains the module options, and `have` is the result of observe()."""
+"""Plan the removal of a Redis server or Sentinel from the module options (`want`) and its observed state (`have`)."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots

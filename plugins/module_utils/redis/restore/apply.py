@@ -40,7 +40,7 @@ SAMPLES, MAX_SAMPLE_BYTES = 200, 1 << 20
 
 
 class Restore:
-    """Applies the steps of a restore. `programs` runs the backup units, and `report` receives each step's message."""
+    """Restores a backup into a running Redis primary. `programs` runs backup jobs; `report` receives progress text."""
 
     def __init__(self, servers, programs, want: Want, have: Have, report):
         self.servers, self.programs, self.want, self.have, self.report = servers, programs, want, have, report

@@ -1,4 +1,4 @@
-"""Data-safety classification of the steps of a restore without cluster mode. For a cluster, see shards/plan.py."""
+"""Declare which steps of a Redis restore can lose data or block writes. For Redis Cluster, see shards/plan.py."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 

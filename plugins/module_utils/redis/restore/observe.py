@@ -1,4 +1,4 @@
-"""Observe a deployment for a restore, and read and write the restore journal."""
+"""Inspect a Redis deployment before a restore, and read and write the file that records the restore's progress."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""Plan the restore of a backup into a running deployment. Pure.
+"""Plan the restore of a backup into a running deployment. Does no I/O.
 
 The primary temporarily replicates from a server that has loaded the backup. Its replicas resynchronize and its AOF is
 rewritten automatically. Writes are blocked with min-replicas-to-write, and failover with down-after-milliseconds. Both
@@ -68,7 +68,7 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def is_restore_target(me, have: Have) -> bool:
-    """Whether the local instance is the restore target: it is the primary, or has an unfinished restore."""
+    """Whether the backup must be restored on the local instance: it is the primary, or its restore was interrupted."""
     return have["journal"] is not None or have["primary"] == me
 
 

@@ -109,9 +109,10 @@ class TemporaryServer:
         )
 
     def filter_keys(self, only, without):
-        """Delete the keys that are excluded from the restore from the temporary server.
+        """Delete keys from the temporary server that holds the backup, so that they are not restored.
 
-        A key is excluded if it matches a regex in `without` or, if `only` is not empty, no regex in `only`.
+        A key is deleted if it matches a regex in `without`. If `only` is set, a key must also match one of its regexes
+        to be kept.
         """
         includes, excludes = ([re.compile(text.encode(), re.DOTALL) for text in texts] for texts in (only, without))
         for number in count_keys_by_database(self.client) if includes or excludes else ():

@@ -143,14 +143,14 @@ def adapt_to_version(text, version):
 
 
 def is_same_setting(name, args, found, version):
-    """Whether a setting has the wanted arguments. The order of bind addresses matters only before Redis 7.0."""
+    """Whether a sentinel.conf directive has the desired arguments. From Redis 7.0, `bind` order is ignored."""
     if name == "bind" and found and not connects_from_bind_address(version):
         return sorted(found) == sorted(args)
     return found == args
 
 
 def _sort_bind_addresses(addresses, announced):
-    """Sort bind addresses for use as source addresses: the announced one first, loopback last."""
+    """Sort Sentinel's bind addresses, announced address first and loopback last, as it may connect from the first."""
     return sorted(addresses, key=lambda address: (is_loopback(address), [address] not in announced))
 
 

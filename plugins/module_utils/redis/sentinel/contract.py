@@ -97,7 +97,7 @@ class _Reason(typing.TypedDict):
 
 
 class Reason(_Reason, total=False):
-    """A reason for a restart."""
+    """The reason why a Sentinel must be restarted, such as a changed setting."""
 
     have: str | None
     want: str

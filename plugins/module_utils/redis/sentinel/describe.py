@@ -78,12 +78,12 @@ def describe_step(step: Step) -> str:
 
 
 def describe_pending_restart(step: Step) -> str:
-    """Return the message for a restart that is left to a later phase."""
+    """Return the message that a Sentinel needs a restart, which happens later in the playbook."""
     return f"[SENTINEL_RESTART_PENDING] pending restart of {step['unit']}: {format_reasons(step['why'])}"
 
 
 def revokes_password(steps: list[Step]) -> bool:
-    """Whether the steps revoke a password that the Sentinel accepts now. Before Redis 6.2, a restart does that."""
+    """Whether the planned steps make the Sentinel stop accepting one of its current passwords."""
     reasons = [reason["name"] for step in steps if step["do"] == "restart" for reason in step["why"]]
     return PASSWORD in reasons or any(step["do"] == "accept only" for step in steps)
 

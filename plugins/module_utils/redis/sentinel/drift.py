@@ -24,7 +24,7 @@ FAILURES = (Refused, redis_server.WrongPassword, redis_server.RedisError, OSErro
 def detect_sentinel_drift(want: Want) -> dict:
     """Report whether a Sentinel differs from the inventory, with its health and configuration errors.
 
-    The result is {differs, notes, health, ...}, with refusals in `wrong`. Phase `change` reports connection errors.
+    The result is {differs, notes, health, ...}. `wrong` lists the errors that must stop the playbook.
     """
     try:
         have = redis_sentinel_state.observe(want, redis_server.Link())
@@ -53,7 +53,7 @@ def detect_sentinel_drift(want: Want) -> dict:
 
 
 def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
-    """Return a Sentinel's state and its planned changes. Primaries are queried only for monitors that need it."""
+    """Inspect the local Sentinel, and return its state and the steps that would make it match the inventory."""
     have = redis_sentinel_state.observe(want, link)
     names = sorted({*list_monitors_to_query(want, have), *have["blocked"]})
     if names:
@@ -74,9 +74,9 @@ def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
 
 
 def _has_replica_changed_address(have: Have, each: MonitoredDeployment) -> bool:
-    """Whether a replica seems to have changed its address, so that the Sentinel may need SENTINEL RESET in this run.
+    """Whether the Sentinel lists an unknown replica in place of one from the inventory, suggesting an address change.
 
-    The Sentinel then lists an unknown replica in place of a declared one.
+    The Sentinel may then need SENTINEL RESET.
     """
     unknown = redis_sentinel_state.list_unknown_replicas(have, each)
     return bool(unknown) and len(have["knows"][each["name"]]["replica"]) - len(unknown) < len(each["nodes"]) - 1

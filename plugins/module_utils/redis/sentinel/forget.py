@@ -1,4 +1,4 @@
-"""Remove departed replicas and Sentinels from a monitor. Sentinel never expires them automatically."""
+"""Make a Sentinel forget removed replicas and Sentinels with SENTINEL RESET. It never forgets them automatically."""
 
 import time
 

@@ -1,4 +1,4 @@
-"""The data-safety classification of the steps in sentinel/plan.py."""
+"""Declare which changes to a Sentinel can lose data or block writes, and assess their risks."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf

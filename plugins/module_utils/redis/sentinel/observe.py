@@ -241,7 +241,10 @@ def resolve_endpoints(endpoints):
 
 
 def resolve_primaries(want: Want, have: Have, names, seconds=30):
-    """Add the current primaries of the named monitors to `have`. Wait up to `seconds` for a failover to finish."""
+    """Look up the current primary of each named Sentinel monitor, and store it in the observed state `have`.
+
+    Waits up to `seconds` for a failover to finish.
+    """
     for each in want["deployments"]:
         if each["name"] not in names:
             continue
@@ -290,7 +293,7 @@ def resolve_primaries(want: Want, have: Have, names, seconds=30):
 
 
 def _accepts_credentials(each: MonitoredDeployment, monitor):
-    """Whether the primary accepts a monitor's new credentials. Unchanged credentials are not tested."""
+    """Whether the primary accepts Sentinel's new auth-user and auth-pass. True if they are unchanged or it is down."""
     user, password = each["settings"].get("auth-user", ""), each["auth_pass"]
     if (monitor.get("auth-user", ""), monitor.get("auth-pass")) == (user, password):
         return True

@@ -39,7 +39,7 @@ SENTINEL = {
 
 
 def build_want(params, phase, check=False) -> Want:
-    """Convert the module options to the desired state of the Sentinel for one phase of the playbook run."""
+    """Convert the Ansible module's options into the desired state of a Sentinel."""
     conf = {**params["conf"], "content": params["conf"]["secret_content"]}
     found = {
         "failed_hosts": [],

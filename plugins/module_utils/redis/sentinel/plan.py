@@ -1,4 +1,4 @@
-"""Plan the changes that make a Sentinel match the inventory. Pure.
+"""Plan the changes that make a Sentinel match the inventory. Does no I/O.
 
 Each step belongs to a phase, and all Sentinels finish a phase before the next one begins. This keeps them connected
 during a password change: all accept both passwords, then all use the new one, then all remove the old one.
@@ -43,13 +43,13 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def has_failed_member(want: Want) -> bool:
-    """Whether a monitored instance or another Sentinel has failed in this run."""
+    """Whether an Ansible task has failed in this run on the host of a monitored Redis instance or of a Sentinel."""
     members = (member for each in want["deployments"] for member in each["nodes"] + each["sentinels"])
     return bool(want["failed_hosts"]) and any(member["host"] in want["failed_hosts"] for member in members)
 
 
 def _list_monitors_without_failures(want: Want) -> list[str]:
-    """Return the names of the monitors whose instances have not failed in this playbook run."""
+    """Return the names of the Sentinel monitors whose Redis hosts have had no failed task in this playbook run."""
     failed = want["failed_hosts"]
     return [each["name"] for each in want["deployments"] if not any(node["host"] in failed for node in each["nodes"])]
 
@@ -92,7 +92,7 @@ def _plan_steps(want: Want, have: Have) -> list[Step]:
 
 
 def list_monitors_to_query(want: Want, have: Have) -> list[str]:
-    """Return the monitors whose current primary must be queried before the steps are applied."""
+    """Return the Sentinel monitors that the plan affects. Their current primaries must be looked up first."""
     names = _list_monitors_without_failures(want)
     steps = plan(want, have)
     if any(step["do"] in ("restart", "write") for step in steps):
@@ -120,7 +120,7 @@ def _plan_files(want: Want, have: Have) -> list[Step]:
 
 
 def _preserve_mtime(file: WantedFile, have: Have):
-    """Return a unit file's current mtime if only its comments change, so that rewriting it causes no restart.
+    """Return a unit file's current mtime if only its comments change. A newer mtime would trigger a restart.
 
     The result is {modified: mtime}, or {} for any other change.
     """
@@ -132,7 +132,7 @@ def _preserve_mtime(file: WantedFile, have: Have):
 
 
 def _plan_file_removal(want: Want, have: Have) -> list[Step]:
-    """Return the steps that remove files. They run last, because Sentinel does not start if a hook is missing."""
+    """Return the steps that remove files. They run last, because Sentinel cannot start if a hook script is missing."""
     return [
         _build_step("remove", phase="finish", path=file["path"])
         for file in want["files"]
@@ -198,7 +198,7 @@ def _plan_permissions(want: Want, have: Have) -> list[Step]:
 
 
 def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
-    """Return the differences that require a restart."""
+    """Return the configuration changes that take effect only after a restart of the Sentinel."""
     if have["first"] and have["running_version"] is None:
         return []
     is_live_configurable = have["running_version"] is not None and conf.supports_live_config(have["running_version"])
@@ -274,7 +274,10 @@ def _get_monitor_settings(each: MonitoredDeployment) -> dict[str, str]:
 
 
 def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
-    """Return the SENTINEL REMOVE, CONFIG SET, MONITOR and SET steps. Host name options precede the monitors."""
+    """Return the steps that reconfigure a running Sentinel: SENTINEL REMOVE, CONFIG SET, MONITOR and SET.
+
+    Options for host names are set before any monitor is added.
+    """
     kept = {*have["blocked"], *list_unmanaged_monitors(want, have), *[each["name"] for each in want["deployments"]]}
     steps = [_build_step("unmonitor", name=name) for name in have["monitors"] if name not in kept]
     own = {

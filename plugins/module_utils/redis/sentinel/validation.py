@@ -1,4 +1,4 @@
-"""Reject settings with which a Sentinel cannot run. Pure."""
+"""Reject settings with which a Sentinel cannot run. Does no I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf

@@ -1,4 +1,4 @@
-"""Decide whether a Redis server may start, must wait, or must first recover a replica's data (start guard). Pure."""
+"""Decide whether a Redis server may start, must wait, or must first recover a replica's data (start guard). No I/O."""
 
 import enum
 import typing
@@ -20,7 +20,7 @@ class Action(enum.Enum):
 
 
 class Peer(typing.NamedTuple):
-    """Another instance of the deployment that responded. In a cluster, only the local server's shard counts."""
+    """The state of another reachable Redis instance of the deployment or, in Redis Cluster, of the same shard."""
 
     host: str
     data: DataSet
@@ -61,7 +61,7 @@ def _decide_to_wait_for_load(peer: Peer) -> Decision:
 def _decide_for_replica(situation: Situation) -> Decision:
     """Decide whether a replica may start, given that its primary will overwrite its data.
 
-    A replica does not wait for an unreachable primary, because the primary's guard waits for the replicas.
+    A replica need not wait for an unreachable primary, because a starting primary waits for its replicas.
     """
     if not situation.data.has_data or not situation.is_persistent:
         return Decision(Action.START)
@@ -172,9 +172,10 @@ def _wait_for_replicas(situation: Situation, followers) -> typing.Optional[Decis
 
 
 def _is_replica_newer(situation: Situation, replica: DataSet) -> bool:
-    """Whether a replica's data is newer than the local files, by key count and offset if the order is unclear.
+    """Whether a replica has newer data than the local RDB or AOF files.
 
-    The operator is not consulted, because the losing side keeps a copy of its files.
+    If replication IDs are inconclusive, key counts and offsets decide. No confirmation is needed, because the server
+    whose data is overwritten keeps a copy of its files.
     """
     own = situation.data
     newest = data_sets.find_newest(own, replica)

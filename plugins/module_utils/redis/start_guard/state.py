@@ -51,7 +51,7 @@ def remove_state_file(unit, kind):
 
 
 def take_request(unit) -> str | None:
-    """Read and delete the override file, a one-time request for the next start. Return None if missing or expired."""
+    """Read and delete the override file, which alters the pre-start check for one start. None if missing or expired."""
     try:
         stat = os.stat(get_path(unit, "override"))
     except FileNotFoundError:
@@ -64,7 +64,7 @@ def take_request(unit) -> str | None:
 
 @contextlib.contextmanager
 def pass_start_request(unit, request):
-    """Pass a request to the unit's pre-start data check (start guard), if it has one, during the `with` block."""
+    """Write the override file that instructs the pre-start check of a Redis unit, and delete it after the block."""
     remove_state_file(unit, "report")
     if os.path.exists(get_path(unit, "json")):
         write_state_file(unit, "override", request)
@@ -82,7 +82,7 @@ def record_stop(unit, settings, is_clean):
 
 
 def find_origin(unit, settings) -> str:
-    """Classify the data files by comparing them with the record made when the server last stopped.
+    """Determine whether the RDB and AOF files are still as Redis left them when it last stopped.
 
     Returns "complete" if they have the server's last write, "replaced" if they have changed since, or "unknown".
     """

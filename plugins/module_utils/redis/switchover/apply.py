@@ -182,7 +182,7 @@ class Run(TemporaryChanges):
     # -- Resuming writes
 
     def resume(self, step):
-        """End the write pause once all Sentinels report the new primary and it has a replica, or after 0.5 s."""
+        """Let clients write again once all Sentinels report the new primary and it has a replica, or after 0.5 s."""
         until = time.monotonic() + 0.5
         while time.monotonic() < until and not self._is_new_primary_ready():
             time.sleep(POLL_SECONDS)

@@ -1,4 +1,4 @@
-"""The data-safety classification of the steps in switchover/plan.py."""
+"""Declare which steps of a Redis switchover can lose data or block writes, and assess their risks."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
     HARMLESS,

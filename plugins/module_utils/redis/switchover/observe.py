@@ -1,4 +1,4 @@
-"""Observe a deployment for a switchover. Connections stay open to keep the write pause short."""
+"""Query a deployment's servers and Sentinels for a switchover. Connections are reused to keep write downtime short."""
 
 import time
 

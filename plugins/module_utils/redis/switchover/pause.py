@@ -1,4 +1,4 @@
-"""The temporary changes of a switchover: replica priorities and the write pause."""
+"""Make and undo the temporary changes that a switchover needs: setting replica priorities and pausing writes."""
 
 import time
 import typing
@@ -65,7 +65,7 @@ class TemporaryChanges:
         self.changed.pop(endpoint)
 
     def change(self, endpoint, settings):
-        """Change settings temporarily and record their original values."""
+        """Change Redis settings for the duration of the switchover, and record their original values for rollback."""
         original = {name: self.have["nodes"][endpoint]["settings"][name] for name in settings}
         changes = {name: value for name, value in settings.items() if value != original[name]}
         if changes:
@@ -82,13 +82,13 @@ class TemporaryChanges:
         self.change(endpoint, {REPLICAS: required, LAG: settings[LAG] or 10})
 
     def stop_pings(self, endpoint):
-        """Disable replication pings. A ping that the new primary misses would force a full synchronization."""
+        """Stop the primary's replication pings. One that the new primary missed would force a full synchronization."""
         self.change(
             endpoint, {PING: TEMPORARY_OFFSET + self.have["nodes"][endpoint]["settings"][PING] % TEMPORARY_OFFSET}
         )
 
     def wait_priorities(self, step):
-        """Wait until the Sentinel sees the new priorities, which it refreshes every 10 s."""
+        """Wait until the Sentinel reports the changed replica-priority values. It refreshes them every 10 s."""
         until = time.monotonic() + REFRESH_TIMEOUT_SECONDS
         while True:
             known = self.servers.list_known_replicas(step["by"])
@@ -105,10 +105,10 @@ class TemporaryChanges:
     # -- Pausing writes
 
     def _align_with_sentinel_poll(self, moment):
-        """Delay the write pause until Sentinel's next INFO poll would come just after the promotion, to shorten it.
+        """Time the start of the failover to Sentinel's INFO polling, so that writes are paused as briefly as possible.
 
-        Sentinel polls every 10 s, or 1 s after the previous poll during a failover. It promotes the replica after 0.2
-        s.
+        Sentinel detects the promotion at its next poll: every 10 s, or 1 s after the previous poll during a failover.
+        It promotes the replica after 0.2 s, so the pause starts when that poll is due just afterwards.
         """
         until = time.monotonic() + REFRESH_TIMEOUT_SECONDS
         while moment and time.monotonic() < until:

@@ -1,4 +1,4 @@
-"""Plan a switchover, or refuse it if it is unsafe. Pure."""
+"""Plan a switchover, or refuse it if it is unsafe. Does no I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused

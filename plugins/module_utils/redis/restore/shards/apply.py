@@ -32,7 +32,7 @@ REPLICA_SYNC_TIMEOUT_SECONDS = 3600
 
 
 class Restore:
-    """Applies the steps of a restore. `programs` runs the backup units, and `report` receives each step's message."""
+    """Restores a backup into a running Redis Cluster. `programs` runs backup jobs; `report` receives progress text."""
 
     def __init__(self, nodes: Nodes, programs, want: Want, have: Have, report):
         self.nodes, self.programs, self.want, self.have, self.report = nodes, programs, want, have, report
@@ -87,7 +87,7 @@ class Restore:
         return os.path.join(self._directory, str(number))
 
     def fetch(self, _step):
-        """Fetch all shards of the backup before any change. The backup job verifies each one."""
+        """Download and verify the backup of every shard, before anything in the cluster is changed."""
         snapshot, memory, keys = self.want["snapshot"], [], 0
         shutil.rmtree(self._directory, ignore_errors=True)
         for number, part in enumerate(list_parts(snapshot)):

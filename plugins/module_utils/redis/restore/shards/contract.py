@@ -22,7 +22,7 @@ class Want(typing.TypedDict):
 
 
 class Journal(typing.TypedDict, total=False):
-    """The state of a restore in progress, stored on the coordinating host."""
+    """The saved progress of a Redis Cluster restore, stored on the host that runs the restore."""
 
     # {endpoint: {user: rules}} from before writes were blocked
     users: dict[str, dict[str, list[str]]]

@@ -1,4 +1,4 @@
-"""Observe a cluster and the restore journal for a restore."""
+"""Inspect a Redis Cluster before a restore, and read the saved progress of any interrupted restore."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.
 
 
 def observe(nodes: Nodes, me: str, state: str) -> Have:
-    """Return the state that a cluster restore depends on: node views, write block, local settings and journal.
+    """Return the cluster's nodes, whether writes are blocked, the local settings and any saved restore progress.
 
     `me` is the local endpoint, and `state` is the backup state directory.
     """

@@ -1,4 +1,4 @@
-"""Plan the restore of a backup into a running cluster. Pure.
+"""Plan the restore of a backup into a running cluster. Does no I/O.
 
 A cluster primary cannot replicate from another server, so each key is sent to the owner of its slot. The cluster's
 topology may therefore differ from the backup's. The first reachable host coordinates the restore. Clients can still
@@ -48,7 +48,7 @@ STEP_HAZARDS = {
 
 
 def get_skip_reason(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
-    """Return the reason why this host does not coordinate the restore, or "" if it does."""
+    """Return why this host skips the cluster restore, or "" if it is the one host that runs it."""
     if have["journal"] is not None:
         return ""
     first = next(iter(cluster_state.select_reachable(have)), "")

@@ -22,14 +22,17 @@ SAMPLES, MAX_SAMPLE_BYTES = 200, 1 << 20
 
 
 class Sender:
-    """Writes to the cluster as the restore user. Caches the slot map and refreshes it after an error."""
+    """Writes restored keys to the Redis Cluster nodes that own their slots. Refreshes the slot map after an error."""
 
     def __init__(self, nodes: Nodes, password: str):
         self.nodes, self._login = nodes, ["AUTH2", USER, password]
         self._serving: list[str] = []
 
     def list_slot_owners(self) -> list[str]:
-        """Return the owner's endpoint for each slot. Raises Failed if a slot has no reachable, declared owner."""
+        """Return the endpoint of each hash slot's owner.
+
+        Raises Failed if a slot has no owner that is reachable and in the inventory.
+        """
         if not self._serving:
             views = cluster_state.select_reachable(self.nodes.observe())
             endpoints = {view["id"]: endpoint for endpoint, view in views.items()}
@@ -79,7 +82,7 @@ class Sender:
         return keys
 
     def compare(self, source, slots: list[str]) -> None:
-        """Compare a random sample of values with the backup. Raises Failed on a mismatch."""
+        """Compare a random sample of restored values in the cluster with the backup. Raises Failed on a mismatch."""
         wanted = set(redis_slots.expand_ranges(slots))
         for _each in range(min(SAMPLES, int(source.execute_command("DBSIZE")))):
             key = source.execute_command("RANDOMKEY")
