@@ -53,9 +53,9 @@ class ActionModule(InventoryCheck):
         )
 
     def _find_warnings(self, hosts, policies):
-        """Yield a warning for each Redis Cluster whose invalidation events delete keys in several slots.
+        """Yield a warning for each Redis Cluster in which one cache invalidation event deletes keys in several slots.
 
-        These warnings never go away, so they require the option `hash_tags`.
+        The warnings would repeat on every run, so they appear only if the option `hash_tags` is true.
         """
         if not boolean(self._task.args.get("hash_tags", False)):
             return

@@ -82,7 +82,7 @@ class ActionModule(InventoryCheck):
         return errors, warnings, lambda: {**self._describe_cluster(nodes, options, removed, claims), "lost": lost}
 
     def _validate_target(self, nodes, options):
-        """Yield the errors in cistern_target. Backups and restores validate it with the rest of their request."""
+        """Yield the errors in cistern_target, the host or database to act on. Backup and restore check their own."""
         database = nodes[0].get("citus_database", options) if nodes else ""
         is_required = self.operation in ("citus_rotate", "citus_upgrade")
         if self.operation == "citus_remove":
@@ -120,7 +120,10 @@ class ActionModule(InventoryCheck):
         return {**cluster, "verifier": self._select_verifier(endpoints)}
 
     def _select_verifier(self, nodes):
-        """Return the host that runs the final health check, or "" if the run skips repairs (check mode, tags)."""
+        """Return the host that runs the final health check of the Citus cluster, or "" to skip the check.
+
+        In check mode or with tags that skip repairs, it runs only for problems that a full run would not fix.
+        """
         hosts = self.vars["ansible_play_hosts_all"]
         observed = [self.inventory.get_result(name, self._get_register_name()) for name in hosts]
         applies = self.applies_changes(("citus", "citus_topology", "citus_tables", "citus_configure"))

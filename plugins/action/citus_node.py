@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import
 class ActionModule(PollingAction):
     """Runs the citus_node module repeatedly until all shard moves have finished.
 
-    Takes the module's options, with those that describe the cluster in the dictionary `cluster`.
+    The module's options that describe the cluster are nested in the dictionary `cluster`.
     """
 
     def poll_until_done(self, args, task_vars):

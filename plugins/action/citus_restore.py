@@ -5,9 +5,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering impo
 
 
 class ActionModule(ReportingAction):
-    """Renders the pg_hba.conf variants and runs one phase of the citus_restore module.
+    """Renders the normal and the restore-time pg_hba.conf, and runs one phase of the citus_restore module.
 
-    Takes the module's options, with those that all phases share in the dictionary `restore`.
+    The module's options that all phases share are nested in the dictionary `restore`.
     """
 
     def execute(self, args, task_vars):

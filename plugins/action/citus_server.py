@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 class ActionModule(ReportingAction):
     """Renders a Citus node's configuration files and runs the citus_server module.
 
-    Takes the module's options, with the node's in the dictionary `node`. Files have `template` or `content`.
+    The module's options that describe the node are nested in the dictionary `node`.
     """
 
     def execute(self, args, task_vars):

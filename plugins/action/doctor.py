@@ -14,11 +14,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import D
 
 
 class ActionModule(ReportingAction):
-    """Evaluates the probe results of all hosts and reports the problems found.
+    """Evaluates the doctor_probe results of all hosts (register __doctor_probe_result) and reports problems.
 
-    Takes `thresholds` and `json`, the path of a file or empty.
-
-    The evidence is the register __doctor_probe_result of each host of the play.
+    Options: `thresholds`, and `json`, the optional path of a JSON report file.
     """
 
     _requires_connection = False
@@ -49,7 +47,7 @@ class ActionModule(ReportingAction):
 def _extract_evidence(result):
     """Return a host's diagnostic data from its doctor_probe result, or {state, why} if the probe failed.
 
-    `clock` has the bounds of the host's clock offset from the controller, in seconds.
+    Adds `clock`: the lower and upper bound of the host's clock offset from the controller, in seconds.
     """
     if "evidence" not in result:
         state = "unreachable" if result.get("unreachable") else "failed"

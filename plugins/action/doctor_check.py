@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import doctor  
 
 
 class ActionModule(InventoryCheck):
-    """Validates the doctor_* variables of all hosts of the play. `thresholds` contains the known thresholds."""
+    """Validates the doctor_* variables of the play's hosts. The option `thresholds` has the valid threshold names."""
 
     ROLE = "doctor"
 

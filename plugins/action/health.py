@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import site, su
 
 
 class ActionModule(ReportingAction):
-    """Reports the health of all deployments, and fails on critical problems or, with `strict`, on warnings."""
+    """Reports the health of all deployments. Fails on critical problems, and also on warnings if `strict` is set."""
 
     _requires_connection = False
 

@@ -25,9 +25,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as r
 
 
 class ActionModule(InventoryCheck):
-    """Validates the monitoring variables and returns the exporters, scrape targets and input of the alert rules.
+    """Validates the monitoring variables, and returns the exporters, scrape targets and data for the alert rules.
 
-    That input describes the deployments, instances, key families and known Redis vulnerabilities.
+    The data lists the deployments, instances, cache key families and known Redis vulnerabilities.
     """
 
     ROLE = "monitoring"
@@ -93,12 +93,12 @@ class ActionModule(InventoryCheck):
         return []
 
     def _list_exposed_bus_hosts(self, names, deployments):
-        """Return the hosts on machines whose cluster bus port is reachable from outside the cluster."""
+        """Return the hosts whose machine has a Redis Cluster bus port that is reachable from outside the cluster."""
         machines = {self.inventory.machine(name) for name in redis_advisories.list_exposed_bus_hosts(deployments)}
         return [name for name in names if self.inventory.machine(name) in machines]
 
     def _read_instance(self, name):
-        """Return a Redis Instance, with its current TLS level if this run has observed the host."""
+        """Return the Redis variables of host `name` as an Instance, with the host's current TLS state if known."""
         reported = self.inventory.get_result(name, "__redis_observed") or self.inventory.get_result(name, "__observed")
         return redis_instance.read_instance(self.inventory, name, observed=reported)
 
@@ -198,5 +198,5 @@ class ActionModule(InventoryCheck):
 
 
 def _select_tls_address(instance, bind):
-    """Return an address of the server that is always among its TLS certificate's subject alternative names."""
+    """Return the address at which the exporter connects to Redis over TLS: one that the certificate covers."""
     return monitoring_host.format_connect_host(bind if all(map(is_loopback, bind)) else [str(instance.address())])

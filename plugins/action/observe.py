@@ -50,9 +50,9 @@ CHANGE_PREDICATES = {
 
 
 def _select_health_checks(args, task_vars):
-    """Return the module options that assign each deployment's health check to one of its hosts.
+    """Return the observe module's options that make one host per deployment check that deployment's health.
 
-    That host checks the whole deployment, including hosts excluded by --limit.
+    That host checks all members, including hosts excluded by --limit.
     """
     host, batch = task_vars["inventory_hostname"], task_vars["ansible_play_batch"]
     options: dict = {}
@@ -98,7 +98,7 @@ class ActionModule(ReportingAction):
     def _install_redis_py_and_observe(self, args, task_vars):
         """Install python3-redis, inspect the host again, and return the result. Fails in check mode.
 
-        The role's own package task comes too late: the data-safety checks before it need the state of the servers.
+        Data-safety checks query Redis before the role installs its packages, so they need the library early.
         """
         # The observing tasks set `check_mode: false`, so the task's own mode is no indication.
         if task_vars["ansible_check_mode"] or self._task.get_play().check_mode:

@@ -131,7 +131,7 @@ class ActionModule(InventoryCheck):
         return self._task.args.get("observed", "__redis_observed")
 
     def _collect_observations(self):
-        """Return {host: result of the observe module} for the hosts that run the role or that have failed."""
+        """Return {host: inspection result of the observe module} for the hosts that run the role or have failed."""
         active = {*self.vars["ansible_play_hosts"]}
         results = {
             name: self.inventory.get_result(name, self._get_register_name())

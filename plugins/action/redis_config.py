@@ -5,9 +5,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_a
 
 
 class ActionModule(ReportingAction):
-    """Renders an instance's configuration files and runs the redis_config module.
+    """Renders a Redis instance's configuration files and runs the redis_config module.
 
-    Takes the module's options, with those that describe the instance in the dictionary `instance`.
+    The module's options that describe the instance are nested in the dictionary `instance`.
     """
 
     def execute(self, args, task_vars):

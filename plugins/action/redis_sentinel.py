@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_a
 class ActionModule(ReportingAction):
     """Renders a Sentinel's configuration files and runs the redis_sentinel module.
 
-    Takes the module's options, with those that describe the Sentinel in the dictionary `sentinel`.
+    The module's options that describe the Sentinel are nested in the dictionary `sentinel`.
     """
 
     def execute(self, args, task_vars):

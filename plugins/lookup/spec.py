@@ -1,4 +1,4 @@
-"""Give a role's tasks access to its model."""
+"""The lookup through which a role's tasks read the desired state computed in plugin_utils/model."""
 
 from __future__ import annotations
 

@@ -89,7 +89,7 @@ def fetch_key(source):
 
 
 def read_lists(directory, sources, keys):
-    """Download the package lists into a directory, and return the apt options that use it."""
+    """Download the APT package lists into `directory`, and return the apt options for querying those lists."""
     for name in ("parts", "lists/partial", "cache/archives/partial"):
         os.makedirs(f"{directory}/{name}")
     text = []
@@ -150,7 +150,7 @@ def list_versions(options, name):
 
 
 def choose_version(options, package, sources):
-    """Return "name=version" for the newest matching version. Raises Missing with the alternatives."""
+    """Return "name=version" for the newest matching package version, or raise Missing with the available ones."""
     name, prefix = package["name"], package["version"]
     found = list_versions(options, name) or list_versions([], name)
     matching = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found

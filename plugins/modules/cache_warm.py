@@ -142,7 +142,7 @@ def build_job(params):
 
 
 def write_ca_file(job, directory):
-    """Write the database's CA certificate to a file for libpq, and return the updated job."""
+    """Write the database's CA certificate to a file for libpq, and return the warming job with that file's path."""
     text = job["database"].pop("ca", "")
     if text:
         job["database"]["sslrootcert"] = os.path.join(directory, "database-ca.crt")
@@ -237,9 +237,9 @@ def _finish_timed_out_job(module, directory, name):
 
 
 def create_state_directory(directory):
-    """Create the instance's state directory with the owner of its parent, normally the service user.
+    """Create the directory for an instance's cache warming state, with the same owner as its parent directory.
 
-    Both directories are private, because checkpoints contain key names.
+    Both directories are private, because the saved progress contains key names.
     """
     if not os.path.isdir(directory):
         directories.make_directory(os.path.dirname(directory), 0o700)

@@ -72,7 +72,7 @@ QUIET_SECONDS = 10
 
 
 def observe(module):
-    """Exit the module, reporting which of the application's two login roles is active."""
+    """Finish the module run, reporting which of the application's two alternating PostgreSQL logins is in use."""
     params = module.params
     have = citus_roles.observe(citus_sql.connect_to_local_server(params), params["roles"], params["password"])
     state = citus_roles.determine_rotation_state(params["roles"], have)
@@ -80,7 +80,7 @@ def observe(module):
 
 
 def converge_roles(module):
-    """Create the roles and set their passwords."""
+    """Create the application's PostgreSQL roles and set their passwords."""
     params = module.params
     roles, password = params["roles"], params["password"]
 
@@ -110,9 +110,9 @@ def converge_roles(module):
 
 
 def wait_for_clients(module):
-    """Wait for clients to stop using the old login role during a password rotation.
+    """Wait for clients to stop using the old PostgreSQL login role during a password rotation.
 
-    The wait lasts for the grace period or, if all applications were restarted, until the old role is idle.
+    Waits for the whole grace period. If all applications were restarted, it stops once the old role is idle.
     """
     params, left = module.params, []
     others = [name for name in params["roles"] if name != params["role"]]

@@ -104,9 +104,9 @@ SPEC = {
 
 
 def select_restart_steps(steps: list[Step], reports_only) -> list[Step]:
-    """Return the steps for the restart phase, or [] if no restart is needed.
+    """Select the planned steps to run when PostgreSQL is restarted, or [] if no restart is planned.
 
-    An upgrade can also change files. In check mode (`reports_only`), the change phase has already reported them.
+    In check mode (`reports_only`), return only the restart itself: the other steps were already reported.
     """
     if not any(step["do"] == "restart" for step in steps):
         return []

@@ -108,7 +108,7 @@ def exclude_commands(counts, allowed_commands):
 
 
 def list_allowed_commands(client, rules):
-    """Return the set of commands that ACL rules allow. Later rules override earlier ones (src/acl.c)."""
+    """Return the set of commands that the ACL `rules` allow. As in Redis, later rules override earlier ones."""
     found: set = set()
     for word in rules.split():
         if word[:1] not in "+-":

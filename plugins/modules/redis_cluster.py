@@ -134,7 +134,7 @@ class Convergence:
         self.running = MARKER_DIRECTORY / f"redis-cluster-{self.want['name']}"
 
     def plan_steps(self, have: Have) -> list[Step]:
-        """Plan the next changes to the cluster. Raises Refused if they are impossible or risk data unconfirmed."""
+        """Plan the next changes to the cluster. Raises Refused if they are impossible or risk unconfirmed data loss."""
         expected = have
         if self.check_mode and not self.options["balance"]:
             # A removal changes no settings, so the running limits apply.
@@ -210,15 +210,15 @@ class Convergence:
         return Run(self.nodes, self.members, ids, until, self.result["notes"], marks=not self.options["balance"])
 
     def report_progress(self, total):
-        """Add the slot migration progress to the result, which makes the action plugin call the module again."""
+        """Add the slot migration progress to the result, so that the action plugin calls the module again."""
         left = count_moved_slots(self.plan_steps(self.nodes.observe()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
         self.result["progress"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
     def close_open_slots(self):
-        """After a stop request, clear the migrating and importing state of all slots except partly migrated ones.
+        """Clear the MIGRATING and IMPORTING state of slots after the operator stops a rebalance.
 
-        Removing the marker file requests the stop.
+        Slots whose keys are already partly migrated keep their state.
         """
         have = self.nodes.observe()
         views = select_reachable(have)

@@ -153,7 +153,7 @@ FAILURES = (*UNUSABLE, Refused, ConfigRejected, redis_server.WrongPassword, *STE
 
 
 def make_safety_copy_and_warn(module, have, link):
-    """Keep a safety copy of the instance's data before a change, and return the messages to report."""
+    """Copy the instance's data files before a change that could lose data, and return the messages to report."""
     if module.check_mode:
         return [f"[REDIS_DATA_KEPT] A copy of the data would be kept below {have['current']['dir']}."]
     if message := persistence.make_safety_copy(have, link.client):
@@ -163,7 +163,7 @@ def make_safety_copy_and_warn(module, have, link):
 
 
 def run_phase(module, want: Want):
-    """Apply this phase's changes to the Redis instance, then plan again and fail if any remain."""
+    """Apply the Redis instance changes that belong to the requested `phase`, and fail if any remain afterwards."""
     link = redis_server.Link()
     have, steps = observe_and_plan(want, link)
     if want["restart"]:
@@ -215,7 +215,7 @@ def run_phase(module, want: Want):
 def wait_for_replication(module, want: Want):
     """Wait until the replica has synchronized with its primary.
 
-    In phase `verify`, also test new connections to the other members.
+    If the option `phase` is "verify", also test new connections to the deployment's other servers.
     """
     link = redis_server.Link()
     have = observe(want, link)
@@ -228,7 +228,7 @@ def wait_for_replication(module, want: Want):
 
 
 def revert(module, want: Want):
-    """Remove the changes that await a restart from a running server's files."""
+    """Undo the configuration file changes that await a restart, because another instance failed to start."""
     link = redis_server.Link()
     # Do not query the other members, because the primary may be down. As for a forced restart, compare the server with
     # the redis.conf on disk instead of the inventory.

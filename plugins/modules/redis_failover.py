@@ -105,7 +105,7 @@ SPEC = {
 
 
 def raise_interrupted(number, _frame):
-    """Turn a signal into an exception, so that the changes are rolled back."""
+    """Signal handler: raise an exception, so that the interrupted switchover is rolled back."""
     raise Failed(f"[SWITCHOVER_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
 
 
@@ -136,7 +136,7 @@ def run(module):
 
 
 def run_shard(module):
-    """Promote a cluster replica. Other shards are not affected."""
+    """Switch one Redis Cluster shard over to its replica. Other shards are not affected."""
     nodes = Nodes(module.params["deployment"]["nodes"], [module.params["password"]])
     to = module.params["to"]
     endpoint = next(endpoint for endpoint, host in nodes.hosts.items() if host == to)

@@ -56,7 +56,7 @@ REPLICA_TIMEOUT_SECONDS = 15
 
 
 def check_deployment(params):
-    """Return (critical problems, {host: state}) once the deployment has settled or the time is up."""
+    """Poll the deployment until it settles or the timeout expires. Return (critical problems, {host: state})."""
     states: dict = {}
     problems: list = []
     replica_deadline = time.monotonic() + (REPLICA_TIMEOUT_SECONDS if params["wait_for_replicas"] else 0)

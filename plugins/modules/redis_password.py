@@ -94,7 +94,7 @@ FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, Runtim
 
 
 def connect_with_either_password(params, text):
-    """Connect with the old or the new password. `text` is the content of redis.conf."""
+    """Connect to Redis with the old or the new password, whichever works. `text` is the content of redis.conf."""
     ports = [int(redis_conf.get_value(text, name, 0)) for name in ("port", "tls-port")]
     passwords = [redis_conf.get_value(text, "requirepass", ""), redis_conf.get_value(text, "masterauth", "")]
     return redis_server.connect_to_server(
@@ -124,7 +124,7 @@ def list_users_with_old_passwords(client, params):
 
 
 def plan(client, params):
-    """Return the remaining steps of this password rotation phase, each with its Redis command."""
+    """Return the ACL changes still needed in the requested password rotation phase, each with its Redis command."""
     if params["phase"] == "use":
         link_password = params["link_password"] or params["password"]
         current = parse_pairs(client.execute_command("CONFIG", "GET", "masterauth"))["masterauth"]
@@ -154,7 +154,7 @@ def apply_steps(client, steps):
 
 
 def list_old_clients(client, names, min_age_seconds):
-    """Return the clients of these users that have been connected for longer than the given number of seconds."""
+    """Return the clients that are logged in as an ACL user in `names` and connected for over `min_age_seconds`."""
     return [
         f"{each['addr']} {each['name']}".strip()
         for each in client_list.list_clients(client)

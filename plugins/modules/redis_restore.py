@@ -119,7 +119,7 @@ SPEC = {
 
 
 def raise_interrupted(number, _frame):
-    """Turn a signal into an exception, so that the changes are rolled back."""
+    """Signal handler: raise an exception, so that the interrupted restore is rolled back."""
     raise Failed(f"[RESTORE_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
 
 
@@ -178,7 +178,7 @@ def run(module):
 def select_across_members(params, selector, hosts):
     """Select the backup to restore from the repositories of all hosts in the deployment.
 
-    If another host stores it, add the `path` to which it is copied on this host.
+    If the backup is on another host, the result includes `path`: where to copy it on this host.
     """
     me = hosts[params["deployment"]["me"]]
     missing = [host for host in hosts.values() if host not in params["listings"]]
@@ -194,9 +194,9 @@ def select_across_members(params, selector, hosts):
 
 
 def make_key_check(planner, want, have):
-    """Return a function that refuses a point-in-time restore if its key count dropped sharply, unless confirmed.
+    """Return a callback that refuses an unconfirmed point-in-time restore that would yield far fewer keys.
 
-    The count is known only after the backup is fetched. Return None if there is no baseline to compare with.
+    It runs after the download, when the key count is known. Return None if there is no count to compare with.
     """
     baseline = want["snapshot"].get("baseline")
 
@@ -208,7 +208,7 @@ def make_key_check(planner, want, have):
 
 
 def restore_cluster(module, programs, source, started):
-    """Restore into a cluster, if this host is the one that coordinates the restore."""
+    """Restore a backup into a Redis Cluster, if this host is the one that coordinates the restore."""
     params, deployment = module.params, module.params["deployment"]
     nodes = Nodes(deployment["nodes"], [params["password"]])
     have = shards_observe.observe(nodes, deployment["me"], programs.state)
@@ -240,7 +240,7 @@ def restore_cluster(module, programs, source, started):
 def apply_and_exit(module, steps, messages, snapshot, started, make_restore, check_keys):
     """Run the restore steps, or only report them in check mode, and exit the module.
 
-    `make_restore(report)` returns the executor.
+    `make_restore(report)` returns the object that runs the steps.
     """
     restore, extra_results = None, {}
     if module.check_mode and "path" in snapshot:

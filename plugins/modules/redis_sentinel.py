@@ -150,7 +150,7 @@ def select_phase_steps(steps: list[Step], phase) -> list[Step]:
 
 
 def run_phase(module, want: Want):
-    """Apply this phase's changes to the Sentinel, then plan again and fail if any remain."""
+    """Apply the Sentinel changes that belong to the requested `phase`, and fail if any remain afterwards."""
     phase = want["phase"]
     link = redis_server.Link()
     have, steps = observe_and_plan(want, link)

@@ -128,7 +128,7 @@ def main():
 
 
 def apply_and_exit(module, want: Want, have, secret, apt):
-    """Plan and apply the changes, then exit the module."""
+    """Bring the systemd units, their files and their users to the desired state, then exit the module."""
     steps = plan(want, have)
     safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     result = {

@@ -98,7 +98,7 @@ class TaskVariableSource:
         return self._manager._nonpersistent_fact_cache.get(name, {})
 
     def read_file(self, path):
-        """Return a controller file as the `file` lookup does: found, decrypted and stripped. Raises AnsibleError."""
+        """Read a file on the controller as the `file` lookup does, including vault decryption. Raises AnsibleError."""
         variables = {"path": path, "ansible_search_path": self.current.get("ansible_search_path", [])}
         return self.create_evaluator(variables)(trust_as_template("{{ lookup('ansible.builtin.file', path) }}"))
 

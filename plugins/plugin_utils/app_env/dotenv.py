@@ -16,14 +16,14 @@ PLAIN = re.compile(r"[A-Za-z0-9_.:/@%+,=-]+")
 
 
 def format_lines(values):
-    """Return the lines of an .env file, starting with the helper variables that the values need."""
+    """Return the KEY=value lines of an .env file, preceded by helper variables that hold hard-to-quote characters."""
     quoted = {key: quote_value(format_value(value)) for key, value in values.items()}
     used = [char for char in HELPERS if any(_format_helper_reference(char) in text for text in quoted.values())]
     return [f"{HELPERS[char]}='{char}'" for char in used] + [f"{key}={text}" for key, text in quoted.items()]
 
 
 def quote_value(text):
-    """Return a string quoted for the right side of an assignment."""
+    """Quote a string for use as the value in a KEY=value line of an .env file."""
     if PLAIN.fullmatch(text):
         return text
     # Even in single quotes, python-dotenv expands ${...} and interprets backslashes.
@@ -46,7 +46,7 @@ def _format_helper_reference(char):
 
 
 def format_value(value):
-    """Convert an inventory scalar to a string. Raises ValueError with a message that omits the value."""
+    """Convert an inventory scalar to an .env string. Raises ValueError without showing the possibly secret value."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if not isinstance(value, (str, int, float)):

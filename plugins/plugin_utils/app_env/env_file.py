@@ -125,7 +125,7 @@ def _validate_location(variables):
 
 
 def _merge_settings(declared, broken, baseline, ttls):
-    """Return the default .env settings overridden by app_env, plus the cache TTLs. A null value removes a key."""
+    """Return the .env settings: the defaults, overridden by app_env, plus the cache TTLs. null removes a key."""
     computed = {**COMPUTED, **dict.fromkeys(ttls, "set the deployment's cache_ttls")}
     if not isinstance(declared, dict):
         raise InvalidVariables(

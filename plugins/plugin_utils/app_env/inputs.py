@@ -23,7 +23,7 @@ def read_host_variable(inventory, host, name, default=None):
 
 
 def read_role_variables(inventory, host):
-    """Return the app_env_* variables of a host. app_env is read separately, to report errors per key."""
+    """Return a host's app_env_* variables. The app_env dictionary itself is read by read_settings()."""
     options = role_files.load_options("app_env")
     return {
         name: read_host_variable(inventory, host, name, options[name]["default"])
@@ -33,9 +33,9 @@ def read_role_variables(inventory, host):
 
 
 def read_settings(inventory, host) -> tuple[dict, dict]:
-    """Evaluate a host's app_env variable key by key, and return (values, {key: template error}).
+    """Evaluate the templates in a host's app_env dictionary, and return (values, {key: template error}).
 
-    A key that cannot be evaluated is null in the values.
+    A key whose template fails has the value None.
     """
     raw = inventory[host].select_defined("app_env").get("app_env")
     if not isinstance(raw, dict):

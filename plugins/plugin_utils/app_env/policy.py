@@ -8,7 +8,7 @@ _HEADER = "Written by Cistern. To change it, edit cache_families and run playboo
 
 
 def select_policy(variables, deployments, policies):
-    """Return the cache policy of the application's deployment, or {} if it has none."""
+    """Return the cache policy (key families and TTLs) of the application's Redis deployment, or {} if it has none."""
     name = variables["app_env_deployment"] or (list(deployments)[0] if len(deployments) == 1 else None)
     return policies.get(name, {})
 

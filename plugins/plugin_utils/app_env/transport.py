@@ -13,7 +13,7 @@ APPLICATION = "application"
 
 
 def select_transport(deployment):
-    """Choose the plain or the TLS ports for an application, and return (deployment with these ports, uses TLS)."""
+    """Choose plaintext or TLS ports for an application's Redis connections. Return (updated deployment, uses TLS)."""
     level = deployment.get("tls", tls.OFF)
     if tls.has_tls_links(level):
         return deployment, True
@@ -32,7 +32,7 @@ def format_ca_path(deployment):
 
 
 def add_tls_values(values, deployment):
-    """Return the .env values with a rediss URL, the CA bundle and, if the servers accept one, a client certificate."""
+    """Return the .env values with Redis TLS added: rediss:// URL, CA bundle and, for mTLS, a client certificate."""
     url = {"REDIS_URL": values["REDIS_URL"].replace("redis", "rediss", 1)} if "REDIS_URL" in values else {}
     client = (
         certificates.get_client_paths(deployment["name"], APPLICATION)

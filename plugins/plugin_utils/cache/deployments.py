@@ -60,5 +60,5 @@ def resolve_warm_request(policies, deployment, names):
 
 
 def list_nodes(deployment, instances):
-    """Return [{host, address, port}] for a deployment's instances, with the endpoints that their peers use."""
+    """Return [{host, address, port}] for a deployment's Redis instances, as other hosts connect to them."""
     return [{"host": host, **each["at"]} for host, each in instances.items() if each["deployment"] == deployment]

@@ -8,12 +8,12 @@ def format_count(number):
 
 
 def format_size(number):
-    """Format bytes compactly, for table columns."""
+    """Format a number of bytes as a short string with a unit, for table columns."""
     return formatting.format_size(number, narrow=True)
 
 
 def format_percentage(part, total):
-    """Format part/total as a percentage, without rounding to 0 or 100."""
+    """Format part/total as a percentage. A value that is only close to 0% or 100% is not rounded to it."""
     if not total:
         return "-"
     percent = 100 * part / total

@@ -11,7 +11,7 @@ VARIABLES = ("cistern_target", "cistern_confirm", "cache_event", "cache_family",
 
 
 def list_event_arguments(policies):
-    """Return the names of the arguments of all events, as a set."""
+    """Return the set of argument names that the cache invalidation events accept."""
     return {name for policy in policies.values() for event in policy["events"].values() for name in event}
 
 

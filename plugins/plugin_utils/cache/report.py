@@ -45,7 +45,7 @@ def build_report(deployment, policy, reported, now=None):
 
 
 def format_sparkline(tenths):
-    """Return a histogram as one block character per bucket."""
+    """Return a histogram as a one-line text chart, with one Unicode block character per bucket."""
     largest = max(tenths)
     return "".join(BARS[round((len(BARS) - 1) * each / largest)] if each else "·" for each in tenths) if largest else ""
 
@@ -64,7 +64,7 @@ def format_table(head, rows, left=(0,)):
 
 
 def format_report(data):
-    """Yield the lines of the report for a terminal."""
+    """Yield the lines of the cache report as plain text for a terminal."""
     yield ""
     yield f"Cache {data['deployment']}, {data['time'].replace('T', ' ').replace('Z', ' UTC')}"
     yield (

@@ -9,7 +9,7 @@ COLOURS = 10
 
 
 def render_page(data, template):
-    """Return the HTML. All values are escaped, because any client can choose key names."""
+    """Render the cache report as an HTML page. All values are escaped, because key names are untrusted."""
     with open(template, encoding="utf-8") as file:
         source = file.read()
     environment = jinja2.Environment(
@@ -33,7 +33,7 @@ def render_page(data, template):
 
 
 def build_chart_segments(database):
-    """Return a memory chart segment for each non-empty cache key family, largest first. Unmatched keys come last."""
+    """Return the segments of the memory usage chart: one per cache key family, largest first, then other keys."""
     with_keys = [(name, family) for name, family in database["families"].items() if family["keys"]]
     with_keys.sort(key=lambda item: -item[1]["bytes"])
     bars, offset = [], 0.0
@@ -58,9 +58,9 @@ def build_chart_segments(database):
 
 
 def build_histogram(family):
-    """Return the histogram bars of the remaining TTLs of a cache key family.
+    """Return the histogram bars, {label, keys, height, kind}, of the remaining TTLs in a cache key family.
 
-    Each bar is {label, keys, height, kind}: one for each tenth of the TTL, then for excessive and missing TTLs.
+    Ten bars divide the configured TTL evenly. Two more count the keys with a longer TTL and with no TTL.
     """
     ttl, duration = family["ttl"], formatting.format_duration
     bars = [

@@ -7,9 +7,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 
 
 def select_scanned_hosts(reported):
-    """Return one host per shard whose keys were scanned. `reported` is {host: cache_report result}.
+    """Choose one host's key scan per shard, so that no key counts twice. `reported` is {host: cache_report result}.
 
-    Two instances of a shard are both scanned if they cannot reach each other. Outside Redis Cluster there is one shard.
+    A shard is scanned twice if its instances cannot reach each other. Without Redis Cluster there is one shard.
     """
     found: dict = {}
     for host, each in reported.items():
@@ -19,9 +19,9 @@ def select_scanned_hosts(reported):
 
 
 def summarize_scans(reported, hosts):
-    """Combine the key scan statistics of all shards: sum the counts and take the longest times.
+    """Combine the key scan statistics of all shards: sum the counts and take the longest durations.
 
-    The result also has {host, role, reason}.
+    The result also names where and why the scan ran, in `host`, `role` and `reason`.
     """
     first = reported[hosts[0]]
     if "shard" not in first:
@@ -39,7 +39,7 @@ def summarize_scans(reported, hosts):
 
 
 def _describe_coverage(reported, hosts):
-    """Describe which shards were scanned; the result is a warning if some slots were not."""
+    """Return a message that states which shards were scanned, or a warning if some cluster slots were missed."""
     missing = format_uncovered_slots(reported[host]["shard"]["slots"] for host in hosts)
     if missing:
         return f"[CACHE_SLOTS_NOT_SCANNED] one instance per shard, except for {missing}, whose keys are not reported"
@@ -47,14 +47,14 @@ def _describe_coverage(reported, hosts):
 
 
 def format_uncovered_slots(found):
-    """Return the cluster slots that are missing from all range lists in `found`, as a string, or "" if none are."""
+    """Return the cluster slots that no shard reported, as a string, or "". `found` has each shard's slot ranges."""
     seen = redis_slots.expand_ranges(text for texts in found for text in texts)
     missing = redis_slots.convert_to_ranges(set(range(redis_slots.COUNT)) - set(seen))
     return redis_slots.format_ranges(missing) if missing else ""
 
 
 def merge_databases(found):
-    """Merge the databases of several scans by database number."""
+    """Merge the per-database key statistics of several shard scans into one entry per Redis database number."""
     merged: dict = {}
     for each in [database for one in found for database in one["databases"]]:
         merged[each["db"]] = _merge_database(merged[each["db"]], each) if each["db"] in merged else each
@@ -76,7 +76,7 @@ def _add_fields(one, other, *names):
 
 
 def _merge_key_stats(one, other):
-    """Merge two shards' key counts, sizes, sample keys and largest keys for one group of keys."""
+    """Merge the statistics (counts, sizes, sample keys, largest keys) of the same group of keys from two shards."""
     samples = {
         violation: [*one["samples"].get(violation, []), *other["samples"].get(violation, [])][: key_stats.SAMPLES]
         for violation in {**one["samples"], **other["samples"]}

@@ -121,7 +121,7 @@ def resolve_database(values, cluster):
 
 
 def validate_limits(host):
-    """Yield the errors in a host's cache warming rate and memory limit, and in its metrics rate and interval."""
+    """Yield the errors in a host's limits for cache warming (rate, memory) and cache metrics (rate, interval)."""
     memory, rate = (
         host.values.get("cache_warm_maxmemory_ratio", 0.9),
         parse_integer_or_default(host.values.get("cache_warm_rate"), 0),

@@ -214,7 +214,7 @@ def _validate_retention(declared):
 
 
 def is_local(declared):
-    """Whether the repository is a directory on each host, which may be a network mount."""
+    """Whether the backup repository is a directory on each host (possibly a network mount)."""
     repository = declared.get("repository") if isinstance(declared, dict) else None
     return isinstance(repository, dict) and repository.get("type", "posix") == "posix"
 

@@ -73,15 +73,15 @@ def _describe_unknown_membership(host, peers):
 def _assess_converge(_step, want, reports):
     """Return the data-loss risks that block a normal provisioning run.
 
-    A missing shard fails the health check, but does not prevent changes to settings, certificates or passwords.
+    A missing shard is not among them: it only fails the health check, so settings can still be changed.
     """
     return [risk for risk in _find_risks(want["nodes"], reports) if extract_code(risk.loss) != "CITUS_SHARDS_MISSING"]
 
 
 def _assess_maintenance(_step, want, reports):
-    """Return the data-loss risks that block a removal, upgrade or password rotation. None can be confirmed.
+    """Return the data-loss risks that block a removal, upgrade or password rotation. They cannot be overridden.
 
-    Recovery comes first, because a restore needs the nodes and versions that the backup was taken with.
+    Lost data must be restored first, because a restore needs the nodes and versions of the backup.
     """
     return [risk._replace(target=None) for risk in _find_risks(want["nodes"], reports)]
 

@@ -90,7 +90,7 @@ def validate_inventory(nodes, options, known):
 
 
 def check_batch(hosts, variables):
-    """Return an error if `serial` puts the nodes `hosts` into different batches of the play."""
+    """Return an error if the play's `serial` keyword splits the Citus nodes in `hosts` into several batches."""
     active, batch = {*variables["ansible_play_hosts"]}, {*variables["ansible_play_batch"]}
     others = [host for host in hosts if host in active and host not in batch]
     if not others or batch.isdisjoint(hosts):
@@ -141,7 +141,7 @@ def _list_certificate_names(node):
 
 
 def list_external_common_names(nodes):
-    """Return the certificate common names that nodes must accept if an external CA is or was in use, otherwise []."""
+    """Return the common names that Citus nodes must accept in each other's externally issued certificates, or []."""
     directories = {node.authority for node in nodes}
     others = [external_certificates.read_certificate(node.authority, node.name) for node in nodes] + [
         *map(certificates.read_trusted_cas, directories)
@@ -165,7 +165,7 @@ def _validate_settings(node, options, known):
 
 
 def _validate_setting(key, value, known, version):
-    """Return the error for one setting, or None. PostgreSQL itself validates the value later."""
+    """Return the error for one PostgreSQL or Citus setting, or None. PostgreSQL validates the value later."""
     if key in MANAGED_SETTINGS:
         return f"[CITUS_SETTING_MANAGED] is managed by Cistern; {MANAGED_SETTINGS[key]}"
     if not re.fullmatch(r"[a-z_][a-z_0-9]*(\.[a-z_][a-z_0-9]*)?", str(key)):

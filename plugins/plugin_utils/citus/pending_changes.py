@@ -9,7 +9,7 @@ def find_hold_mismatches(installed, names, hold):
 
 
 def has_package_drift(installed, apt):
-    """Whether a package is missing or has the wrong hold state. `apt` is {packages, held, hold}."""
+    """Whether a package is missing or its APT hold differs from the desired one. `apt` is {packages, held, hold}."""
     missing = any(name not in installed for name in apt["packages"])
     return missing or bool(find_hold_mismatches(installed, apt["held"], apt["hold"]))
 
@@ -69,5 +69,5 @@ def _list_health_problems(observed):
 
 
 def has_backup_units(node, unit):
-    """Whether an observed node has backup units with this prefix."""
+    """Whether the inspected Citus node has systemd backup units whose names start with `unit`."""
     return any(f"{unit}@" in path for path in node["facts"].get("programs", []))

@@ -2,7 +2,7 @@
 
 
 def select_hosts(nodes, options, target):
-    """Return the names of the hosts to remove."""
+    """Return the hosts to remove: the worker named `target`, or all nodes if `target` is the database name."""
     if not nodes or not target:
         return []
     if target == nodes[0].get("citus_database", options):
@@ -11,7 +11,7 @@ def select_hosts(nodes, options, target):
 
 
 def validate_target(nodes, options, target):
-    """Yield an error if the target is missing or invalid."""
+    """Yield an error unless the removal `target` is the host name of a worker or the name of the database."""
     if not nodes or select_hosts(nodes, options, target):
         return
     database = nodes[0].get("citus_database", options)

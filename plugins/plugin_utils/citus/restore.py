@@ -116,7 +116,7 @@ def _find_shrunk_restore_points(found, cluster):
 
 
 def _is_unfinished_point(to, begun, points):
-    """Whether a timestamp selects the restore point of an unfinished restore."""
+    """Whether `to` is a timestamp that selects the same restore point as an earlier, unfinished restore."""
     try:
         return parse_timestamp(to) is not None and select_point(to, points)["name"] in begun
     except BackupFailed:
@@ -129,9 +129,9 @@ def _has_fetched(journal, point):
 
 
 def _select_cluster_points(points, nodes, source):
-    """Return one cluster's restore points from a repository that may contain several clusters.
+    """Return one Citus cluster's restore points from a backup repository that may contain several clusters.
 
-    Use the cluster named by `source`, or else the inventory's cluster, or else the only one.
+    The cluster is, in order of preference: the one named by `source`, the inventory's, or the only one.
     """
     known = sorted({each["of"] for each in points})
     own = [node["stanza"] for node in nodes if node["is_coordinator"] and node["stanza"] in known]
@@ -149,11 +149,10 @@ def _make_refusal(text):
 
 
 def assign_groups(point, nodes):
-    """Map each Citus node group in the restore point to an inventory node, and return {group ID: node}.
+    """Decide which inventory node restores the data of each Citus node group, and return {group ID: node}.
 
-    Each group goes to its original host if possible, and the rest are assigned in order.
-
-    Group 0 always goes to the coordinator, even if the hosts have new names.
+    Group 0 always goes to the coordinator. Other groups go to their original host if possible, and otherwise to the
+    remaining hosts in order.
     """
     workers = [node for node in nodes if not node["is_coordinator"]]
     by_stanza = {node["stanza"]: node for node in workers}

@@ -8,14 +8,14 @@ OBSERVATIONS = ("__observed", "__redis_observed", "__redis_sentinel_observed", "
 
 
 def select_new_notes(notes, task_vars):
-    """Return the notes that no earlier inspection of this host has reported for one of its components."""
+    """Return the informational messages in `notes` that an earlier inspection of this host has not reported."""
     parts = [part for name in OBSERVATIONS for part in task_vars.get(name, {}).values() if isinstance(part, dict)]
     reported = {note for part in parts for note in part.get("notes", [])}
     return [note for note in notes if note not in reported]
 
 
 def format_lines(host, result):
-    """Return the steps, pending restarts, notes and report of a result, one line each."""
+    """Return the output lines for a module result: its changes, pending restarts, notes and report."""
     notes = [f"note: {note}" for note in result.get("notes", [])]
     lines = [f"  {host}: {line}" for line in [*result.get("steps", []), *result.get("pending", []), *notes]]
     return lines + list(result.get("report", []))

@@ -150,7 +150,7 @@ def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
 def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
     """Return the first error in the <role>_ca_certificate and <role>_ca_key variables, or "".
 
-    `files` is {path: PEM} of `own` (ca.crt) and trusted/.
+    `own` is the path of ca.crt. `files` is {path: PEM} for ca.crt and the certificates in trusted/.
     """
     name = f"{prefix}_certificate"
     if not certificate:
@@ -173,9 +173,9 @@ def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
 
 
 def _check_key_variable(prefix, certificate, key, passphrase):
-    """Return the error in the <role>_ca_key variable, or "" if the key is readable and matches the CA certificate.
+    """Return an error if the private key in <role>_ca_key is unreadable or does not match the CA certificate.
 
-    Unlike _check_key_file(), this works in memory: the ssl module reads keys only from files.
+    Return "" otherwise. The key is checked in memory and never written to a file.
     """
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives.serialization import load_pem_private_key
@@ -240,9 +240,9 @@ def _warn_of_deprecated_ca_dir(directory, variable):
 
 
 def check_partial_ca_change(variable, reasons, left_out):
-    """Yield an error if servers move to a new CA while --limit excludes their peers (`left_out`).
+    """Yield an error if servers would switch to a new CA while --limit excludes their peers (`left_out`).
 
-    `reasons` are the renewal reasons of the hosts in the run. Open connections would survive, but new ones would fail.
+    New connections between them would fail. `reasons` lists why the hosts in the run need new certificates.
     """
     if OTHER_CA in reasons and left_out:
         yield (
@@ -263,7 +263,7 @@ def _has_key_usage(text):
 
 
 def find_misnamed_files(paths):
-    """Return the paths that have a certificate extension other than .crt and no .crt counterpart."""
+    """Return the certificate files that would be ignored: their extension is not .crt, and no .crt copy exists."""
     extensions = (".crt", ".pem", ".cer", ".cert")
     return [
         path
@@ -354,7 +354,7 @@ def _format_date(seconds):
 
 
 def _check_key_file(certificate, key, passphrase, variable):
-    """Return the error in a CA's key file, or "". The signing task reports a missing passphrase."""
+    """Return the error in a CA's private key file, or "". A missing passphrase is reported later, when signing."""
     import ssl
 
     try:

@@ -98,14 +98,17 @@ class InventoryCheck(ActionBase):
             )
 
     def applies_changes(self, tags):
-        """Whether this run executes the tasks with these tags, outside check mode.
+        """Whether tasks with these `tags` will make changes in this run: they are selected, and check mode is off.
 
-        The current task's tags are added, because those tasks inherit them too.
+        The current task's tags are added to `tags`, because those tasks inherit them too.
         """
         return health.applies_changes(self.vars, {*tags, *self._task.tags} - {"always"})
 
     def find_bystanders(self, members, register):
-        """Yield an error if hosts skipped the role but count as members only because they are in the play."""
+        """Yield an error if some hosts of the play skipped the role, but are assumed to be deployment members.
+
+        All hosts of the play are assumed to be members if the inventory has no group for the role.
+        """
         batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
         if skipped := [name for name in members if name in batch and not self.inventory.get_result(name, register)]:
             yield (
@@ -114,19 +117,19 @@ class InventoryCheck(ActionBase):
             )
 
     def find_report(self, name, register):
-        """Return a host's result of the observe module, from `register` or site.yml, or None if unreachable."""
+        """Return a host's inspection result from the variable `register` or from site.yml, or None if unreachable."""
         results = (self.inventory.get_result(name, each) for each in (register, "__observed"))
         return next((result for result in results if result and not result.get("unreachable")), None)
 
     def list_excluded_hosts(self):
-        """Return the hosts that --limit excludes from this play and that site.yml has not observed."""
+        """Return the hosts that --limit excludes from this play, except those that site.yml has already inspected."""
         others = {*self.vars["groups"]["all"]} - {*self.vars["ansible_play_hosts_all"]}
         limited = others if self.vars.get("ansible_limit") else ()
         return {name for name in limited if not self.inventory.get_result(name, "__observed")}
 
 
 def build_failure_result(errors):
-    """Return the result of a check that found errors, with data-safety refusals under their own heading."""
+    """Return the failed task result for validation errors. Data-loss errors are listed under their own heading."""
     risks = [text for text in errors if extract_code(text) in DATA_SAFETY_CODES]
     mistakes = [text for text in errors if text not in risks]
     sections = {

@@ -61,9 +61,9 @@ def find_certificate_errors(directory, host, address, role, values, is_shown=Fal
 
 
 def find_unused_certificates(directory, hosts, role):
-    """Yield a warning about probably misnamed certificate files, whose names match no inventory host.
+    """Yield a warning about certificate files whose names match no inventory host, which suggests a typo.
 
-    The warning applies only if some of the CA's `hosts` have no certificate.
+    There is no warning if all `hosts` already have a certificate.
     """
     names = {path.stem for path in pathlib.Path(directory, DIRECTORY).glob("*.crt")}
     unmatched, without = sorted(names - {*hosts}), [host for host in hosts if host not in names]
@@ -135,7 +135,7 @@ def _check_certificate(authorities, source, pair, address, role, is_shown):
 
 
 def _is_trusted_chain(chain, trusted):
-    """Whether the first certificate of `chain` leads to a trusted CA, directly or through the following ones."""
+    """Whether the first certificate in `chain` is signed by a trusted CA, directly or through the rest of `chain`."""
     for number, one in enumerate(chain):
         if any(_is_issued_by(one, authority) for authority in trusted):
             return True

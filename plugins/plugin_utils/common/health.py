@@ -47,7 +47,7 @@ UNITS = (
 
 
 def applies_changes(task_vars, tags):
-    """Whether this run executes the tasks with these tags, outside check mode."""
+    """Whether tasks with these `tags` will make changes in this run: they are selected, and check mode is off."""
     selected = {"all", "tagged", *tags} & set(task_vars["ansible_run_tags"])
     return (
         bool(selected) and not task_vars["ansible_check_mode"] and not set(tags) & set(task_vars["ansible_skip_tags"])
@@ -55,9 +55,9 @@ def applies_changes(task_vars, tags):
 
 
 def compute_verdict(hosts, strict):
-    """Return the task result of the final health check: failed on critical problems or, if `strict`, on warnings.
+    """Return the task result of the final health check. `hosts` is {host: its registered results}.
 
-    `hosts` is {host: its registered results}.
+    The task fails on critical problems, and also on warnings if `strict` is true.
     """
     verified = _collect_verified_problems(hosts)
     failures = [add_context(scope, text) for scope, texts in verified.items() for text in texts if is_critical(text)]
@@ -83,9 +83,9 @@ def compute_verdict(hosts, strict):
 
 
 def _find_sentinel_only_failures(hosts):
-    """Return the errors about a lost Sentinel quorum, if the run includes no Redis instance.
+    """Return the errors about a lost Sentinel quorum when the run includes only Sentinel hosts.
 
-    Otherwise redis_health checks the quorum from an instance.
+    If it includes a Redis instance, return []: the redis_health module then checks the quorum.
     """
     if any(
         "instance" in (each.get(name) or {}) for each in hosts.values() for name in ("__redis_observed", "__observed")
@@ -98,7 +98,7 @@ def _find_sentinel_only_failures(hosts):
 def _collect_verified_problems(hosts):
     """Return the problems that the final health checks found, as {deployment or cluster: messages}.
 
-    The result with the fewest problems counts for each deployment, because one host may be partitioned.
+    If several hosts checked a deployment, use the result with the fewest problems: a host may be partitioned.
     """
     results = [
         result for registers in hosts.values() for name in VERIFIED if "scope" in (result := registers.get(name) or {})

@@ -42,7 +42,7 @@ DEFAULTS = {name: _trust_templates(value) for name, value in role_files.load_all
 
 
 def resolve_host_variables(templar, task_vars, role=""):
-    """Return the HostVariables of the current host. `role` is the role whose configuration is read."""
+    """Return the current host's evaluated variables (HostVariables), for reading the configuration of `role`."""
     source = ansible_compat.TaskVariableSource(templar, task_vars)
     if role == "firewall":
         role = _find_calling_role(task_vars) or role
@@ -212,7 +212,7 @@ class Inventory(Mapping):
 
     @functools.cached_property
     def _deployments(self):
-        """The Redis deployments that the inventory assigns to the play's hosts. Play variables apply to these."""
+        """The names of the Redis deployments that the play's hosts belong to, according to the inventory."""
         names = [self.source.get_inventory_variables(name).get("redis_deployment") for name in self.targets]
         return {str(name) for name in names if name}
 
@@ -281,7 +281,7 @@ class HostVariables(Mapping):
             return None
 
     def describe_unknown(self, variable, known):
-        """Return the error for a variable that is not in `known`, or None if it is to be ignored."""
+        """Return the error for a variable name that is not in `known`, or None if it is an ignored or foreign name."""
         problem = describe_unknown_variable(variable, tuple(known))
         ignored = self.get("cistern_ignore_variables") if problem else None
         if isinstance(ignored, str):  # From -e or an INI inventory.
@@ -299,10 +299,7 @@ class HostVariables(Mapping):
 
 
 def _is_default(variable, raw):
-    """Whether a variable's raw value equals the role default.
-
-    Types are compared too: 0 equals false, but is not a valid boolean.
-    """
+    """Whether a variable's unevaluated value equals the role default. The number 0 does not count as false."""
     default = DEFAULTS.get(variable)
     return variable in DEFAULTS and raw == default and isinstance(raw, bool) == isinstance(default, bool)
 

@@ -85,7 +85,7 @@ def acquire_deployment_lock(request, holder, on_wait):
 
 
 def _read_pid_namespace():
-    """Return a string that is equal for processes that can see each other's PIDs."""
+    """Return an identifier of this process's PID namespace, to tell whether a lock holder's PID can be checked."""
     parts = [socket.gethostname(), str(os.getuid())]
     with contextlib.suppress(OSError):
         parts += [Path("/proc/sys/kernel/random/boot_id").read_text("ascii").strip(), os.readlink("/proc/self/ns/pid")]

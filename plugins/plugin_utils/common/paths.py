@@ -19,7 +19,7 @@ def is_within(path, directory):
 
 
 def validate_backup_path(path, data_dir):
-    """Yield the reasons why `path` cannot store the backups of `data_dir`. The caller adds the variable name."""
+    """Yield the reasons why `path` is unsuitable as the backup directory for the data directory `data_dir`."""
     hidden = next((each for each in HIDDEN_DIRECTORIES if is_within(normalize_path(path), each)), None)
     if hidden:
         yield (

@@ -19,7 +19,7 @@ class PollingAction(ReportingAction):
         return self.poll_until_done(args, task_vars)
 
     def poll_until_done(self, args, task_vars):
-        """Run the module until its work finishes, and return the merged result. `timeout` is in seconds."""
+        """Call the module repeatedly until its background job finishes or `timeout` seconds pass. Merge the results."""
         began, last_message = time.monotonic(), None
         limit, total = int(args.get("timeout", self.DEFAULT_TIMEOUT_SECONDS)), {"steps": [], "changed": False}
         notes: list[str] = []

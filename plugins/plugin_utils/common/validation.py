@@ -27,7 +27,7 @@ STRING_HINT = """, which is a string. Define it in YAML, or pass it as JSON: -e 
 
 
 def format_label(host, key, name=None):
-    """Return "name (file:line)" for a key of `host.origins`, or only the name if the origin is unknown."""
+    """Return a variable's name for error messages: "name (file:line)", or only the name if its origin is unknown."""
     origin = host.origins.get(key)
     return f"{name or key} ({origin})" if origin else f"{name or key}"
 
@@ -65,9 +65,9 @@ def validate_variables(host, options, home):
 
 
 def split_by_type_validity(values, options):
-    """Return (the values that have the correct type, {variable: error} for the others).
+    """Split variables into ({variable: value} with the correct type, {variable: type error} for the others).
 
-    null is kept, because some variables use it to cancel a group's value.
+    null counts as correct, because a host may use it to unset a group's value.
     """
     given = {name: values[name] for name in options if values.get(name) is not None}
     # YAML reads an unquoted `off` as false.
@@ -87,9 +87,9 @@ def _is_secret(name):
 
 
 def _has_published_password(name, value):
-    """Whether a value contains a password from the collection's examples.
+    """Whether a value contains one of the publicly known passwords from the collection's examples.
 
-    Previous passwords and restore sources are exempt, because they are needed to migrate away from such a password.
+    Variables for previous passwords and restore sources are exempt, so that such a password can be replaced.
     """
     if str(name).endswith(("previous_password", "_restore_backup")):
         return False

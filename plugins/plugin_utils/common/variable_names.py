@@ -125,9 +125,9 @@ def describe_unknown_variable(name, known):
 
 
 def _is_typo(name, known):
-    """Whether `name` is probably a misspelling of the variable name `known`.
+    """Whether `name` is probably a misspelling of the variable name `known`: one edit away, or two in long words.
 
-    Allow one edit, or two in long words. Shared words do not count: redis_sentinel_host is not ..._port.
+    Only the words that differ are compared, so redis_sentinel_host is not a typo of redis_sentinel_port.
     """
     if abs(len(name) - len(known)) > 2:
         return False

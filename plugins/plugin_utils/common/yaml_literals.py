@@ -36,7 +36,7 @@ def find_yaml_misreadings(value):
 
 
 def get_source_text(value):
-    """Return the source text of a number or date, or None if it is not a literal in a readable file."""
+    """Return a number or date as it is written in its YAML file, or None if that text is unavailable."""
     path, line, column = get_source_position(value)
     if not path or not line or not column:
         return None

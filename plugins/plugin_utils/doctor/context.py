@@ -65,9 +65,9 @@ class Diagnosis:
                 yield host, want, state[part]
 
     def iter_machines(self, *parts):
-        """Yield (host, machine state) once per machine.
+        """Yield (host, machine state) once per machine, even if several inventory hosts share the machine.
 
-        With `parts`, only hosts with one of these components count, and earlier components take precedence.
+        `parts` limits this to hosts that run one of these components, such as "redis", in order of preference.
         """
         seen = set()
         for part in parts or (None,):
@@ -120,7 +120,7 @@ def quote_word(text):
 
 
 def format_port_test(end):
-    """Return a command that tests a TCP connection to "address:port", "[address]:port" or "address port"."""
+    """Return a shell command that tests a TCP connection to `end`, an address and port such as "address:port"."""
     address, port = split_endpoint(end)
     return f"nc -vz {quote_word(address)} {port}"
 

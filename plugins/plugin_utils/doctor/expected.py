@@ -33,7 +33,7 @@ def build_probe_options(variables, topology):
 
 
 def _uses_tls(host, part, topology):
-    """Whether the host's instance (`part` is "nodes") or Sentinel ("sentinels") connects to its peers with TLS."""
+    """Whether a server connects to its peers with TLS. `part` is "nodes" for Redis or "sentinels" for Sentinel."""
     deployments = [
         each for each in topology["deployments"].values() if host in [member["host"] for member in each[part]]
     ]

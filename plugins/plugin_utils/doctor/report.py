@@ -48,7 +48,7 @@ def _format_finding(each):
 
 
 def build_document(findings, evidence, when):
-    """Return the content of the JSON file. `when` is an ISO 8601 timestamp."""
+    """Return the doctor's findings as a dictionary for the JSON report. `when` is an ISO 8601 timestamp."""
     return {
         "version": VERSION,
         "time": when,

@@ -39,7 +39,7 @@ class Host(typing.NamedTuple):
 
 
 class Machine(list):
-    """The inventory hosts of a machine."""
+    """The inventory hosts that refer to the same physical or virtual machine."""
 
     def list_source_addresses(self, options):
         """Return the source addresses of the machine's outgoing connections."""

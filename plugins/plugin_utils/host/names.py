@@ -38,7 +38,7 @@ def find_resolution_problems(targets, observed):
 
 
 def _collect_answers(target, observed):
-    """Return {host: DNS lookup result} for a server's host name, with one host per machine."""
+    """Return {host: result of resolving the server's host name on that host}, using one host per machine."""
     found, seen = {}, set()
     # Prefer the target's own host for its machine.
     for host in sorted(observed, key=lambda host: host != target["host"]):
@@ -73,7 +73,7 @@ def _find_unresolved(target, answers):
 def _find_loopback_answers(target, answers, observed):
     """Yield a problem for each machine that resolves a server's host name to a loopback address.
 
-    Debian does so for the machine's own name.
+    This is common on Debian, where /etc/hosts maps the machine's own name to 127.0.1.1.
     """
     for host, answer in answers.items():
         local = [address for address in answer["addresses"] if is_loopback(address)]
@@ -114,7 +114,7 @@ def _suggest_address(target, answers, observed=None):
 def _find_inconsistent_answers(target, answers, observed):
     """Yield a problem if machines resolve a server's host name to different addresses.
 
-    This is a warning, because NAT may require it. It is an error if the address belongs to another machine.
+    It is an error if one of the addresses belongs to another machine, and otherwise a warning (it may be NAT).
     """
     by_address: dict = {}
     for host, answer in answers.items():
@@ -150,7 +150,7 @@ def _find_inconsistent_answers(target, answers, observed):
 
 
 def _map_address_owners(observed):
-    """Return {address: machine} for the addresses that only one machine has. Bridge addresses often repeat."""
+    """Return {IP address: machine}, omitting addresses that several machines have, such as those of bridges."""
     found: dict = {}
     for host in observed.values():
         for address in host["own"]:

@@ -7,9 +7,9 @@ FEATURES = {"cistern_firewall": facts.FIREWALL, "cistern_monitoring": facts.EXPO
 
 
 def find_programs(inventory, host, registers):
-    """Return the paths of the collection's services found on a host (facts.programs), or None if unknown.
+    """Return the paths that show which Cistern services (firewall, exporters) a host has, or None if unknown.
 
-    Uses the first of the host's `registers` that contains them.
+    The paths come from `facts.programs` in the first of the registered results `registers` that has them.
     """
     for register in registers:
         result = inventory.get_result(host, register)
@@ -20,7 +20,7 @@ def find_programs(inventory, host, registers):
 
 
 def find_refusals(inventory, hosts, registers):
-    """Return an error if `hosts` have the firewall or the exporters installed, but the opt-in variable is unset."""
+    """Return an error if the firewall or exporters are installed but cistern_firewall/cistern_monitoring is unset."""
     programs = {host: find_programs(inventory, host, registers) or [] for host in hosts}
     firewall, exporters = (
         [host for host in hosts if path in programs[host] and inventory[host].get_opt_in(variable) is None]

@@ -24,7 +24,7 @@ class Client(Model):
         return {service: bool(self.groups[service]) for service in ("redis", "citus")}
 
     def get_check(self, service, register):
-        """Return the registered result of a service's validation task, or {} if the service has no hosts."""
+        """Return the registered result of the Redis or Citus inventory validation, or {} if there are no such hosts."""
         return self.require_result(register) if self.groups[service] else {}
 
     @property

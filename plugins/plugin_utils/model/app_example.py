@@ -43,7 +43,7 @@ class Example(Application):
         return validation.find_errors(self.list_enabled_hosts() or self.groups["app"], self.inventory)
 
     def describe_installation(self):
-        """Return the systemd_units arguments that check the host for conflicts and install the example's code."""
+        """Return the systemd_units arguments that check the host for conflicts and install the example application."""
         units = {"chat.service": "uvicorn", "chat.socket": "systemd"}
         port = {"label": "app_example_port", "variable": "app_example_port", "port": self.port}
         claims = {
@@ -70,7 +70,7 @@ class Example(Application):
         }
 
     def build_migration_command(self):
-        """Return the command that creates the example's tables, as the application's user in the .env directory."""
+        """Return the command that creates the example application's tables, as its user and in its .env directory."""
         prefix = ["env", "--chdir", os.path.dirname(self["app_env_path"]), "runuser", "--user", self["app_env_owner"]]
         names = ("venv/bin/python", "migrate.py", "chat.sql")
         return [*prefix, "--", *(f"{self.release['path']}/{name}" for name in names)]

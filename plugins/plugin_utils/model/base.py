@@ -55,11 +55,11 @@ class Model:
 
     @property
     def confirmations(self):
-        """The targets in cistern_confirm, for which the operator accepts a risk of data loss."""
+        """The names in cistern_confirm: the hosts or deployments for which the operator accepts a risk of data loss."""
         return check_type_list(self.variables.get("cistern_confirm") or [])
 
     def is_enabled(self, name):
-        """Return a boolean variable, which is a string if it comes from -e or an INI inventory. Unset is false."""
+        """Return the variable `name` as a boolean, converting strings from -e or an INI inventory. Unset is false."""
         return boolean(self.variables.get(name) or False, strict=False)
 
     def get_result(self, register, host=None):
@@ -72,7 +72,7 @@ class Model:
         return {host: result for host, result in results.items() if result}
 
     def require_result(self, register):
-        """Return the result of a task that must have run, or raise AnsibleError."""
+        """Return the registered result of an earlier task. Raises AnsibleError if that task did not run."""
         result = self.get_result(register)
         if not result or result.get("skipped"):
             raise AnsibleError(
@@ -95,15 +95,15 @@ def build_file_spec(path, mode="0644", owner="root", group=None, **options):
 
 
 def get_program_directory(package):
-    """Return the host directory for a program. Its units have the parent directory in PYTHONPATH.
+    """Return the directory on the host for the Python code of a background job, such as the backup job.
 
-    Programs share no files, so a run that updates one of them cannot break another, older one.
+    Each job has its own copy of the code, so that updating one job cannot break another.
     """
     return f"/usr/local/lib/cistern/programs/{package}/cistern"
 
 
 def list_program_globs(directory):
-    """Return globs for all modules of a program, to remove those that it no longer has."""
+    """Return the glob patterns that match a background job's Python files, used to delete obsolete files."""
     return [f"{directory}/*/*.py", f"{directory}/*/*/*.py"]
 
 

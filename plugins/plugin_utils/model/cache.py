@@ -62,7 +62,7 @@ class Cache(Model):
 
     @functools.cached_property
     def database(self):
-        """The connection options for warming queries, without the password and the CA. {} if there is no query."""
+        """The database connection options for cache warming, without password and CA, or {} if no SQL query is used."""
         if not any("sql" in family["warm"] for family in select_warmed_families(self.families).values()):
             return {}
         options = {key: value for key, value in self.check["databases"][self.host].items() if key != "sslrootcert"}
@@ -74,7 +74,7 @@ class Cache(Model):
         return self.check["databases"][self.host]["sslrootcert"] if self.database else ""
 
     def read_ca(self, may_be_missing=False):
-        """Return the PEM CA certificate of the cache warming database, and those trusted during a CA rotation."""
+        """Return the PEM CA certificates for verifying the cache warming database, including those of a CA rotation."""
         if not self.ca_path:
             return ""
         try:
@@ -86,7 +86,7 @@ class Cache(Model):
         return f"{certificate}\n{read_trusted_cas(os.path.dirname(self.ca_path))}"
 
     def _read_citus_certificate(self):
-        """Return the PEM in citus_ca_certificate if that variable replaces the CA file at `ca_path`, otherwise ""."""
+        """Return the PEM value of citus_ca_certificate if it is the CA of the cache warming database, otherwise ""."""
         for name in self.groups["citus_coordinator"][:1]:
             node = self.inventory[name]
             if node["citus_ca_certificate"] and self.ca_path == f"{node['citus_ca_dir']}/ca.crt":
@@ -95,7 +95,7 @@ class Cache(Model):
         return ""
 
     def is_needed(self):
-        """Whether the cache role must run: the host has cache key families, or may have services left to remove."""
+        """Whether the cache role must run: the host has cache key families, or may have obsolete cache services."""
         observed = self.get_result("__redis_observed") or self.get_result("__observed")
         programs = observed.get("facts", {}).get("programs", ["unknown"])
         return bool(self.instance and (self.families or any("redis-backup" not in path for path in programs)))
@@ -111,7 +111,7 @@ class Services(Cache):
 
     @functools.cached_property
     def automatic_families(self):
-        """The cache key families warmed by a timer or after a restart or failover, with their data file paths."""
+        """The cache key families that are warmed automatically (timer, restart or failover), with their data files."""
         return {
             name: {**family, "warm": {**family["warm"], "path": f"{self.data_directory}/{name}.jsonl"}}
             for name, family in select_warmed_families(self.families).items()
@@ -297,14 +297,14 @@ class Operations(Cache):
         return list_lock_candidates(self.check["members"], "redis", [target])
 
     def list_flush_locks(self):
-        """Return the lock candidates of the deployment to flush, or [] for any other invalidation."""
+        """Return the hosts on which to lock the deployment during a cache flush, or [] if this is not a flush."""
         deployment, _errors = deployments.select_deployment(
             self.variables.get("cistern_target"), self.check["policies"]
         )
         return self.list_locks(deployment) if deployment and self.is_enabled("cache_flush") else []
 
     def find_warming_problem(self):
-        """Return an error message if keys were not warmed because no primary responded for their slots, or ""."""
+        """Return an error message if cache warming skipped cluster slots whose primary did not respond, or ""."""
         results = [result for result in self.collect_results("__cache_warmed").values() if "skipped" not in result]
         # A failed result has no slots, and its own error has been reported.
         slots = [result.get("slots", [f"0-{redis_slots.COUNT - 1}"]) for result in results]
@@ -328,7 +328,7 @@ def find_data_files(families):
 
 
 def _describe_missing_primary(slots, action):
-    """Return an error message if no primary responded for some slots, or "".
+    """Return an error message if the primary of some cluster slots did not respond, or "".
 
     `slots` contains a list of slot ranges for each instance that responded.
     """

@@ -53,10 +53,7 @@ class BackupModel(ClusterModel):
 
     @property
     def stanzas(self):
-        """The endpoint and pgBackRest stanza of each present node, with the coordinator first.
-
-        Each entry is {host, address, port, stanza}.
-        """
+        """Return {host, address, port, stanza} for each Citus node that stays in the cluster, coordinator first."""
         return [{**select_endpoint(node), "stanza": format_stanza(node["host"])} for node in self.present_nodes]
 
     @property

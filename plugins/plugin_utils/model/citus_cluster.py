@@ -48,7 +48,7 @@ class ClusterModel(Model):
 
     @property
     def play_hosts(self):
-        """The node host names within --limit, in the order for rolling changes: workers first, the coordinator last."""
+        """The Citus hosts within --limit, in the order for rolling changes: workers first, the coordinator last."""
         coordinator, *workers = (node["host"] for node in self.nodes)
         return [host for host in (*workers, coordinator) if host in self["ansible_play_hosts_all"]]
 
@@ -66,7 +66,7 @@ class ClusterModel(Model):
 
     @property
     def is_present(self):
-        """Whether the host is a node that stays in the cluster."""
+        """Whether this host is a Citus node that is not being removed from the cluster."""
         return self.host in self.present_hosts
 
     @property
@@ -97,25 +97,23 @@ class ClusterModel(Model):
 
     @property
     def report(self):
-        """The observed state of this node."""
+        """The state of this Citus node, as inspected earlier in the run."""
         return self.require_result(OBSERVED)["node"]
 
     def get_report(self, host):
-        """Return the observed state of a node, or {} if it was not observed."""
+        """Return the state of the Citus node `host`, as inspected earlier in the run, or {} if it was not inspected."""
         return self.get_result(OBSERVED, host).get("node") or {}
 
     def list_application_roles(self):
-        """Return the state of the application's database role on each node, with the coordinator's first.
+        """Return the state of the application's PostgreSQL login on each existing Citus node, coordinator first.
 
-        Each state is {name, next, whole}.
-
-        The application has two roles and alternates between them at each password rotation. New nodes are omitted.
+        Each state is {name, next, whole}. The application alternates between two roles at each password rotation.
         """
         roles = ((self.get_report(host).get("database") or {}).get("role") for host in self.present_hosts)
         return [role for role in roles if role]
 
     def needs_run(self):
-        """Whether the role must continue on this host after inspection. True on all nodes if any node needs changes."""
+        """Whether the Citus role must run its remaining tasks on this node. True on all nodes if any needs changes."""
         hosts = self.play_hosts
         if self.host not in hosts or find_failed_hosts(hosts, self.variables):
             return False
@@ -138,7 +136,7 @@ class ClusterModel(Model):
         }
 
     def list_locks(self):
-        """Return the hosts that can store the cluster's lock, as [{name, host}] for deployment_lock.
+        """Return the hosts that can store the lock against concurrent runs on this cluster, as [{name, host}].
 
         The result is the same on every host of the play.
         """

@@ -28,25 +28,25 @@ DEFAULT_GRACE_SECONDS = 300
 class RestoreModel(ClusterModel):
     @property
     def source(self):
-        """The backup settings of another environment to restore from, or {}."""
+        """The backup repository settings for restoring another environment's backup, or {} for this cluster's own."""
         return self.variables.get("citus_restore_backup") or {}
 
     @cached_property
     def observations(self):
-        """Each node's result of the restore's observe phase, as {host: result}.
+        """Return {host: the backups, restore progress and disk space that the Citus node reported}.
 
-        Every node is queried, because a repository may be local to each.
+        Every node is queried, because each may have its own local backup repository.
         """
         return {host: self.get_result(RESTORE_OBSERVED, host) for host in self.present_hosts}
 
     @property
     def journals(self):
-        """Each node's recorded progress of a restore that has begun, as {host: journal}."""
+        """Return {host: journal}, the progress of an unfinished restore that each Citus node has saved."""
         return {host: result["journal"] for host, result in self.observations.items()}
 
     @property
     def repository(self):
-        """The restore points, backups and disk space that the nodes reported, as `found` for restore.plan()."""
+        """The restore points, backups and free disk space that the Citus nodes reported, for restore.plan()."""
         results = self.observations.values()
         return {
             "points": self.observations[self.coordinator["host"]]["points"],
@@ -71,7 +71,7 @@ class RestoreModel(ClusterModel):
         return errors
 
     def build_args(self):
-        """Return the arguments that all phases of citus_restore share. They contain secrets."""
+        """Return the citus_restore module arguments that are the same in every restore phase. They contain secrets."""
         server, plan = ServerModel(self.variables), {}
         if self.get_result(RESTORE_OBSERVED):
             plan = {**self._plan_restore()["nodes"].get(self.host, {}), "role": self._find_application_role()}
@@ -121,17 +121,17 @@ class RestoreModel(ClusterModel):
         return restore.plan(target, self.repository, nodes, self.journals, source, database, self.confirmations)
 
     def _find_application_role(self):
-        """Return the database role that the application used before the restore.
+        """Return the PostgreSQL role that the application logged in as before the restore.
 
-        It comes from the servers, or from the journal of an interrupted run.
+        The name comes from the servers, or from the saved progress of an interrupted restore.
         """
         results = [self.get_result("__citus_role_before", host) for host in self.present_hosts]
         return next((result["role"] for result in (*results, *self.journals.values()) if result.get("role")), "")
 
     def _render_source(self, paths):
-        """Return the pgBackRest configuration, SSH key and known hosts for restoring from another environment.
+        """Return the pgBackRest configuration, SSH key and known hosts for restoring another environment's backup.
 
-        An unset file stays empty: the module censors these values, and would censor every newline of its result.
+        An unset file is "", not a newline: Ansible would mask that secret value everywhere in the module's result.
         """
         key, known_hosts = self.source.get("ssh_key"), self.source.get("known_hosts")
         return {

@@ -59,7 +59,7 @@ class PackageModel(ClusterModel):
 
     @property
     def citus_prefix(self):
-        """The prefix of the Citus packages of every series for this PostgreSQL version."""
+        """The package name prefix that all Citus releases for this PostgreSQL version share."""
         return f"postgresql-{self['postgresql_version']}-citus"
 
     @property
@@ -110,7 +110,7 @@ class PackageModel(ClusterModel):
     def plan(self):
         """Return the packages to install, upgrade and hold, and the APT files to write.
 
-        `files`, `install` and `upgrades` are complete once apt_candidates has run.
+        The result is complete only after the apt_candidates module has looked up the available versions.
         """
         installed, offered, apt = self.report["facts"]["packages"], self.get_result("__citus_offered"), self.apt
         missing = [name for name in apt["packages"] if name not in installed]

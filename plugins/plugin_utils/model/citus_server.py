@@ -20,7 +20,7 @@ HBA_RULE = {"type": "hostssl", "database": "all", "user": None, "address": "", "
 
 
 def format_network(address):
-    """Return an address for pg_hba.conf: a single-host network, or an unchanged host name."""
+    """Format an address for pg_hba.conf: an IP address becomes a /32 or /128 network; a host name is unchanged."""
     try:
         return str(ipaddress.ip_network(address))
     except ValueError:
@@ -28,7 +28,7 @@ def format_network(address):
 
 
 def format_hba_rule(rule, roles):
-    """Return a rule of citus_hba as a line of pg_hba.conf. A rule for the application covers both of its `roles`."""
+    """Format a citus_hba rule as a pg_hba.conf line. A rule for the application's user lists all of its `roles`."""
     users = str(rule["user"]).split(",")
     user = ",".join([*users, *(roles[1:] if roles[0] in users else [])])
     return "   ".join(str(value) for value in {**HBA_RULE, **rule, "user": user}.values() if value not in ("", None))
@@ -61,7 +61,7 @@ class ServerModel(ClusterModel):
 
     @property
     def start_file(self):
-        """The file specification of Debian's start.conf, which exists wherever the database cluster does."""
+        """The file specification of Debian's start.conf, which controls whether PostgreSQL starts at boot."""
         return self._describe_config_file("start.conf", "0644", is_present=self.is_present)
 
     def describe_hba_file(self, is_restoring=False):
@@ -128,7 +128,7 @@ class ServerModel(ClusterModel):
         }
 
     def build_args(self):
-        """Return the arguments that all phases of citus_server share. They contain secrets."""
+        """Return the citus_server module arguments that are the same in every call for this node. They have secrets."""
         return {
             "host": self.host,
             "confirm": self.confirmations,
@@ -189,9 +189,9 @@ class ServerModel(ClusterModel):
         return request
 
     def plan_changes(self):
-        """Return which provisioning steps this node needs, and their arguments.
+        """Return which provisioning steps this Citus node needs, and their arguments.
 
-        `restarts` lists hosts and is equal on all nodes.
+        `restarts` lists the hosts to restart, and is the same on all nodes.
         """
         report, is_present, roles = self.report, self.is_present, self.list_application_roles()
         configured = {host: self.get_result("__citus_configured", host) for host in self.play_hosts}

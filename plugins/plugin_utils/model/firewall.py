@@ -22,7 +22,7 @@ class Firewall(Model):
         self.ports = self.machines.get(self.host, {}).get("protected_ports", [])
 
     def state(self):
-        """Return the flags that decide which firewall tasks run on this host. Reads no variables of other hosts."""
+        """Return the flags, such as is_needed and has_rules, that decide which firewall tasks run on this host."""
         programs = opt_in.find_programs(self.inventory, self.host, OBSERVATIONS)
         is_undecided = any(self.variables.get_opt_in(name) is None for name in opt_in.FEATURES)
         has_work = bool(self.ports) or programs is None or UNIT_FILE in programs
@@ -38,10 +38,10 @@ class Firewall(Model):
         return "\n".join(opt_in.find_refusals(self.inventory, [self.host], OBSERVATIONS))
 
     def elect_host(self):
-        """Elect one inventory host per machine to apply the firewall rules, and return {ticket, is_winner}.
+        """Choose one inventory host to apply the firewall rules when several share a machine.
 
-        Each such host stores its ticket in the fact __firewall_ticket. The check's `is_owner` cannot decide this,
-        because that host may be in the play without including the role.
+        Return {ticket, is_winner}. `ticket` is a hash of the machine and its rules, which the caller stores in the fact
+        __firewall_ticket. The first host with that ticket wins, so hosts that skip the role never do.
         """
         ticket = hashlib.sha256(json.dumps([self.inventory.machine(self.host), self.ports]).encode()).hexdigest()
         holders = (name for name in self.machines if self.get_result("__firewall_ticket", name) == ticket)
@@ -87,7 +87,7 @@ def _build_observation(variables):
 def _is_enabled(variables):
     """Whether any server sets cistern_firewall, to true or false.
 
-    This may evaluate the variables of all servers, so use run_once.
+    Call it with run_once, because it may evaluate the variables of all servers.
     """
     inventory = variables.inventory
     return any(inventory[name].get_opt_in("cistern_firewall") is not None for name in inventory.servers)

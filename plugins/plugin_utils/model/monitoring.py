@@ -67,9 +67,9 @@ def _bracket_ipv6(address):
 
 
 def _describe_removal(units, *paths):
-    """Return the systemd_units options that remove these units, and then `paths` in order.
+    """Return the systemd_units options that remove these units and then delete `paths` in order.
 
-    The last path marks the units as installed by the role, even after an interruption.
+    Nothing is removed unless the last path exists: it shows that the role installed the units.
     """
     return {
         "units": [{"name": name, "absent": True} for name in units],
@@ -119,9 +119,9 @@ class Monitoring(Model):
         return {"is_owner": self.machine.get("is_owner", False)}
 
     def describe_prerequisites(self):
-        """Return the systemd_units options that list the required packages, and the ports and units that must be free.
+        """Return the systemd_units options that list the packages, free ports and unit names that monitoring needs.
 
-        With them, the module waits for missing packages and refuses conflicts.
+        The module changes nothing while a package is missing, and fails if a port or unit is taken.
         """
         packages = {
             "prometheus-node-exporter": True,

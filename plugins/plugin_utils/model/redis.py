@@ -55,9 +55,9 @@ def describe_sentinel_observation(variables):
 
 
 def list_locks(variables):
-    """Return the deployment locks that this run must take, as [{name, host}].
+    """Return the locks that keep other runs off the Redis deployments that this run changes, as [{name, host}].
 
-    They cover __redis_lock_targets (deployments or hosts), or else the hosts with changes.
+    If __redis_lock_targets is set, it selects the deployments, by name or by host.
     """
     host = RedisHost(variables)
     targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.selected["active"]

@@ -45,7 +45,7 @@ class Backup(RedisInstance):
 
     @property
     def job_unit(self):
-        """The name prefix of this instance's backup systemd units."""
+        """The name prefix of the systemd units that back up this Redis instance."""
         return f"cistern-redis-backup-{self.name}"
 
     @property
@@ -58,12 +58,12 @@ class Backup(RedisInstance):
 
     @property
     def nodes(self):
-        """The instances that share a backup history with this one: the whole deployment, unless it is standalone."""
+        """The instances that share a backup history: the whole deployment, or only this one if it is standalone."""
         return self.deployment["nodes"] if self.mode.linked else [self.node]
 
     @property
     def copies_aof(self):
-        """Whether the AOF has timestamps, which allow point-in-time recovery."""
+        """Whether backups include the AOF. This requires AOF timestamps, which allow point-in-time recovery."""
         values = (self.settings.get(name) for name in ("appendonly", "aof-timestamp-enabled"))
         return all(str(value).lower() in ("true", "yes") for value in values)
 
@@ -177,7 +177,7 @@ class Backup(RedisInstance):
         }
 
     def describe_backup(self):
-        """Return whether the backup tasks must run, and the unit name and state directory for redis_backup."""
+        """Return whether the backup tasks must run, and the redis_backup module's unit name and state directory."""
         # Without an observation, the module has to look for jobs of a previous configuration.
         programs = self.observed.get("facts", {}).get("programs", [f"{self.job_unit}@"])
         has_jobs = self.is_backed_up or any(f"{self.job_unit}@" in path for path in programs)
@@ -195,7 +195,7 @@ class Backup(RedisInstance):
         return [name for name, each in members if any(self.inventory[one]["redis_backup"] for one in each["instances"])]
 
     def validate_backup_request(self):
-        """Return the errors in the target of a backup."""
+        """Return an error unless cistern_target names a Redis deployment that has backups configured."""
         target, choices = self["cistern_target"], self.deployments_with_backups
         if not choices:
             return ["[BACKUP_NOT_CONFIGURED] No deployment has redis_backup; set it in the deployment's group_vars"]
@@ -203,7 +203,7 @@ class Backup(RedisInstance):
         return [] if target in choices else [f"[BACKUP_TARGET_INVALID] cistern_target: {problem}"]
 
     def validate_restore_request(self):
-        """Return the errors in the target of a restore and in the redis_restore_* variables."""
+        """Return the errors in a restore request: in cistern_target and in the redis_restore_* variables."""
         choices, external = self.deployments_with_backups, self.variables.get("redis_restore_backup")
         source, errors = self.variables.get("redis_restore_source"), self._select_families()["errors"]
         if self["cistern_target"] not in choices:
@@ -221,7 +221,7 @@ class Backup(RedisInstance):
         return errors
 
     def validate_drill_request(self):
-        """Return the errors in cistern_target and redis_restore_test_source."""
+        """Return the errors in a restore test request: in cistern_target and in redis_restore_test_source."""
         target, source = (self.variables.get("cistern_target", ""), self.variables.get("redis_restore_test_source", ""))
         hosts = [host for host in self.groups["redis"] if self.inventory[host]["redis_deployment"] == target]
         if not hosts:
@@ -301,7 +301,7 @@ class Backup(RedisInstance):
         )
 
     def describe_listing(self):
-        """Return the lines that list the backups."""
+        """Return one output line for each Redis backup that is available to restore."""
         listings = self.variables.get("__redis_restore_listings")
         return format_backups(
             listing.merge_backup_listings(listings) if listings else self.get_result("__redis_restored")["snapshots"]

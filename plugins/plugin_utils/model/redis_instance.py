@@ -49,14 +49,14 @@ class RedisHost(Model):
 
     @functools.cached_property
     def check(self):
-        """The result of redis_check before any host was contacted."""
+        """The result of the inventory validation (redis_check) that ran before any host was contacted."""
         return self.require_result("__redis_check")
 
     @functools.cached_property
     def plan(self):
-        """The result of the second redis_check, which runs after the hosts are inspected, or {} if it has not run.
+        """The result of validating the inventory against the inspected hosts (redis_check) in this play.
 
-        An earlier play's result does not count.
+        It is {} until that validation has run.
         """
         result = self.get_result("__redis_plan")
         return result if result.get("id") == self.check.get("id") else {}
@@ -67,9 +67,9 @@ class RedisHost(Model):
 
     @property
     def deployments(self):
-        """All Redis deployments by name, with the TLS level that this run applies.
+        """All Redis deployments by name, each with the TLS setup that this run applies.
 
-        A TLS transition advances by one level, which depends on the observed state.
+        Enabling or disabling TLS takes several runs, so this may differ from redis_tls.
         """
         return self.plan.get("deployments", self.check["deployments"])
 
@@ -87,9 +87,9 @@ class RedisHost(Model):
 
     @property
     def machine(self):
-        """The settings that this host shares with the other hosts of its machine; see inventory.describe_machines().
+        """The settings shared by all inventory hosts on this host's machine, such as the highest tcp_backlog.
 
-        The keys are is_owner, is_first, unnamed and tcp_backlog.
+        inventory.describe_machines() explains the keys.
         """
         return self.check["machines"][self.host]
 
@@ -137,7 +137,7 @@ class RedisHost(Model):
         return list(names.values())
 
     def describe_authority(self, deployment, host):
-        """Return the CA of a deployment, from the variables of one of its instances."""
+        """Return a deployment's certificate authority (CA) settings, from the variables of one of its instances."""
         return {
             **read_authority(self.inventory[host], "redis"),
             "host": self.host,
@@ -265,7 +265,7 @@ class RedisInstance(RedisHost):
 
     @property
     def node(self):
-        """This instance in the deployment: {host, address, port, endpoint}."""
+        """This Redis instance's entry in the deployment's node list: {host, address, port, endpoint}."""
         return next(node for node in self.deployment["nodes"] if node["host"] == self.host)
 
     @property
@@ -290,7 +290,7 @@ class RedisInstance(RedisHost):
 
     @property
     def port(self):
-        """The port that the modules and local services use."""
+        """The Redis port that Ansible modules and services on this host connect to."""
         return int(self["redis_tls_port" if tls.has_tls_links(self.deployment["tls"]) else "redis_port"])
 
     @property
@@ -312,17 +312,17 @@ class RedisInstance(RedisHost):
 
     @functools.cached_property
     def validated(self):
-        """This host's Redis variables as an Instance, the form in which redis_check validates them."""
+        """This host's Redis variables as an Instance object, as used by the inventory validation."""
         return instance.read_instance(self.inventory, self.host)
 
     @functools.cached_property
     def settings(self):
-        """All directives of redis.conf: the validated settings, then the ones that the role manages."""
+        """All directives for redis.conf: the defaults and inventory settings, plus those that the role computes."""
         return {**self._build_tls_baseline(), **self.validated.directives(), **self.managed_settings}
 
     @property
     def baseline(self):
-        """The default directives that no variable sets, which an included file or a custom template may override."""
+        """The default redis.conf directives that the inventory does not set. An include or template may change them."""
         configured = {name for layer in self.validated.get_config_layers().values() for name in layer}
         return {name: value for name, value in self.validated.directives().items() if name not in configured}
 
@@ -372,7 +372,7 @@ class RedisInstance(RedisHost):
 
     @property
     def restart_seconds(self):
-        """The systemd restart delay after a crash: twice the failure detection time, so that a failover completes."""
+        """The systemd restart delay after a crash: twice the failure detection time, so that a failover comes first."""
         if self.mode.has_sentinels:
             milliseconds = schema.merge_monitor_settings(self["redis_sentinel_config"])["down-after-milliseconds"]
         else:
@@ -424,7 +424,7 @@ class RedisInstance(RedisHost):
 
     @property
     def backup_cluster_password(self):
-        """The password that backup jobs use on the other cluster nodes. It is independent of redis_password."""
+        """The password with which backup jobs log in to other Redis Cluster nodes, derived from the backup password."""
         return compute_sha256(
             f"cistern-backup {self.deployment_name} {(self['redis_backup'] or {}).get('password', '')}"
         )
@@ -479,7 +479,7 @@ class RedisInstance(RedisHost):
 
     @property
     def has_custom_log(self):
-        """Whether the log file is outside the package's logrotate rule."""
+        """Whether Redis logs to a file that the package's logrotate rule does not cover."""
         path = self["redis_log_file"]
         return path != "" and not re.match(r"/var/log/redis/redis-server[^/]*\.log$", path)
 
@@ -597,13 +597,13 @@ class RedisInstance(RedisHost):
 
     @property
     def is_leader(self):
-        """Whether this is the deployment's first active host, which runs the once-per-deployment tasks."""
+        """Whether this is the deployment's first host still in the play, which runs the once-per-deployment tasks."""
         hosts = [node["host"] for node in self.deployment["nodes"] if node["host"] in self["ansible_play_hosts"]]
         return hosts[:1] == [self.host]
 
     @property
     def is_halted(self):
-        """Whether a member of the deployment has failed. The run then changes no other member."""
+        """Whether a host of this deployment has failed in this run, so that its other hosts must not be changed."""
         return self.deployment_name in self.select_deployments(self.failed_hosts)
 
     @property

@@ -37,9 +37,9 @@ class Sentinel(RedisHost):
 
     @property
     def report(self):
-        """The latest result of the observe module for this host.
+        """This host's most recently inspected state (the result of the observe module).
 
-        The role inspects a Sentinel again after the monitored instances have changed.
+        The role inspects a Sentinel again after changing the Redis instances that it monitors.
         """
         result = self.get_result("__redis_sentinel_observed")
         return result if "sentinel" in result else self.observed
@@ -52,9 +52,9 @@ class Sentinel(RedisHost):
 
     @property
     def tls_deployments(self):
-        """The monitored deployments that have TLS enabled at any level.
+        """The deployments that this Sentinel monitors and that have TLS enabled, even partly.
 
-        A Sentinel receives its certificate one step of the transition before it uses TLS.
+        The Sentinel gets its certificate one run before it starts to use TLS.
         """
         return [deployment for deployment in self.monitored if deployment["tls"] != tls.OFF]
 
@@ -148,7 +148,7 @@ class Sentinel(RedisHost):
         }
 
     def _list_retired_monitors(self):
-        """Return {name: monitor name, endpoint} for each instance whose deployment this Sentinel must not monitor."""
+        """Return [{name: Sentinel master name, endpoint}] for the instances that this Sentinel must not monitor."""
         nodes = [{**node, "monitor": each["monitor"]} for each in self.deployments.values() for node in each["nodes"]]
         wanted = {deployment["monitor"] for deployment in self.monitored}
         return [
@@ -162,7 +162,7 @@ class Sentinel(RedisHost):
 
     @property
     def has_custom_log(self):
-        """Whether the log file is outside the package's logrotate rule."""
+        """Whether Sentinel logs to a file that the package's logrotate rule does not cover."""
         path = self["redis_sentinel_log_file"]
         return path != "" and not re.match(r"/var/log/redis/redis-sentinel[^/]*\.log$", path)
 

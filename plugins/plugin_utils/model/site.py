@@ -8,7 +8,7 @@ MODELS = {"firewall": firewall, "redis": redis, "citus": citus, "cache": cache, 
 
 
 def list_hosts(groups):
-    """Return {role: the hosts that it manages}."""
+    """Return {Ansible role: the hosts that the role manages}."""
     of_redis = [*groups["redis"], *groups["redis_sentinel"]]
     machines = [*of_redis, *groups["citus"], *groups["monitoring"]]
     return {
@@ -31,10 +31,10 @@ def list_observations(variables):
 
 
 def select_changing_hosts(variables):
-    """Return {role: hosts} for the roles that may have changes to make.
+    """Return {Ansible role: hosts} for the roles that may have changes to make.
 
-    A change affects the other hosts of the machine, of the Redis deployment and of the Citus cluster. A host that
-    could not be observed counts as having changes.
+    If a host needs changes, the other hosts of its machine, Redis deployment and Citus cluster are included. A host
+    that could not be inspected is assumed to need changes.
     """
     site, managed = Model(variables), list_hosts(variables["groups"])
     observed, cluster = site.collect_results("__observed"), managed["citus"]

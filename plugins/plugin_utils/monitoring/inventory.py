@@ -187,8 +187,8 @@ def group_by_machine(hosts):
 def assign_services(hosts, options, playing):
     """Return {host: the monitoring services on its machine}.
 
-    One host in the play configures each machine (`is_owner`). On a Prometheus machine, it must be in the monitoring
-    group.
+    If inventory hosts share a machine, only one (`is_owner`) configures it. If the machine runs Prometheus, that host
+    must be in the monitoring group.
     """
     found = {}
     for members in group_by_machine(hosts).values():

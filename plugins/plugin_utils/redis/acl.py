@@ -81,13 +81,13 @@ Series = tuple[int, int]
 
 
 def list_commands(series: Series, modules: bool = False) -> set[str]:
-    """Return the names of the commands in a release series, optionally including those of built-in modules."""
+    """Return the command names of a Redis release series, such as 7.0, optionally with those of built-in modules."""
     tables = [COMMANDS, MODULE_COMMANDS] if modules else [COMMANDS]
     return {name for table in tables for since, names in table.items() if since <= series for name in names.split()}
 
 
 def validate_renames(lines: list[list[str]], series: Series) -> str | None:
-    """Return the first error in the rename-command lines, or None. It omits the new names, which are secrets."""
+    """Return the first error in the rename-command lines, or None. Errors omit the new names, which are secrets."""
     names = list_commands(series)
     for line in lines:
         if len(line) != 2:

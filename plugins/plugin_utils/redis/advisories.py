@@ -71,7 +71,7 @@ def find_vulnerabilities(host, buses=()):
 
 
 def needs_post_install_check(host):
-    """Whether the TLS vulnerability check must wait until the Redis package is installed."""
+    """Whether the TLS vulnerability check must wait until Redis is installed, for lack of package details."""
     facts = host.facts
     if facts is None or host.tls() == "off" or get_installed_package(facts)[1]:
         return False
@@ -93,7 +93,7 @@ def get_installed_package(facts):
 
 
 def _select_package(facts):
-    """Return the installed Redis version, or else the APT candidate's, and a format string for use in messages."""
+    """Return (Redis version, message template), for the installed package or else the one that APT would install."""
     name, version = get_installed_package(facts)
     if version:
         return version, f"the installed {name} {{}}"

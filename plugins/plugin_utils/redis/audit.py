@@ -63,9 +63,9 @@ def combine_audits(deployments, audited):
 
 
 def _is_expected_certificate_failure(refusal, servers):
-    """Whether an ACL LOG entry is a harmless failed certificate login by a server or a local service.
+    """Whether an ACL LOG entry is a failed certificate login by a Redis server, Sentinel or local service.
 
-    These clients then send a password.
+    Such failures are harmless, because these clients then log in with a password.
     """
     user = refusal["user"]
     return refusal["reason"] == "tls-cert" and (user in servers or user.startswith("programs of "))
@@ -87,7 +87,7 @@ def _merge_denials(results):
 
 
 def _find_shared_commands(calls, mode):
-    """Return {command: sender} for the commands in `calls` that Redis, Sentinel or Cistern also send."""
+    """Return {command: sender} for the commands in `calls` that Redis, Sentinel or Cistern itself may have sent."""
     others = {**redis_commands.list_required_commands(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
     # The only SCRIPT subcommand that Sentinel sends is KILL.
     parents = {name: name if name in ("script|load", "script|exists") else name.partition("|")[0] for name in calls}
@@ -165,7 +165,7 @@ def _format_denial(one):
 
 
 def _format_commands_to_be_denied(each):
-    """Yield a line for each command in use that the cache ACL rules (`cache: true`) would deny.
+    """Yield a report line for each command in use that an ACL user with `cache: true` would not be allowed to run.
 
     Commands that only applications send come first.
     """
@@ -217,9 +217,9 @@ def _generalize_name(name):
 
 
 def _format_suggestions(each):
-    """Return the report lines that suggest ACL rules, in inventory syntax.
+    """Return the report lines that suggest ACL rules, as YAML for the inventory.
 
-    The operator decides whether a denial was intended.
+    They are only suggestions, because a denial may have been intended.
     """
     rules, text = dict(each["suggested_rules"]), []
     by_default = rules.pop(redis_users.DEFAULT, "")

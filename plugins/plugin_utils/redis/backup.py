@@ -130,7 +130,7 @@ def _validate_retention(declared):
 def check_repositories(instances):
     """Yield (is_error, message, hosts) for backup repositories that are misconfigured or risky.
 
-    These differ between a deployment's hosts, are shared between deployments, or are local directories.
+    It reports repositories that differ within a deployment, are shared between deployments, or are local.
     """
     declared: dict = {}
     spread_clusters = set()

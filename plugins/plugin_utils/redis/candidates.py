@@ -14,7 +14,10 @@ def find_refusals(deployments, observed) -> list[str]:
 
 
 def select_primary(deployment, observed) -> str:
-    """Return the host that must be reachable before the other members elect their primary, or "" if there is none."""
+    """Return the host that should become the primary of a deployment that has data but no primary yet.
+
+    The other members must be able to reach it before they are configured. Return "" if none must go first.
+    """
     candidates = _list_candidates(deployment, observed)
     if len(candidates) > 1:
         initial = _get_initial_primary(deployment)

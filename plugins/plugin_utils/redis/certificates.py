@@ -81,7 +81,7 @@ def find_certificate_warnings(hosts):
 
 
 def check_partial_ca_change(declared, observed, left_out):
-    """Yield an error for each deployment that changes its CA while --limit excludes some of its hosts.
+    """Yield an error for each deployment that would switch to a new CA while --limit excludes some of its hosts.
 
     `observed` is {host: result of the observe module}.
     """

@@ -16,10 +16,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 
 
 def describe_cluster(members, nodes, options):
-    """Return the Redis Cluster fields of a deployment's description, or {} if the deployment is not a cluster.
-
-    The fields are nodes, replicas, rebalance, leaving and gone.
-    """
+    """Return the Redis Cluster topology, {nodes, replicas, rebalance, leaving, gone}, or {} in other modes."""
     first = members[0]
     if not modes.get_mode(first.get("redis_mode", options)).has_slots:
         return {}

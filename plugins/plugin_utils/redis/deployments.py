@@ -75,7 +75,7 @@ def build_deployments(instances, sentinel_hosts, options):
 
 
 def _list_tls_endpoints(members, sentinel_hosts, options):
-    """Return the TLS endpoints of a deployment. A loopback endpoint is followed by the address of its host."""
+    """Return every address and TLS port on which a deployment's instances and Sentinels accept connections."""
     listeners = [(each, each.tls_port(options), each.bind()) for each in members]
     listeners += [(each, each.sentinel_tls_port(options), each.sentinel_bind()) for each in sentinel_hosts]
     found = set()
@@ -89,8 +89,8 @@ def _list_tls_endpoints(members, sentinel_hosts, options):
 def _assign_sentinels(instances, sentinel_hosts, members_of, options):
     """Return {deployment: hosts whose Sentinels monitor it}.
 
-    A host of redis_sentinel monitors the deployments that it names, or else those on its machine, or else all. Any
-    other deployment uses the Sentinels of its own machines. A machine has one Sentinel for all of its deployments.
+    A host in the group redis_sentinel monitors the deployments that it names. If it names none, it monitors those on
+    its machine, or all if there are none. A deployment left over gets a Sentinel on each of its machines.
     """
     monitored = [
         name
@@ -147,11 +147,11 @@ def list_sentinels(declared):
 
 
 def split_removed(instances, sentinel_hosts, names, options):
-    """Split the inventory into (remaining, leaving) servers for the removal of the hosts or deployments in `names`.
+    """Work out which servers remain and which are stopped when the hosts or deployments in `names` are removed.
 
-    `remaining` is {instances, sentinel_hosts, deployments}, and `leaving` is {instances, sentinels}. A replaced host
-    (redis_cluster_replaces) is in neither, because it is not stopped. A Sentinel leaves if its machine no longer needs
-    one.
+    Return (remaining, leaving): {instances, sentinel_hosts, deployments} and {instances, sentinels}. A Sentinel leaves
+    if its machine no longer needs one. A replaced host (redis_cluster_replaces) is in neither result, because it is not
+    stopped.
     """
     before = build_deployments(instances, sentinel_hosts, options)
     removed_deployments = [before[name] for name in names if name in before]
@@ -252,9 +252,9 @@ def _get_announced_port(instance, announced, port, options):
 
 
 def _describe_endpoint(instance, level, plain, with_tls):
-    """Return a server's {host, address, port, endpoint} as its peers see it.
+    """Return the {host, address, port, endpoint} at which a server's peers connect to it.
 
-    With TLS, `other` is the endpoint of its other port, which peers may still use during a TLS transition.
+    If TLS is enabled, `other` is the server's second endpoint (plaintext or TLS), used while migrating to or from TLS.
     """
     # Normalize the name: Sentinel would treat two variants of it as two replicas.
     address, ports = (

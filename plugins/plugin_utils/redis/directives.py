@@ -75,7 +75,7 @@ def _parse_series(text: str) -> tuple[int, int]:
 
 
 def _resolve_for_version(value: object, version: Version) -> object:
-    """Resolve a schema value that may depend on the version."""
+    """Return the value of a directive's schema field for a Redis version. The field may be {version: value}."""
     if not isinstance(value, dict):
         return value
     if version.valkey and "valkey" in value:
@@ -178,7 +178,7 @@ def _validate_directive(name: str, value: object, spec: dict) -> str | None:
 
 
 def _find_version_problems(config: dict, schema: dict, text: str, vendor: bool, together: bool) -> list[Problem]:
-    """Return the invalid settings in `config` for one server version, `text`."""
+    """Return the invalid settings in `config` for the Redis version given by the string `text`."""
     version = Version.parse(text)
     found: list[tuple[str, str]] = []
     valid: dict[str, list[list[str]]] = {}
@@ -243,11 +243,10 @@ def find_problems(
 
 
 def format_config_lines(config: dict, schema: dict) -> list[str]:
-    """Format settings as redis.conf lines, sorted by name after the includes, so that they override included files.
+    """Format settings as redis.conf lines: `save` first, then `include`, then the other directives sorted by name.
 
-    Only save points precede the includes. After an include, Redis 7.0 keeps only the last save line:
-    setConfigSaveOption in config.c checks whether a file is being read, and the end of the included file clears that
-    flag.
+    Directives follow the includes so that they override included files. `save` is the exception, because after an
+    include Redis 7.0 keeps only the last `save` line (see setConfigSaveOption in config.c).
     """
     out = []
     for name in sorted(config, key=lambda key: (key != "save" or not config.get("include"), key != "include", key)):

@@ -41,10 +41,10 @@ def select_hosts_to_change(instances, deployments, observed, clusters=()):
 
 
 def select_verifiers(deployments, observed, changing, applies):
-    """Return {host: timeout in seconds} for the hosts that check availability at the end of the run.
+    """Choose the hosts that run the final health check, and return {host: timeout in seconds}.
 
-    `changing` is the result of select_hosts_to_change(). If the run applies no changes (check mode, tags), a deployment
-    is checked only if it is unavailable and no pending change could repair it.
+    `changing` is the result of select_hosts_to_change(). `applies` is false if check mode or tags prevent changes. In
+    that case, only unavailable deployments without pending changes are checked.
     """
     verifiers = {}
     for name, deployment in deployments.items():
@@ -77,7 +77,7 @@ def _needs_changes(found, part):
 
 
 def _add_related_hosts(instances, differ):
-    """Return the hosts in `differ`, and all hosts that transitively share a deployment or a machine with them."""
+    """Return the hosts in `differ`, plus all hosts linked to them through shared deployments or machines."""
     found = set(differ)
     while True:
         machines = {each.machine for each in instances if each.name in found}

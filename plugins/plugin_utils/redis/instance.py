@@ -146,7 +146,7 @@ class Instance(typing.NamedTuple):
         return self.authority, self.values.get("redis_ca_certificate") or ""
 
     def get_client_authentication(self):
-        """Return how TLS clients authenticate: the value of redis_tls_clients."""
+        """Return redis_tls_clients, which selects how TLS clients authenticate."""
         return str(self.values.get("redis_tls_clients") or "password")
 
     def has_certificate_login(self):
@@ -184,7 +184,7 @@ class Instance(typing.NamedTuple):
         )
 
     def maxmemory(self):
-        """Return maxmemory in bytes. An invalid value, which the validation of settings reports, counts as 0."""
+        """Return maxmemory in bytes, or 0 if the value is invalid. Other validation reports the invalid value."""
         try:
             return parse_size(self.directives().get("maxmemory") or 0)
         except ValueError:

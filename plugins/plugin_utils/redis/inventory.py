@@ -78,7 +78,7 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
 
 
 def list_sentinel_only_hosts(instances, sentinel_hosts, declared):
-    """Yield the Sentinel-only hosts, with the TLS settings and CA of their first deployment that uses TLS."""
+    """Yield the Sentinel-only hosts, each with the TLS settings and CA of the first TLS deployment it monitors."""
     by_name = {instance.name: instance for instance in instances}
     with_tls: dict = {}
     for each in declared.values():

@@ -32,10 +32,10 @@ def find_obstacles(instances, deployments, observed, left_out=(), restarted="") 
 
 
 def find_moved_primaries(deployments, observed) -> dict[str, str]:
-    """Return {deployment: host} for the primaries whose address or port changes in this run.
+    """Return {deployment: host} for the primaries that must be reconfigured before their replicas.
 
-    These must be reconfigured before their replicas. So must a primary with data that the other members cannot query
-    yet, because they would elect another one.
+    These are primaries whose address or port changes in this run, and primaries with data that the other members cannot
+    query yet. Those members would otherwise elect another primary.
     """
     found = {}
     for name, deployment in deployments.items():
@@ -109,7 +109,7 @@ class _Rollout:
                 )
 
     def check_moves(self, left_out):
-        """Yield an error for each instance whose address or port change cannot reach all members in this run."""
+        """Yield an error for each instance whose new address or port this run cannot configure on all other members."""
         for host in self.moved:
             affected = {*self.peers, *(self.nodes if host == self.primary else ())}
             if missing := sorted(affected.intersection(left_out)):
@@ -127,7 +127,7 @@ class _Rollout:
                 )
 
     def check_restarts(self, variables, restarted):
-        """Yield the reasons why the switchover before a restart of the primary would fail."""
+        """Yield errors if the primary needs a restart but the switchover that must precede it would fail."""
         state = self.instances.get(self.primary)
         if not state or not state["running"] or not self.peers or len(self.nodes) == 1:
             return

@@ -22,7 +22,7 @@ def load_options():
 
 
 def load_baselines():
-    """Return the role's default redis.conf settings: {baseline: common settings, mode_baseline: {mode: overrides}}."""
+    """Return the role's default redis.conf settings: `baseline` for all modes, and overrides in `mode_baseline`."""
     derived = role_files.load_vars("redis")
     return {"baseline": derived["__redis_baseline"], "mode_baseline": derived["__redis_mode_baseline"]}
 

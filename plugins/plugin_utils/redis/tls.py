@@ -42,11 +42,11 @@ CERTIFICATE_LOGIN_MIN_VERSION = (8, 6)
 
 
 def plan_levels(members_of, sentinel_hosts):
-    """Return {deployment: TLS level to apply in this run}; the levels are off, both, linked and required.
+    """Return {deployment: stage of the TLS migration to apply in this run}: off, both, linked or required.
 
     `members_of` is {deployment: instances}, and `sentinel_hosts` is {deployment: hosts whose Sentinels monitor it}. A
-    Sentinel uses TLS for all of its deployments or for none, so deployments that share one move together whenever one
-    of them needs it to use TLS.
+    Sentinel uses TLS for all of its deployments or for none, so deployments that share a Sentinel switch their
+    replication and Sentinel connections to TLS together.
     """
     found = {}
     for names in _group_by_shared_sentinel(members_of, _get_host_names(sentinel_hosts)):
@@ -59,9 +59,9 @@ def plan_levels(members_of, sentinel_hosts):
 
 
 def _plan_group_level(names, members_of, sentinel_hosts):
-    """Return this run's TLS level for deployments that must change level together because they share a Sentinel.
+    """Return the stage of the TLS migration to apply in this run to deployments that share a Sentinel.
 
-    They advance only once the previous step is complete.
+    They advance together, and only once all of them have completed the previous stage.
     """
     members = [each for name in names for each in members_of[name]]
     target = max((each.tls() for each in members), key=_get_level_index)
@@ -79,7 +79,10 @@ def _plan_group_level(names, members_of, sentinel_hosts):
 
 
 def _is_level_change_complete(names, members, sentinel_hosts, by_tls):
-    """Whether the last TLS level change is complete: replicas are connected and Sentinels use the right transport."""
+    """Whether the last step of a TLS migration has taken effect on all replicas and Sentinels.
+
+    Replicas must be connected. Sentinels must monitor over TLS if `by_tls` is true, and otherwise in plaintext.
+    """
     known = [(name, each.sentinel) for name in names for each in sentinel_hosts.get(name, ()) if each.sentinel]
     is_monitored = all(sentinel["tls"] == by_tls and name in sentinel["watches"] for name, sentinel in known)
     return is_monitored and all(each.follows for each in members)
@@ -90,9 +93,9 @@ def _get_level_index(level):
 
 
 def get_next_level(target, found):
-    """Return the next TLS level on the way to the level `target`.
+    """Return the next stage of the TLS migration (off, both, linked, required) on the way to `target`.
 
-    `found` has the current level of each server: "" if it does not run yet, and None if it was not observed.
+    `found` has the current stage of each server: "" if it does not run yet, and None if it was not inspected.
     """
     wanted, known = _get_level_index(target), [LEVELS.index(each) for each in found if each]
     if not known or {*known} == {wanted}:
@@ -109,7 +112,7 @@ def _get_host_names(sentinel_hosts):
 
 
 def _identify_authority(instance, deployment):
-    """Return a value that is equal for deployments that sign with the same CA and trust the same CAs."""
+    """Return a comparison key for a deployment's CAs. Keys are equal if the signing CA and the trusted CAs match."""
     directory, certificate = instance.locate_authority()
     if certificate:
         return certificate.rstrip("\n"), read_trusted_cas(directory)
@@ -130,7 +133,7 @@ def _group_by_shared_sentinel(members_of, sentinels_of):
 
 
 def describe_pending_steps(members_of, deployments):
-    """Yield a warning for each TLS or mTLS transition that needs another run."""
+    """Yield a warning for each deployment whose migration to or from TLS or mTLS needs another playbook run."""
     for name, members in members_of.items():
         level, target = deployments[name]["tls"], members[0].tls()
         plain = sorted({address for each in members for address in each.plain}) if level == LINKED else []
@@ -166,7 +169,7 @@ def plan_client_authentication(members):
 
 
 def has_tls_links(level):
-    """Whether replication, Sentinels and the cluster bus use TLS at this TLS level (linked or required)."""
+    """Whether replication, Sentinels and the cluster bus use TLS at this stage of the TLS migration (`level`)."""
     return level in (LINKED, REQUIRED)
 
 

@@ -34,7 +34,7 @@ INTERNAL_USER_RULES = {
 
 
 def derive_link_password(password, user):
-    """Derive the password of a replication or Sentinel user. It does not reveal redis_password."""
+    """Derive the password of the replication or Sentinel ACL user from redis_password with a one-way hash."""
     return hashlib.sha256(f"{user} {password}".encode()).hexdigest()
 
 
@@ -51,17 +51,17 @@ def build_internal_users(password, mode):
 
 
 def select_present_users(declared):
-    """Return the users whose state is present."""
+    """Return the entries of redis_users that are not marked `state: absent`."""
     return [user for user in declared or [] if user.get("state", "present") == "present"]
 
 
 def has_cache(user):
-    """Whether a user may access the cache key families. Strings such as "no" count as booleans."""
+    """Whether an ACL user has `cache: true`, which grants access to the cache keys. Accepts strings such as "yes"."""
     return boolean(user.get("cache"), strict=False)
 
 
 def list_users_to_remove(declared, policy):
-    """Return the names of the users to remove. With the policy "exact", a wildcard stands for all undeclared users."""
+    """Return the names of the ACL users to delete, or a wildcard for all undeclared users if `policy` is "exact"."""
     gone = [user["name"] for user in declared or [] if user.get("state") == "absent"]
     return [redis_users.ALL] if policy == "exact" else gone
 
@@ -109,7 +109,7 @@ def validate_users(instance, schema):
 
 
 def _has_name(user):
-    """Whether an entry is a mapping with a name. Variable validation reports other entries."""
+    """Whether a redis_users entry is a mapping with a name. Malformed entries are reported elsewhere."""
     return isinstance(user, dict) and isinstance(user.get("name"), str)
 
 

@@ -13,7 +13,7 @@ Check = Callable[[str, dict], "str | None"]
 
 
 def validate_arguments(arguments: list[str], spec: dict) -> str | None:
-    """Return the error in one line's arguments, or None if the server would accept them."""
+    """Return the error in the arguments of one redis.conf line, or None if Redis would accept them."""
     kind = spec["type"]
     if kind in LINE_CHECKS:
         return LINE_CHECKS[kind](arguments, spec)

@@ -146,7 +146,7 @@ def check_downgrade(instance):
 
 
 def get_version(instance):
-    """Return the installed or candidate version, or else the pinned version, or None if it is unknown."""
+    """Return the Redis version to validate against: installed, APT candidate or redis_version; None if unknown."""
     return (instance.facts and _get_package_version(instance.facts)) or _get_pinned_version(instance)
 
 

@@ -111,7 +111,7 @@ def _check_pending_restart(case, part, host, want, state):
 
 
 def _check_packages(case):
-    """Report known vulnerabilities and available upgrades once per machine, including Sentinel-only machines."""
+    """Report known Redis vulnerabilities and available package upgrades, once per Redis or Sentinel machine."""
     hosts, advisory_date = case.want["hosts"], redis_advisories.load_advisories()["date"]
     clusters = [each for each in case.want["deployments"].values() if modes.get_deployment_mode(each).has_slots]
     open_bus_machines = {node["machine"] for each in clusters for node in each["nodes"] if has_open_bus(case, node)}
@@ -157,7 +157,7 @@ def check_upgrade(case, part, host, package, fix):
 
 
 def _check_mixed_versions(case):
-    """Report different running versions among a deployment's instances or among its Sentinels."""
+    """Report deployments whose Redis instances, or whose Sentinels, do not all run the same version."""
     for name, deployment in case.want["deployments"].items():
         for part, servers in (("redis", deployment["nodes"]), ("sentinel", deployment["sentinels"])):
             versions = {

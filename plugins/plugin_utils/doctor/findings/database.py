@@ -30,9 +30,9 @@ def collect_findings(case):
 
 
 def _check_data(case):
-    """Yield findings for Citus nodes that have lost data or whose metadata does not match the cluster.
+    """Report Citus nodes that have lost data or whose metadata does not match the cluster.
 
-    No suggested fix confirms a loss or starts a restore, because both need the operator's decision.
+    The suggested commands never accept the loss or start a restore: the operator must decide that.
     """
     nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
     states = {node["host"]: case.get_observed(node["host"], "citus") or {} for node in nodes}
@@ -59,9 +59,9 @@ def _check_data(case):
 
 
 def _check_nodes(case):
-    """Yield findings for Citus nodes that are unreachable, inactive, read-only or have outdated metadata.
+    """Report Citus nodes that are unreachable, inactive, read-only or have outdated metadata.
 
-    Uses the coordinator's view of each node, and checks in the order of citus/health.py.
+    The state of each node comes from the coordinator.
     """
     coordinator = (case.want["cluster"].get("coordinator") or {}).get("host")
     view = (case.get_observed(coordinator, "citus") or {}).get("nodes", {})

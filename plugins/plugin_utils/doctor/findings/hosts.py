@@ -50,7 +50,7 @@ def _check_redis_py(case):
 def _check_kernel(case, host, machine):
     """Report kernel settings that harm Redis: memory overcommit, transparent huge pages and somaxconn.
 
-    A container cannot change its host's kernel settings, so there these findings are only notes.
+    In a container, which cannot change these settings, the findings are only informational.
     """
     kernel, redis = machine["kernel"], case.want["hosts"][host].get("redis")
     severity = "note" if machine["container"] else ""
@@ -157,7 +157,7 @@ def _check_synchronization(case, host, machine):
 
 
 def _check_clock_skew(case):
-    """Report clock skew between hosts. Each offset from the controller is known only within bounds, {least, most}."""
+    """Report clock skew between hosts, using the lower and upper bound of each host's offset from the controller."""
     bounds = {
         host: case.evidence[host]["clock"] for host, _machine in case.iter_machines() if "clock" in case.evidence[host]
     }

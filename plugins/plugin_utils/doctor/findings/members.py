@@ -91,7 +91,7 @@ def is_enabled(case, host, setting):
 
 
 def has_open_bus(case, node):
-    """Whether a responding node's cluster bus is protected by neither the loaded firewall rules nor tls-cluster."""
+    """Whether a running node's cluster bus port is unprotected: it has no firewall rule, and tls-cluster is off."""
     host = node["host"]
     firewalled_ports = (case.get_observed(host, "machine") or {}).get("guarded", [])
     config = (case.get_observed(host, "redis") or {}).get("config")
@@ -164,9 +164,9 @@ def _check_membership(case, cluster):
 
 
 def _check_bus(case, cluster):
-    """Report running nodes whose bus port is unreachable. Stopped nodes have their own finding.
+    """Report running Redis Cluster nodes whose cluster bus port is unreachable.
 
-    Such a node need not be flagged as failed, because its outgoing connections still show that it is alive.
+    Peers may not flag such a node as failed, because its outgoing connections still work.
     """
     ports = {node["endpoint"]: node["bus_port"] for node in cluster.want["nodes"]}
     # Prefer the views of healthy nodes, because an isolated node reports all others as unreachable.
@@ -233,7 +233,7 @@ def _check_addresses(case, cluster):
 
 
 def _find_wrong_address(cluster, endpoint):
-    """Return the endpoint under which most peers list a node, or "" if that endpoint matches the inventory.
+    """Return the address that most cluster peers have for a node if it differs from the inventory, otherwise "".
 
     DNS names are not compared, because each client resolves them itself.
     """

@@ -29,9 +29,9 @@ def count_keys(info):
 
 
 def suggest_maxmemory(case, host, may_lower=False):
-    """Suggest a maxmemory above the memory in use that fits the machine, as (finding details, fix command).
+    """Suggest a maxmemory that exceeds the memory in use and fits in RAM. Return (details, shell command).
 
-    If there is no such value, the command only lists the largest keys.
+    If no such value exists, the command lists the largest keys instead.
     """
     want, memory = case.want["hosts"][host], case.get_observed(host, "machine")["memory"]
     info = case.get_observed(host, "redis").get("info", {})

@@ -84,9 +84,9 @@ def _check_quorum(case, name, deployment, sentinels, monitors, with_quorum):
 
 
 def _explain_lost_peers(case, deployment, host, monitor):
-    """Return (evidence, port test) for the peers that the Sentinel on `host` lacks. `monitor` is its view, or None.
+    """Explain why the Sentinel on `host` cannot reach other Sentinels: they are stopped, or the network fails.
 
-    The port test is "" unless the network may be the cause.
+    Return (details, command that tests the port). The command is "" unless the network may be the cause.
     """
     flags = monitor["sentinels"] if monitor else {}
     stopped, running, unknown, tests = [], [], [], []
@@ -155,7 +155,7 @@ def _get_sentinel(case, host):
 
 
 def _check_members(case, host, state, deployment, hosts):
-    """Report replicas and peers that a Sentinel lists wrongly, has not discovered, or cannot reach."""
+    """Report replicas and other Sentinels that a Sentinel lists wrongly, has not discovered, or cannot reach."""
     server = _get_sentinel(case, host)
     sentinels = {each["endpoint"]: each["host"] for each in deployment["sentinels"]}
     stale = [f"replica {endpoint}" for endpoint in state["replicas"] if endpoint not in hosts]

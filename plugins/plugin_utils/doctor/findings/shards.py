@@ -75,9 +75,9 @@ def _check_migrations(case, cluster):
 
 
 def _check_stray_keys(case, cluster):
-    """Report nodes that store keys in slots that they do not own.
+    """Report Redis Cluster nodes that store keys in slots that they do not own.
 
-    The suggested command marks the slots as importing. The playbook then moves the keys to the slots' owner.
+    The suggested fix marks those slots as importing, so that the playbook moves the keys to the slot owner.
     """
     for endpoint, view in cluster.views.items():
         slots = redis_slots.expand_ranges(view.get("stray", []))

@@ -57,7 +57,7 @@ def describe_corruption(case, host, want, corruption):
 
 
 def _has_running_copy(case, host, is_redundant):
-    """Whether the server's primary, or one of its replicas, is running and has keys."""
+    """Whether another running server in the deployment holds a copy of the data of the Redis server on `host`."""
     deployment = case.want["deployments"].get(case.want["hosts"][host]["redis"].get("deployment"))
     if not deployment or not (mode := modes.get_deployment_mode(deployment)).linked:
         return False
