@@ -227,7 +227,7 @@ def test_directive_schema_defaults_match_redis_server(server):
     assert not wrong
 
 
-def test_schema_marks_as_live_only_directives_that_config_set_accepts(server):
+def test_directive_schema_marks_as_changeable_at_runtime_only_what_config_set_accepts(server):
     """CONFIG SET with the current value fails for exactly those directives that the schema marks as not live."""
     refusal = re.compile("immutable|protected config|Unsupported CONFIG|Unknown option")
     refused = {name for name, reply in server["set"].items() if refusal.search(str(reply))}

@@ -67,7 +67,7 @@ def test_remote_commands_require_the_password(machine):
             assert [each for each in replies if not re.match(REJECTION_PATTERN, each)] == [], name
 
 
-def test_firewall_has_confirmed_rules_for_each_protected_port(machine):
+def test_firewall_has_an_intact_rule_for_each_protected_port(machine):
     ports = firewall_peers.list_protected_ports(machine)
     if not ports:
         pytest.skip("the firewall is disabled")

@@ -72,7 +72,7 @@ def test_plugin_packages_import_only_their_allowed_dependencies():
     assert violations == []
 
 
-def test_base_plugin_packages_import_no_feature_package():
+def test_shared_plugin_packages_do_not_import_feature_specific_packages():
     base_packages = {"module_utils/host": {"host"}, "plugin_utils/common": {"common", "host", "ansible_compat"}}
     violations = [
         ("/".join(parts), "/".join(target))
@@ -184,14 +184,14 @@ def test_every_plan_function_has_typed_input_and_output(path):
 # -- Secrets
 
 
-def test_secret_directives_in_the_schema_match_secrets_py():
+def test_secret_directives_in_the_schema_match_the_list_in_the_secrets_module():
     schema = redis_schema.load_directives()
     names = {name for name, spec in schema.items() if spec.get("secret")}
     aliases = {name for name, spec in schema.items() if spec.get("alias") in names}
     assert names | aliases == set(secrets.REDIS)
 
 
-def test_secret_directives_are_listed_only_in_secrets_py():
+def test_secret_directives_are_listed_only_in_the_secrets_module():
     """A second list would miss secrets that are added later."""
     own = PLUGINS / "module_utils/host/secrets.py"
     violations = []
@@ -203,7 +203,7 @@ def test_secret_directives_are_listed_only_in_secrets_py():
     assert violations == []
 
 
-def test_secret_variables_have_a_secret_suffix():
+def test_names_of_secret_variables_end_in_a_suffix_that_marks_them_as_secret():
     """Validation masks values by the name of the variable."""
     for path in ROOT.glob("roles/*/meta/argument_specs.yml"):
         for spec in yaml.safe_load(path.read_text(encoding="utf-8"))["argument_specs"].values():

@@ -45,7 +45,7 @@ def in_groups(groups):
         yield from in_groups(group.get("children"))
 
 
-def test_config_layers_are_defined_at_their_inventory_level():
+def test_host_group_and_global_config_variables_are_defined_at_the_matching_inventory_level():
     found = [each for path in INVENTORIES for each in inventory_layers(path)]
     assert {"redis_config", "redis_group_config"} <= {layer for layer, _level, _file in found}
     misplaced = [(layer, str(file.relative_to(ROOT))) for layer, level, file in found if level != LAYERS[layer]]
@@ -53,7 +53,7 @@ def test_config_layers_are_defined_at_their_inventory_level():
 
 
 @pytest.mark.parametrize("path", INVENTORIES, ids=lambda path: str(path.relative_to(ROOT)))
-def test_global_config_layer_is_defined_once_per_inventory(path):
+def test_global_config_variable_is_defined_once_per_inventory(path):
     """With one in group_vars/all and one in group_vars/citus, Ansible would use only the second."""
     found = [layer for layer, level, _file in inventory_layers(path) if level == "everything"]
     assert len(found) == len(set(found))
@@ -72,5 +72,5 @@ def test_global_config_layer_is_defined_once_per_inventory(path):
         ),
     ],
 )
-def test_finds_config_layers_in_a_hosts_file(text, layers):
+def test_inventory_scan_finds_config_variables_in_a_hosts_file(text, layers):
     assert list(in_groups(yaml.safe_load(text))) == layers

@@ -49,7 +49,7 @@ def load(path):
     return yaml.safe_load(path.read_text(encoding="utf-8"))
 
 
-def test_consistency_checks_find_roles_templates_playbooks_modules_and_scenarios():
+def test_consistency_checks_have_roles_templates_playbooks_modules_and_scenarios_to_check():
     assert (
         len(ROLES) >= 2 and len(TEMPLATES) >= 12 and len(PLAYBOOKS) >= 3 and len(MODULES) >= 2 and SCENARIOS and SHARED
     )
@@ -118,7 +118,7 @@ def test_citus_defaults_pass_validation():
     ) == ([], [])
 
 
-def test_baseline_and_managed_directives_are_in_the_schema():
+def test_default_and_role_controlled_redis_directives_are_in_the_schema():
     derived, schema = role_files.load_vars("redis"), redis_schema.load_directives()
     assert set(derived["__redis_baseline"]) | set(redis_variables.MANAGED_DIRECTIVES) <= set(schema)
     for version in redis_directives.SUPPORTED_VERSIONS:
@@ -170,7 +170,7 @@ def test_cast_check_detects_a_variable_used_without_bool_or_int_filter():
     assert not raw_uses("{{ redis_tune_kernel | bool and x }} {{ redis_port }}", "bool")
 
 
-def test_expressions_do_not_use_newline_escapes():
+def test_jinja_expressions_do_not_use_newline_escapes():
     """Ansible keeps the backslash, which corrupts files such as certificates and SSH keys."""
     paths = [path for path in READERS if path.suffix == ".yml"]
     tokens = [(relative_path(path), token) for path in paths for token in yaml.scan(path.read_text(), yaml.CSafeLoader)]
@@ -267,7 +267,7 @@ PARTS = {
 }
 
 
-def test_observe_suboptions_match_the_modules_that_document_them():
+def test_observe_module_options_match_the_documented_options_of_the_related_modules():
     """Each part of the observe module is documented by the module that applies that part."""
     module = module_named("observe")
     for part, other in PARTS.items():

@@ -117,7 +117,7 @@ def test_rejects_invalid_inventory_before_a_host_is_contacted(play, environment,
     assert after.children_user + after.children_system - before.children_user - before.children_system < 3
 
 
-def test_fake_ssh_detects_that_a_host_is_contacted(play):
+def test_fake_ssh_used_by_the_tests_detects_that_a_host_is_contacted(play):
     done = play("dev", "playbooks/site.yml")
     assert done.returncode != 0 and done.contacted and "unreachable=1" in done.stdout
 
@@ -130,7 +130,7 @@ def test_fake_ssh_detects_that_a_host_is_contacted(play):
         ("monitoring_validate", "monitoring_sentinels", "monitoring_scrape_sentinels"),
     ],
 )
-def test_roles_that_read_monitoring_variables_reject_their_old_names(play, playbook, old, new):
+def test_old_names_of_monitoring_variables_are_rejected_by_every_role_that_reads_them(play, playbook, old, new):
     done = play("staging", f"playbooks/{playbook}.yml", "-e", f"{old}=false")
     assert Message("VAR_REPLACED", old, new) in extract_messages(done.stdout) and not done.contacted
     assert Message("INVENTORY_INVALID", 1) in extract_messages(done.stdout)

@@ -23,7 +23,7 @@ def leading_literal(node):
     return str(node.value) if isinstance(node, ast.Constant) else ""
 
 
-def test_literal_failure_messages_in_plugins_have_codes():
+def test_hard_coded_failure_messages_in_plugins_have_error_codes():
     messages = [
         (path.name, leading_literal(argument))
         for path in ROOT.glob("plugins/**/*.py")
@@ -44,21 +44,21 @@ def failure_messages(tasks):
                 yield task[action].get(option, "")
 
 
-def test_literal_failure_messages_in_tasks_have_codes():
+def test_hard_coded_failure_messages_in_tasks_have_error_codes():
     paths = [*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")]
     messages = [text for path in paths for text in failure_messages(yaml.safe_load(path.read_text(encoding="utf-8")))]
     assert messages
     assert [text for text in messages if not CODE.search(text) and not text.startswith("{{")] == []
 
 
-def test_negative_assertions_use_existing_codes():
+def test_tests_that_assert_a_message_code_is_absent_use_existing_codes():
     """A misspelled code would make `not in` pass forever."""
     pattern = re.compile(r'Message\("(\w+)".*\) not in |"([A-Z]+_[A-Z_]+)" not in (?:messages\.)?codes')
     used = {"".join(match) for path in ROOT.glob("tests/**/*.py") for match in pattern.findall(path.read_text())}
     assert used - set(find_code_sources()) == set()
 
 
-def test_adding_context_keeps_the_message_code_first():
+def test_adding_context_to_a_message_keeps_its_error_code_at_the_start():
     assert add_context("cache1", "[VAR_MISSING] text") == "[VAR_MISSING] cache1: text"
     assert add_default_code("[HOST_ERROR]", OSError("text")) == "[HOST_ERROR] text"
     assert add_default_code("[HOST_ERROR]", OSError("[VAR_MISSING] text")) == "[VAR_MISSING] text"
@@ -75,5 +75,5 @@ def test_adding_context_keeps_the_message_code_first():
         (Message("FILE_WRITE", "hz"), False),
     ],
 )
-def test_message_matcher_requires_code_and_values(message, matches):
+def test_test_helper_for_messages_matches_only_if_code_and_values_are_present(message, matches):
     assert (message in extract_messages("a: [SET_VALUE] hz 10 ->\n  20\na: [FILE_WRITE] redis.conf")) == matches

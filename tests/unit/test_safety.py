@@ -102,7 +102,7 @@ COMPUTED_TYPES = {
         ('def make(do): return {"do": do}\nmake(name), {"do": other}', {"<name>", "<other>"}),
     ],
 )
-def test_search_finds_step_types_in_every_form(source, types):
+def test_source_scan_finds_plan_step_types_in_every_syntax(source, types):
     assert find_step_types(source) == types
 
 
@@ -122,12 +122,12 @@ def test_every_plan_step_type_has_a_data_loss_classification():
 
 
 @pytest.mark.parametrize("path", TABLES, ids=lambda path: str(path.relative_to(ROOT)))
-def test_every_destructive_step_has_a_risk_assessment_or_a_safeguard(path):
+def test_every_plan_step_that_can_destroy_data_has_a_risk_check_or_a_safeguard(path):
     for step_type, hazard in load_table(path).items():
         assert bool(hazard.effects) == bool(hazard.assess or hazard.safeguard), step_type
 
 
-def test_data_loss_guard_rejects_an_unclassified_step():
+def test_data_loss_check_rejects_a_plan_step_with_no_risk_classification():
     with pytest.raises(KeyError):
         safety.refuse_unconfirmed_risks([{"do": "unknown"}], HAZARDS, {}, {})
 
@@ -136,7 +136,7 @@ def test_data_loss_guard_rejects_an_unclassified_step():
     ("confirm", "refused"),
     [([], ["db1", "db2"]), (["db1"], ["db2"]), (["db", "db10", "all", "true", "*", ""], ["db1", "db2"])],
 )
-def test_data_loss_guard_reports_every_unconfirmed_target(confirm, refused):
+def test_data_loss_check_reports_every_risk_that_the_operator_has_not_confirmed(confirm, refused):
     steps = [{"do": "read"}, {"do": "erase", "on": "db1"}, {"do": "erase", "on": "db2"}]
     with pytest.raises(LosesData) as raised:
         safety.refuse_unconfirmed_risks(steps, HAZARDS, {"confirm": confirm}, {})
@@ -144,11 +144,11 @@ def test_data_loss_guard_reports_every_unconfirmed_target(confirm, refused):
     assert found == [("TEST_LOSS", f"cistern_confirm={target}") for target in refused]
 
 
-def test_data_loss_guard_allows_and_returns_confirmed_risks():
+def test_data_loss_check_allows_and_returns_risks_that_the_operator_confirmed():
     risks = safety.refuse_unconfirmed_risks([{"do": "erase", "on": "db2"}], HAZARDS, {"confirm": ["db1", " db2"]}, {})
     assert [risk.target for risk in risks] == ["db2"]
 
 
-def test_data_loss_risk_without_a_target_cannot_be_confirmed():
+def test_data_loss_risk_that_names_no_host_or_deployment_cannot_be_confirmed():
     with pytest.raises(LosesData):
         safety.refuse_unconfirmed_risks([{"do": "erase", "on": None}], HAZARDS, {"confirm": ["", "None"]}, {})

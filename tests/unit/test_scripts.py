@@ -10,7 +10,7 @@ DRILLS = Path(__file__).resolve().parents[1] / "drill"
 
 
 @pytest.mark.parametrize("name", ["run", "citus_downtime"])
-def test_drill_scripts_can_be_imported(name):
+def test_failure_drill_scripts_can_be_imported(name):
     subprocess.run([sys.executable, "-c", f"import {name}"], cwd=DRILLS, check=True)
 
 

@@ -86,7 +86,7 @@ def test_invalidation_during_a_database_load_leaves_no_stale_cache_value(run):
     run(lambda one, other: check_invalidation_during_load(one, other, by_the_application), 2)
 
 
-def test_playbook_invalidation_during_load_leaves_no_stale_value(run, caches, policy):
+def test_invalidation_playbook_during_a_database_load_leaves_no_stale_cache_value(run, caches, policy):
     async def by_the_operator(_cache):
         assert invalidate_by_playbook(caches, policy, cache_event="messages_read", user_id=ONE) == 1
 
@@ -111,7 +111,7 @@ def test_app_does_not_read_from_server_with_paused_writes(run, caches):
         primary.execute_command("CLIENT", "UNPAUSE")
 
 
-def test_app_does_not_read_from_restarted_server_before_probing_it(run, caches):
+def test_app_does_not_read_stale_values_from_a_redis_restarted_from_a_snapshot(run, caches):
     """The server has the data of its last snapshot, and redis-py reconnects silently."""
     server = caches.primary()
 
@@ -173,7 +173,7 @@ def test_concurrent_cache_misses_cause_one_database_load(run, caches, monkeypatc
     run(test, 3)
 
 
-def test_failed_database_load_releases_its_cache_lease(run, caches):
+def test_failed_database_load_releases_the_lock_on_the_missing_cache_key(run, caches):
     async def test(cache):
         async def fail():
             raise LookupError

@@ -127,7 +127,7 @@ async def register_reader_and_writer(reads, writes):
     return reader, writer
 
 
-def test_app_replays_pending_invalidations_of_a_suspended_process(directory, env, caches, database):
+def test_app_replays_the_pending_cache_invalidations_of_a_suspended_app_process(directory, env, caches, database):
     """Redis restarts with data from before a write, while the process that made the write is suspended."""
     wait_for(caches.is_healthy, "a primary with its replicas")
     servers = caches.servers.values()
@@ -154,7 +154,7 @@ def test_app_replays_pending_invalidations_of_a_suspended_process(directory, env
         asyncio.run(main(*programs))
 
 
-def test_app_invalidates_on_behalf_of_a_process_that_cannot_reach_redis(directory, env, caches, database, ports):
+def test_app_invalidates_keys_for_another_app_process_that_cannot_reach_redis(directory, env, caches, database, ports):
 
     async def main(one, other):
         async with create_client(one.url) as reads, create_client(other.url) as writes:
@@ -170,7 +170,7 @@ def test_app_invalidates_on_behalf_of_a_process_that_cannot_reach_redis(director
         asyncio.run(main(*programs))
 
 
-def test_app_all_endpoints_work_without_the_cache(directory, env, database, ports):
+def test_all_app_endpoints_work_without_the_cache(directory, env, database, ports):
     """The cache is unreachable from startup."""
     program = Application(directory / "alone", env.replace(f":{ports['sentinel']}", f":{find_free_port()}")).start()
 

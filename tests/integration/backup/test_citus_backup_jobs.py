@@ -108,7 +108,7 @@ def test_backup_verification_replays_wal_exactly_to_restore_point(cluster):
     assert list(coordinator.directory.glob("*verify*")) == []
 
 
-def test_backup_verification_detects_flipped_bit_until_next_backup(cluster):
+def test_backup_verification_keeps_reporting_a_corrupt_backup_until_the_next_backup(cluster):
     [worker] = cluster.workers
     bundles = repository_of(cluster).glob(f"backup/{worker.name}/*F/bundle/*")
     bundle = max(bundles, key=lambda path: path.stat().st_size)

@@ -9,7 +9,7 @@ TLS_PORT = 7479
 
 
 @pytest.mark.parametrize("has_password", [True, False])
-def test_backup_election_over_tls_selects_only_the_first_replica(network, tmp_path, has_password):
+def test_only_the_first_replica_is_chosen_to_take_the_backup_when_tls_is_enabled(network, tmp_path, has_password):
     authority = Authority.unknown()
     files = authority.certificate_for(tmp_path / "server")
     tls = {

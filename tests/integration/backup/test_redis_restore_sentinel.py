@@ -150,7 +150,7 @@ def kill_after_loading():
 
 
 @pytest.mark.parametrize("arrange_kill", [kill_before_saving, kill_while_loading, kill_after_loading])
-def test_next_run_finishes_killed_restore(cache, job, primary, data, assert_serves, arrange_kill):
+def test_rerun_completes_a_restore_that_was_killed(cache, job, primary, data, assert_serves, arrange_kill):
     def restore():
         arrange_kill()
         job.restore()

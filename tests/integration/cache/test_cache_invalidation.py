@@ -40,7 +40,7 @@ def cache(primary, replica):
     return LocalCache([primary, replica])
 
 
-def test_invalidation_event_deletes_only_stale_keys(cache, primary, replica):
+def test_invalidation_event_deletes_only_the_cache_keys_that_it_affects(cache, primary, replica):
     planned, _ = cache.invalidate(check=True, **EVENT)
     assert read_keys(primary) == {*STALE, *FRESH}
     applied, on_replica = cache.invalidate(**EVENT)

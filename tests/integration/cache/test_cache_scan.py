@@ -57,7 +57,7 @@ def count_violations(database):
     }
 
 
-def test_cache_report_counts_exactly_the_keys_that_violate_the_policy(primary, replica):
+def test_cache_report_counts_exactly_the_keys_that_violate_the_cache_policy(primary, replica):
     cache = LocalCache([primary, replica])
     populate(primary, cache.policy["families"])
     wait_for(lambda: replica.call("DBSIZE") == primary.call("DBSIZE"), 60)

@@ -40,7 +40,7 @@ def test_erased_coordinator_is_refused_and_workers_keep_their_shard_metadata(clu
     assert [worker.value("SELECT count(*) FROM pg_dist_shard") for worker in cluster.workers] == [21, 21]
 
 
-def test_worker_without_shards_rejoins_after_removal_or_loss(cluster):
+def test_worker_without_shards_can_rejoin_the_cluster_after_it_was_removed_or_lost(cluster):
     worker = cluster.start_worker()
     cluster.run("citus_node")
     cluster.run("citus_node", absent=worker)

@@ -40,7 +40,7 @@ def assert_reported(cluster, code):
     assert cluster.workers[0].name in finding.message
 
 
-def test_doctor_reports_inactive_read_only_and_stopped_worker(empty_cluster):
+def test_doctor_reports_a_worker_that_is_inactive_or_read_only_or_stopped(empty_cluster):
     cluster, worker = empty_cluster, empty_cluster.workers[0]
     assert diagnose(cluster) == []
 

@@ -48,7 +48,7 @@ def cluster(template):
         yield Cluster(Node(local.coordinator), [Node(local.start_worker()) for _ in range(2)])
 
 
-def test_citus_version_distinguishes_the_test_stand_in_from_real_citus(cluster):
+def test_citus_version_shows_whether_real_citus_or_the_test_stub_is_installed(cluster):
     for query in ("SELECT citus_version()", "SELECT comment FROM pg_available_extensions WHERE name = 'citus'"):
         assert ("stand-in" in cluster.sql(query)) != citus_packages.get_source().is_real
 

@@ -23,7 +23,7 @@ def test_new_worker_receives_shards_under_load(cluster):
     assert not cluster.run("citus_node", rebalance=True)["changed"]
 
 
-def test_rerun_completes_a_killed_worker_join_and_a_killed_drain(cluster):
+def test_rerun_completes_adding_or_draining_a_worker_after_being_killed(cluster):
     original, new = list(cluster.workers), cluster.start_worker()
     with cluster.uninterrupted_writes():
         with cluster.locked("pg_dist_placement"):
@@ -73,7 +73,7 @@ def test_refuses_to_drain_a_worker_without_enough_disk_space(cluster):
     assert_removal_refused(cluster, error, free_bytes={f"{target.address} {target.port}": 1000})
 
 
-def test_shard_rebalance_can_be_stopped_previewed_and_completed(cluster):
+def test_shard_rebalance_can_be_stopped_then_previewed_then_completed(cluster):
     new = cluster.start_worker()
     cluster.run("citus_node")
     assert new not in cluster.shard_counts()

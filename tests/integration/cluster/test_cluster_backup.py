@@ -52,7 +52,7 @@ def test_cluster_restore_covers_all_shards_and_can_be_rolled_back(cluster, jobs,
     assert list(cluster.dump()) == ["stray"]
 
 
-def test_next_run_finishes_a_killed_restore(cluster, jobs, data):
+def test_rerun_completes_a_cluster_restore_that_was_killed(cluster, jobs, data):
     # Sender.compare() first runs after the keys of one shard have been sent.
     with mock.patch.object(Sender, "compare", kill_current_process):
         run_until_killed(jobs["feed1"].restore)

@@ -7,7 +7,7 @@ from local_redis import PASSWORD, start_cluster
 from messages import extract_codes, raises
 
 
-def test_forced_failover_requires_name_of_lost_primary(network):
+def test_forced_failover_must_be_confirmed_with_the_name_of_the_lost_primary(network):
     primary, replica = nodes = start_cluster(network, shards=1, replicas=1)
     deployment = {"name": "feed", "mode": "cluster", "nodes": [{**node.member, "machine": node.name} for node in nodes]}
     arguments = {"deployment": deployment, "to": replica.name, "password": PASSWORD}

@@ -66,7 +66,7 @@ def test_resharding_refuses_to_exceed_maxmemory_of_the_target_node(network):
     assert "CLUSTER_KEYS_EVICTED" in extract_codes(result["notes"])
 
 
-def test_reassigns_lost_slots_only_after_confirmation(network):
+def test_slots_of_a_lost_shard_are_reassigned_only_after_confirmation(network):
     nodes = start_cluster(network, 3, directives=FAST)
     fill(nodes[0], 90)
     nodes[0].call("FUNCTION", "LOAD", LIBRARY % 1)
@@ -101,7 +101,7 @@ def test_address_change_requires_a_reachable_cluster_bus(network):
     assert count_keys(nodes) == 30
 
 
-def test_standalone_server_with_keys_cannot_join_a_cluster_unconfirmed(network):
+def test_standalone_server_with_keys_needs_confirmation_to_join_a_cluster(network):
     deployment = Deployment(network).converge()
     [server] = deployment.instances
     server.call("SET", "key", 1)

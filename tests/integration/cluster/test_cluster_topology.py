@@ -59,7 +59,7 @@ def test_next_run_finishes_a_killed_resharding(cluster):
     assert data.keys() <= cluster.dump().keys()
 
 
-def test_rebalancing_by_keys_preserves_data(cluster):
+def test_rebalancing_by_key_count_preserves_data(cluster):
     cluster.populate(1200)
     emptied = cluster.primaries()[0]
     emptied.call("FLUSHALL")
@@ -71,7 +71,7 @@ def test_rebalancing_by_keys_preserves_data(cluster):
     assert not cluster.configure(balance="keys")["changed"]
 
 
-def test_automatic_failover_is_not_reverted(cluster):
+def test_provisioning_does_not_revert_an_automatic_failover(cluster):
     data = cluster.populate(600)
     primary = cluster.primaries()[0]
     replica = cluster.replica_of(primary)

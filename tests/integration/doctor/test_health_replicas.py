@@ -7,7 +7,7 @@ from local_deployment import Deployment
 from waiting import wait_for
 
 
-def test_waits_for_a_reconnecting_replica_only_after_a_change(network):
+def test_health_check_waits_for_a_reconnecting_replica_only_after_a_config_change(network):
     primary, replica = Deployment(network, 2, redis_mode="replication").converge().instances
     names = ("host", "addresses", "port", "password", "deployment")
     arguments = {name: primary.arguments()[name] for name in names}

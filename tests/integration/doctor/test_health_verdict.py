@@ -33,7 +33,7 @@ def deployment(shared_deployment):
     [({"hz": 20}, True), ({"databases": 32}, False), ({"min-replicas-to-write": 1}, False)],
     ids=["live change", "pending restart", "writes rejected"],
 )
-def test_standalone_change_reports_whether_the_instance_is_available(network, settings, is_available):
+def test_changing_a_standalone_instance_also_reports_whether_it_is_available(network, settings, is_available):
     standalone = Deployment(network).converge()
     standalone.variables |= {"redis_config": settings, "cistern_confirm": ["cache"]}
     assert standalone.instances[0].configure()["available"] is is_available
@@ -115,7 +115,7 @@ def test_full_lru_cache_is_healthy(deployment):
 
 
 @pytest.mark.parametrize("policy", ["noeviction", "volatile-lru"])
-def test_full_primary_that_cannot_evict_is_critical(deployment, policy):
+def test_primary_at_maxmemory_that_cannot_evict_keys_is_a_critical_problem(deployment, policy):
     primary = deployment.instances[0]
     fill(primary)
     with configured(primary, {"maxmemory-policy": policy, "maxmemory": "5mb"}):
@@ -145,7 +145,7 @@ def test_failed_save_is_critical_only_if_it_blocks_writes(deployment, monkeypatc
         assert_warning(deployment, "REDIS_PERSISTENCE_FAILED", replica)
 
 
-def test_lost_replica_is_a_warning(deployment):
+def test_lost_replica_is_only_a_health_warning(deployment):
     with stopped(deployment.instances[1]):
         assert_warning(deployment, "REDIS_REPLICA_UNREACHABLE", deployment.instances[1])
 
@@ -157,7 +157,7 @@ def test_lost_sentinel_quorum_is_critical_before_sentinel_detects_it(deployment)
             assert_critical(deployment, "SENTINEL_NO_QUORUM")
 
 
-def test_lost_primary_is_critical(network):
+def test_lost_primary_is_a_critical_health_problem(network):
     deployment = Deployment(network, 2, redis_mode="replication").converge()
     deployment.instances[0].service.stop()
     assert_critical(deployment, "REDIS_PRIMARY_UNAVAILABLE")

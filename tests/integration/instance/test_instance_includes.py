@@ -12,7 +12,7 @@ def included(instance):
     return instance.host.path("/etc/redis/local.conf")
 
 
-def test_included_conf_file_overrides_defaults_but_not_managed_directives(instance, included, reconfigure):
+def test_included_conf_file_overrides_defaults_but_not_directives_set_by_the_role(instance, included, reconfigure):
     def read_values():
         return [instance.get_config(name) for name in ("maxmemory-policy", "save", "timeout", "loglevel")]
 
@@ -46,7 +46,7 @@ def test_included_conf_file_overrides_replication_mode_defaults(network):
     assert instance.get_config("repl-backlog-size") == str(2 << 20)
 
 
-def test_save_points_of_the_inventory_replace_included_ones(instance, included, reconfigure):
+def test_save_directives_from_the_inventory_replace_those_of_an_included_file(instance, included, reconfigure):
     included.write_text('save ""\nsave 5 5\n')
     change = {"include": str(included), "save": ["100 1", "10 100"]}
     reconfigure(change)
@@ -54,7 +54,7 @@ def test_save_points_of_the_inventory_replace_included_ones(instance, included, 
     assert instance.get_config("save") == "100 1 10 100" and reconfigure(change) == []
 
 
-def test_restores_included_save_points_that_config_rewrite_would_lose(instance, included, reconfigure):
+def test_restores_save_directives_of_an_included_file_that_config_rewrite_would_lose(instance, included, reconfigure):
     """CONFIG REWRITE appends one line per point, and after an include Redis 7 keeps only the last line."""
     included.write_text("save 100 1\nsave 10 100\n")
     change = {"include": str(included)}

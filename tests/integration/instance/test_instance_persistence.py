@@ -90,7 +90,7 @@ def test_rerun_completes_a_config_change_interrupted_at_any_step(instance, recon
     assert reconfigure(change, check=True) == []
 
 
-def test_failed_snapshot_is_a_health_problem_until_one_succeeds(instance):
+def test_failed_rdb_snapshot_is_a_health_problem_until_a_later_snapshot_succeeds(instance):
     snapshot, status = instance.data_directory / "dump.rdb", "rdb_last_bgsave_status"
     snapshot.mkdir()
     instance.call("BGSAVE")

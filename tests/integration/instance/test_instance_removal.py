@@ -55,7 +55,7 @@ def test_refuses_to_remove_a_stopped_server_that_has_newer_data(network):
     assert has_snapshot_with_key(replica)
 
 
-def test_keeps_the_data_of_a_server_without_persistence(network):
+def test_removal_saves_the_data_of_a_server_without_persistence(network):
     server = start_server(network)
     server.call("SET", "precious", 1)
     remove(server)

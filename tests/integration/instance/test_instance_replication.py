@@ -47,7 +47,7 @@ def test_reattaches_a_detached_replica(deployment):
     assert replica.is_replica_of(primary) and not has_drift(deployment)
 
 
-def test_does_not_reattach_an_instance_with_its_own_keys(deployment):
+def test_detached_instance_with_its_own_keys_is_not_made_a_replica_again(deployment):
     primary, detached, _ = deployment.instances
     detached.call("REPLICAOF", "NO", "ONE")
     detached.call("SET", "unique", 1)
@@ -56,7 +56,7 @@ def test_does_not_reattach_an_instance_with_its_own_keys(deployment):
     assert detached.is_primary() and detached.call("GET", "unique") == "1"
 
 
-def test_does_not_attach_an_instance_with_keys_to_an_unreachable_primary(deployment):
+def test_instance_with_keys_is_not_made_a_replica_of_an_unreachable_primary(deployment):
     primary, detached, _ = deployment.instances
     detached.call("REPLICAOF", "NO", "ONE")
     detached.call("SET", "unique", 1)
@@ -99,7 +99,7 @@ def test_new_host_replicates_from_the_current_primary(deployment):
     assert not has_drift(deployment)
 
 
-def test_does_not_restart_while_another_instance_is_down(deployment, short_timeouts):
+def test_does_not_restart_an_instance_while_another_instance_is_down(deployment, short_timeouts):
     primary, replica, stopped = deployment.instances
     stopped.service.stop()
     for instance in (replica, primary):

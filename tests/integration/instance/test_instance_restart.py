@@ -52,7 +52,7 @@ def test_rewrites_the_aof_before_writing_a_configuration_that_cannot_replay_it(i
     assert instance.call("DBSIZE") == KEYS
 
 
-def test_rollback_of_a_failed_restart_keeps_earlier_live_changes_users_and_keys(instance, reconfigure):
+def test_rollback_of_a_failed_restart_keeps_keys_users_and_earlier_runtime_changes(instance, reconfigure):
     instance.variables["redis_users"] = [{"name": "cart", "rules": "+ping", "password": "password of the cart"}]
     reconfigure({"appendonly": True, "rename-command": ['KEYS ""']})
     drop_ins, password = read_drop_ins(instance), "another password of the server"
@@ -94,7 +94,7 @@ def fail_to_start(instance, phase, **options):
 
 
 @pytest.mark.parametrize(("mode", "size"), [("replication", 2), ("sentinel", 3), ("cluster", 3)])
-def test_other_members_can_start_after_a_failed_restart(network, mode, size):
+def test_failed_restart_of_one_instance_leaves_the_others_with_a_startable_config(network, mode, size):
     deployment = Deployment(network, size, redis_mode=mode, redis_cluster_replicas=0).converge()
     *others, failing = deployment.instances
     drop_ins = [read_drop_ins(each) for each in others]
@@ -113,7 +113,7 @@ def test_other_members_can_start_after_a_failed_restart(network, mode, size):
     assert others[-1].get_config("hz") == "20"
 
 
-def test_reverts_a_replica_while_its_primary_is_down(deployment):
+def test_replica_config_can_be_rolled_back_while_its_primary_is_down(deployment):
     primary, replica, _other = deployment.instances
     primary.service.stop()
     deployment.variables["redis_config"] = UNSTARTABLE
@@ -127,7 +127,7 @@ def test_reverts_a_replica_while_its_primary_is_down(deployment):
     assert replica.call("PING")
 
 
-def test_reverts_a_postponed_change_that_the_inventory_no_longer_has(deployment):
+def test_rolls_back_a_config_change_awaiting_restart_even_if_the_inventory_dropped_it(deployment):
     _primary, waiting, failing = deployment.instances
     deployment.variables["redis_config"] = UNSTARTABLE
     deployment.configure()

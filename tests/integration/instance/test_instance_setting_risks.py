@@ -20,7 +20,7 @@ def fill(server):
 
 
 @pytest.mark.parametrize("state", ["running", "stopped"])
-def test_lowering_maxmemory_below_usage_needs_confirmation_and_copies_the_data(instance, network, state):
+def test_lowering_maxmemory_below_usage_needs_confirmation_and_makes_a_safety_copy(instance, network, state):
     deployment, original = instance.deployment, instance.config_file.read_text()
     fill(instance)
     if state == "stopped":
@@ -44,7 +44,7 @@ def test_lowering_maxmemory_below_usage_needs_confirmation_and_copies_the_data(i
     assert recovered.call("DBSIZE") == KEYS
 
 
-def test_full_cache_is_not_refused_if_maxmemory_is_unchanged(instance, reconfigure):
+def test_cache_at_its_memory_limit_is_accepted_if_maxmemory_is_unchanged(instance, reconfigure):
     reconfigure({"maxmemory": "4mb"})
     fill(instance)
     assert instance.call("INFO")["evicted_keys"]
@@ -80,7 +80,7 @@ def test_refuses_to_discard_an_aof_enabled_only_by_config_set(instance, reconfig
     assert instance.call("DBSIZE") == KEYS
 
 
-def test_aof_enabled_only_in_the_file_does_not_empty_the_server(instance, reconfigure):
+def test_appendonly_added_by_hand_to_redis_conf_does_not_lose_keys_at_restart(instance, reconfigure):
     fill(instance)
     instance.config_file.write_text(instance.config_file.read_text() + "appendonly yes\n")
     with raises(ModuleFailed, "REDIS_RESTART_UNSAFE", "appendonly"):

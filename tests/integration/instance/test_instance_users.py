@@ -58,7 +58,7 @@ def test_reverts_manual_changes_to_a_declared_acl_user(instance):
     assert_denied(log_in(instance, CART), "FLUSHALL")
 
 
-def test_keeps_undeclared_acl_users_unless_the_user_policy_is_exact(instance, reconfigure):
+def test_keeps_undeclared_acl_users_unless_redis_users_policy_is_set_to_exact(instance, reconfigure):
     declare_users(instance, CART, CHAT)
     instance.call("ACL SETUSER", "reader", "on", ">reader-secret", "+get", "~*")
     instance.call("CONFIG REWRITE")
@@ -108,14 +108,14 @@ def test_adds_declared_users_to_the_acl_file(instance, acl_file):
     assert not instance.configure()["changed"]
 
 
-def test_changes_the_default_password_in_the_acl_file(instance, acl_file):
+def test_changes_the_password_of_the_default_user_in_the_acl_file(instance, acl_file):
     instance.variables["redis_password"] = "another default password"
     assert Message("ACL_SET_DEFAULT_PASSWORD") in instance.configure()["steps"]
     instance.service.restart()
     assert "app" in instance.call("ACL USERS")
 
 
-def test_reverts_nopass_of_the_default_user(instance, acl_file):
+def test_removes_a_manually_added_nopass_from_the_default_user(instance, acl_file):
     instance.call("ACL SETUSER", "default", "nopass")
     assert instance.client(password=None).ping()
     assert instance.configure()["changed"]

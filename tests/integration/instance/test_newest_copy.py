@@ -135,7 +135,7 @@ def count_kept_keys(server, reason):
 @pytest.mark.parametrize(
     ("mode", "size", "has_stop_record"), [("replication", 2, True), ("replication", 2, False), ("sentinel", 3, True)]
 )
-def test_stale_aof_with_more_keys_does_not_overwrite_a_stopped_replica(network, mode, size, has_stop_record):
+def test_primary_with_a_stale_but_larger_aof_does_not_overwrite_a_stopped_replica(network, mode, size, has_stop_record):
     deployment = Deployment(network, size, redis_mode=mode, redis_config=AOF).converge()
     primary, replica = deployment.instances[:2]
     stop_all_with_larger_stale_aof(deployment, has_stop_record)
@@ -156,7 +156,7 @@ def test_stale_aof_with_more_keys_does_not_overwrite_a_stopped_replica(network, 
     assert count_kept_keys(primary, "confirmed") == 500
 
 
-def test_stale_aof_with_more_keys_is_discarded_while_the_sentinels_run(network):
+def test_stale_but_larger_aof_of_a_primary_is_discarded_if_the_sentinels_are_running(network):
     deployment = Deployment(network, 3, redis_mode="sentinel", redis_config=AOF).converge()
     primary, replica, _other = deployment.instances
     stop_all_with_larger_stale_aof(deployment)
@@ -168,7 +168,7 @@ def test_stale_aof_with_more_keys_is_discarded_while_the_sentinels_run(network):
     assert count_kept_keys(primary, "confirmed") == 500
 
 
-def test_stale_aof_with_more_keys_blocks_an_unattended_start(network):
+def test_primary_with_a_stale_but_larger_aof_does_not_start_unattended(network):
     deployment, primary, replica = create(network, AOF)
     stop_all_with_larger_stale_aof(deployment)
     replica.service.start()
@@ -180,7 +180,7 @@ def test_stale_aof_with_more_keys_blocks_an_unattended_start(network):
     assert count_kept_keys(replica, "automatic") == 400
 
 
-def test_stale_aof_with_more_keys_and_no_stop_record_starts_unattended_and_the_replica_keeps_a_copy(network):
+def test_replica_keeps_a_safety_copy_if_a_stale_primary_starts_without_a_recorded_shutdown(network):
     deployment, primary, replica = create(network, AOF)
     stop_all_with_larger_stale_aof(deployment, has_stop_record=False)
     for server in (primary, replica):
@@ -189,7 +189,7 @@ def test_stale_aof_with_more_keys_and_no_stop_record_starts_unattended_and_the_r
     assert count_kept_keys(replica, "automatic") == 400
 
 
-def test_copy_is_named_after_the_missing_aof(network):
+def test_safety_copy_made_because_the_aof_is_missing_has_that_reason_in_its_name(network):
     deployment = Deployment(network, redis_config=AOF).converge()
     [server] = deployment.instances
     fill(deployment, 500)
@@ -230,7 +230,7 @@ def test_stopped_server_with_diverged_writes_is_not_made_a_replica(network):
         deployment.converge()
 
 
-def test_replaced_primary_starts_as_a_replica(network):
+def test_former_primary_starts_as_a_replica_after_another_took_over(network):
     deployment, primary, replica = create(network)
     fill(deployment, 500)
     primary.service.kill()
@@ -255,7 +255,7 @@ def start_unmanaged(server, count, obstacle=None):
 
 
 @pytest.mark.parametrize("obstacle", ["bind", "requirepass"])
-def test_refuses_second_primary_if_new_members_cannot_query_the_server_with_the_data(network, obstacle):
+def test_refuses_to_create_a_second_primary_if_the_server_with_the_data_cannot_be_queried(network, obstacle):
     deployment = Deployment(network, 2, redis_mode="replication")
     new, existing = deployment.instances
     start_unmanaged(existing, 1, obstacle)
@@ -273,7 +273,7 @@ def test_refuses_second_primary_if_new_members_cannot_query_the_server_with_the_
 @pytest.mark.parametrize(
     ("chosen", "obstacles"), [(0, ["bind", "bind"]), (1, ["requirepass", "bind"]), (0, ["bind", None])]
 )
-def test_one_refusal_resolves_two_primaries_with_data_that_cannot_query_each_other(network, chosen, obstacles):
+def test_two_isolated_primaries_with_data_are_merged_after_the_operator_picks_one(network, chosen, obstacles):
     deployment = Deployment(network, 3, redis_mode="replication")
     servers, counts = deployment.instances[:2], (30, 20)
     for server, count, obstacle in zip(servers, counts, obstacles, strict=True):

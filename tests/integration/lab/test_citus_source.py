@@ -83,13 +83,13 @@ def test_citus_packages_come_from_the_vendor_repository_if_reachable(vendor, rep
 
 
 @pytest.mark.parametrize("environment", [{}, {"CITUS_TEST_REQUIRE_REAL": "0"}])
-def test_lab_falls_back_to_the_citus_stand_in_if_the_vendor_is_unreachable(unreachable, environment):
+def test_lab_uses_the_citus_stub_if_the_vendor_repository_is_unreachable(unreachable, environment):
     source = select_source(environment, unreachable)
     assert not source.is_real
     assert extract_codes(source.notice()) == ["CITUS_STAND_IN_USED"] and unreachable in source.notice()
 
 
-def test_unreachable_vendor_is_an_error_if_real_citus_is_required(unreachable):
+def test_unreachable_vendor_repository_is_an_error_if_real_citus_is_required(unreachable):
     with raises(SourceError, "CITUS_VENDOR_UNREACHABLE", unreachable):
         select_source({"CITUS_TEST_REQUIRE_REAL": "1"}, unreachable)
 

@@ -69,7 +69,7 @@ def test_exporter_user_survives_config_rewrite_and_restart(server):
     assert not server.configure()["changed"]
 
 
-def test_exporter_user_changes_are_reverted_and_unmanaged_users_are_kept(server):
+def test_manual_changes_to_the_exporter_acl_user_are_reverted_and_other_users_are_kept(server):
     server.call("ACL", "SETUSER", USER, "+@all", "~*", ">another")
     server.call("ACL", "SETUSER", "operator", "on", ">theirs", "+ping")
     server.call("ACL", "SETUSER", "cistern-obsolete", "on", ">x", "+ping")

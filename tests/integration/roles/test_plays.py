@@ -55,7 +55,7 @@ def test_role_validates_a_variable_set_at_any_precedence_level(run, play):
     assert Message("VAR_PASSWORD_TOO_SHORT", "redis_password") in extract_messages(output)
 
 
-def test_peers_outside_the_limit_get_play_variables_in_order_of_precedence(run):
+def test_play_variables_also_apply_to_deployment_members_excluded_by_limit(run):
     hosts = {**HOSTS, "h3": {**HOSTS["h3"], "offset": 3, "redis_port": 1}}
     variables = {**VALID, "redis_port": "{{ 7000 + offset | default(0) }}"}
     show = {"debug": {"msg": "ports={{ __redis_check.deployments.redis.nodes | map(attribute='port') | join(',') }}"}}
@@ -72,7 +72,7 @@ def test_role_refuses_unsupported_play_keywords_before_contacting_a_host(run, ke
     assert Message(code) in extract_messages(output) and "UNREACHABLE" not in output
 
 
-def test_start_at_task_inside_the_role_fails_with_an_explanation(run):
+def test_starting_at_a_task_inside_the_role_fails_with_an_explanation(run):
     task = yaml.safe_load((ROOT / "roles/redis/tasks/machine.yml").read_text())[0]["name"]
     output = run({"vars": VALID, "roles": [ROLE]}, "--start-at-task", task, fails=True)
     assert "[ROLE_TASKS_SKIPPED]" in output

@@ -64,7 +64,7 @@ def import_role(role, entry_point, **variables):
 
 
 @pytest.mark.parametrize("playbook", ["site", "redis", "citus", "cache", "doctor"])
-def test_provisioning_rejects_a_target(run, playbook):
+def test_provisioning_playbook_rejects_the_cistern_target_variable(run, playbook):
     assert_refused(run(playbook, REDIS | CITUS, cistern_target="cache"), "VAR_TARGET_UNSUPPORTED", "--limit")
 
 
@@ -78,7 +78,7 @@ def test_provisioning_rejects_a_target(run, playbook):
         ("citus", "citus_rebalance", "citus_auto_rebalance"),
     ],
 )
-def test_old_variable_names_its_replacement(run, playbook, variable, replacement):
+def test_error_for_a_renamed_variable_shows_its_new_name(run, playbook, variable, replacement):
     assert_refused(run(playbook, REDIS | CITUS, **{variable: "cache"}), "VAR_REPLACED", variable, replacement)
 
 
@@ -96,7 +96,7 @@ def test_old_variable_names_its_replacement(run, playbook, variable, replacement
         ("citus_restore", "RESTORE_TARGET_INVALID"),
     ],
 )
-def test_operation_rejects_an_unknown_target(run, playbook, code):
+def test_operation_playbook_rejects_an_unknown_cistern_target(run, playbook, code):
     output = run(playbook, REDIS | CITUS, cistern_target="other", cache_family="message")
     assert_refused(output, code)
     assert "VAR_TARGET_UNSUPPORTED" not in output
@@ -116,7 +116,7 @@ def test_removing_all_servers_requires_confirmation(run, playbook, target, name)
     ("operation", "target", "expected"),
     [("citus_remove", "db3", "absent=db3 claims=0"), ("citus_upgrade", "chat", "absent= claims=3")],
 )
-def test_only_a_removal_marks_citus_nodes_absent(run, operation, target, expected):
+def test_citus_nodes_are_marked_absent_only_by_the_remove_playbook(run, operation, target, expected):
     absent = "__citus_check.nodes | selectattr('state', 'eq', 'absent') | map(attribute='host') | join(',')"
     show = {"debug": {"msg": f"absent={{{{ {absent} }}}} claims={{{{ __citus_check.claims | length }}}}"}}
     # Until a host is inspected, the entry point runs only on the controller.
@@ -127,19 +127,19 @@ def test_only_a_removal_marks_citus_nodes_absent(run, operation, target, expecte
     assert expected in run([{**play, "tasks": tasks}], CITUS)
 
 
-def test_confirmed_flush_contacts_only_its_target(run):
+def test_cache_flush_contacts_only_the_hosts_of_the_target_deployment(run):
     output = run("cache_invalidate", REDIS, cistern_target="feed", cistern_confirm="feed", cache_flush="true")
     assert "127.0.10.1" in output and "127.0.9.1" not in output, output
 
 
-def test_restore_test_entry_point_restores_from_its_source(run):
+def test_restore_test_reads_the_backup_of_the_deployment_named_as_its_source(run):
     task = import_role("redis", "drill", cistern_target="feed", redis_restore_test_source="cache")
     scratch = {"redis_restore_test": {"hosts": {"feed1": {}}}}
     output = run([{"hosts": "redis", "gather_facts": False, "tasks": [task]}], REDIS | scratch)
     assert "[RESTORE_SOURCE_INVALID] redis_restore_source: cache" in output, output
 
 
-def test_audit_contacts_only_its_target_and_keeps_other_reports(run, tmp_path):
+def test_audit_of_one_deployment_contacts_only_its_hosts_and_keeps_other_saved_reports(run, tmp_path):
     report = tmp_path / "audit.json"
     report.write_text('{"cache": {"users": []}}')
     output = run("redis_audit", REDIS, cistern_target="feed", redis_audit_json=str(report))
@@ -148,7 +148,7 @@ def test_audit_contacts_only_its_target_and_keeps_other_reports(run, tmp_path):
     assert "127.0.10.1" in output and "127.0.9.1" not in output and "failed=1" not in output, output
 
 
-def test_target_of_an_entry_point_does_not_apply_to_the_rest_of_the_play(run):
+def test_cistern_target_passed_to_one_role_import_does_not_affect_the_rest_of_the_play(run):
     validate = {"import_role": {"name": "cistern.core.redis", "tasks_from": "validate", "rolespec_validate": False}}
     tasks = [validate, import_role("redis", "rolling_restart", cistern_target="cache")]
     assert_accepted(run([{"hosts": "redis", "gather_facts": False, "tasks": tasks}], REDIS))
@@ -156,7 +156,7 @@ def test_target_of_an_entry_point_does_not_apply_to_the_rest_of_the_play(run):
 
 @pytest.mark.parametrize(("service", "target"), [("redis", "cache"), ("citus", "chat")])
 @pytest.mark.parametrize("imported", ["app_env", "provisioning"])
-def test_playbooks_that_a_rotation_imports_accept_its_target(run, service, target, imported):
+def test_playbooks_imported_by_password_rotation_accept_its_cistern_target(run, service, target, imported):
     name = service if imported == "provisioning" else imported
     rotation = yaml.safe_load((ROOT / f"playbooks/{service}_rotate.yml").read_text())
     [step] = [each for each in rotation if each.get("ansible.builtin.import_playbook") == f"{name}.yml"]
@@ -166,7 +166,7 @@ def test_playbooks_that_a_rotation_imports_accept_its_target(run, service, targe
     assert "INVENTORY_INVALID" not in output and re.search("Validate the (Redis|Citus)", output), output
 
 
-def test_provisioning_after_a_citus_restore_accepts_its_target(run):
+def test_provisioning_step_of_a_citus_restore_accepts_cistern_target(run):
     include = yaml.safe_load((ROOT / "roles/citus/tasks/restore.yml").read_text())[0]["block"][-1]
     include["ansible.builtin.include_role"]["name"] = "cistern.core.citus"
     play = {"hosts": "citus", "gather_facts": False, "tasks": [include]}

@@ -258,7 +258,7 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
 
 
 @pytest.mark.parametrize("mode", BATCHES)
-def test_random_sequences_of_faults_and_runs_lose_no_keys(mode):
+def test_random_sequences_of_faults_and_playbook_runs_lose_no_keys(mode):
     stateful.run_state_machine_as_test(lambda: DeploymentMachine(LocalNetwork(), mode), settings=SETTINGS)
 
 

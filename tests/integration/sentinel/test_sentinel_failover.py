@@ -22,7 +22,7 @@ def cache(deployment):
     return deployment.wait_until_healthy()
 
 
-def test_run_keeps_the_new_primary_after_a_sentinel_failover(cache):
+def test_provisioning_keeps_the_new_primary_after_a_sentinel_failover(cache):
     old = cache.primary
     with cache.create_load() as load:
         load.wait_steady()
@@ -71,7 +71,7 @@ def test_added_instance_replicates_from_the_current_primary_until_removed(cache)
     assert cache.read_monitor_values("num-slaves") == {"2"}
 
 
-def test_run_changes_nothing_while_primary_is_down_without_sentinel_quorum(cache, monkeypatch):
+def test_provisioning_changes_nothing_while_the_primary_is_down_and_sentinel_lacks_quorum(cache, monkeypatch):
     settle = topology.wait_for_primary
     monkeypatch.setattr(
         topology, "wait_for_primary", lambda look, deployment, *_, **__: settle(look, deployment, seconds=0)

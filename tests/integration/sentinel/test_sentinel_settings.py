@@ -61,7 +61,7 @@ def test_reverts_manual_sentinel_changes_without_a_restart(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_sentinel_keeps_an_unmanaged_monitor_until_its_deployment_is_removed(cache):
+def test_sentinel_keeps_monitoring_a_primary_missing_from_the_inventory_until_explicit_removal(cache):
     pids, sentinel = read_pids(cache), cache.sentinels[0]
     sentinel.call("SENTINEL", "MONITOR", "old", sentinel.address, 6400, 2)
     result = sentinel.configure()
@@ -100,7 +100,7 @@ def test_rejects_password_that_would_corrupt_sentinel_conf(cache, monkeypatch):
     assert sentinel.config_file.read_text() == content
 
 
-def test_uses_new_instance_password_only_after_instances_accept_it(cache):
+def test_sentinel_gets_a_new_redis_password_only_after_the_instances_accept_it(cache):
     pids, old, new = read_pids(cache), cache.primary.password, r"another\one#of$the%instances{}ä|=!"
     cache.variables["redis_password"] = new
     for sentinel in cache.sentinels:
@@ -115,7 +115,7 @@ def test_uses_new_instance_password_only_after_instances_accept_it(cache):
     cache.assert_unchanged()
 
 
-def test_sentinel_port_change_is_deferred_to_the_restart_phase(cache):
+def test_sentinel_port_change_takes_effect_only_when_sentinel_is_restarted(cache):
     pids, ids, old = read_pids(cache), read_ids(cache), cache.sentinels[0].port
     cache.variables["redis_sentinel_port"] = new = old + 1
     reasons = ["port", old, new, "announce-port", old, new]
@@ -170,7 +170,7 @@ def test_adding_and_removing_sentinel_hook_scripts_is_idempotent(cache, tmp_path
         cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_unmanaged_sentinel_conf_is_adopted_and_backed_up(cache):
+def test_existing_handwritten_sentinel_conf_is_backed_up_and_taken_over(cache):
     ids, sentinel = read_ids(cache), cache.sentinels[0]
     sentinel.service.stop()
     lines = [line for line in sentinel.config_file.read_text().splitlines() if "Cistern" not in line]

@@ -69,7 +69,7 @@ def killable(cache):
     client.config_set("repl-diskless-sync-delay", 0)
 
 
-def test_cleanup_unit_runs_after_killed_backup(cache, killable):
+def test_systemd_cleanup_unit_runs_after_a_backup_is_killed(cache, killable):
     for program, pattern in STAGES:
         write_random_keys(cache.instance.redis(), 500)
         cache.start_and_kill(program, pattern)

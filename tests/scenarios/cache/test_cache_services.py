@@ -90,7 +90,7 @@ def wait_for_keys(instance, family, count):
     wait_for(lambda: count_keys(instance, family) == count, TIMEOUT_SECONDS)
 
 
-def test_cache_warming_timer_warms_the_primary_and_skips_the_replica(cache):
+def test_cache_warming_timer_writes_keys_on_the_primary_and_skips_the_replica(cache):
     primary, replica = cache
     primary.redis().flushall()
     wait_for_keys(primary, "unread_count", 10)
@@ -98,7 +98,7 @@ def test_cache_warming_timer_warms_the_primary_and_skips_the_replica(cache):
     wait_for(lambda: Message("CACHE_WARM_REPLICA_SKIPPED") in extract_messages(replica.run(journal)), TIMEOUT_SECONDS)
 
 
-def test_killed_warming_resumes_and_leaks_no_password(cache, playbook, variables):
+def test_killed_cache_warming_resumes_and_leaks_no_password(cache, playbook, variables):
     primary, replica = cache
     request = {**variables, "cistern_target": "cache", "cache_warm_families": "message,user_profile"}
     check = playbook.check(request, LIMIT, name="cache_warm")
@@ -167,7 +167,7 @@ def test_cache_metrics_come_from_one_instance_using_a_restricted_acl_user(cache)
             instance.run("systemctl start cistern-cache-metrics-redis.timer")
 
 
-def test_redis_restart_warms_only_the_configured_key_families(cache):
+def test_redis_restart_triggers_cache_warming_only_for_the_configured_key_families(cache):
     primary, _replica = cache
     primary.run(f"systemctl restart {primary.unit}")
     wait_for_keys(primary, "user_username", USERS)
@@ -177,7 +177,7 @@ def test_redis_restart_warms_only_the_configured_key_families(cache):
     assert count_keys(primary, "message") == 0
 
 
-def test_switchover_warms_the_new_primary(cache, playbook):
+def test_switchover_triggers_cache_warming_on_the_new_primary(cache, playbook):
     _primary, replica = cache
     playbook.run({"cistern_target": "cache", "redis_failover_to": replica.name}, name="redis_failover")
     wait_for_keys(replica, "user_username", USERS)

@@ -15,7 +15,7 @@ from states import CLUSTER_NAME, JOINED, NEW_PASSWORD, SPARE
 from waiting import wait_for
 
 
-def test_rejects_wrong_repository_before_changing_the_host(playbook, inventory, spare, tmp_path):
+def test_rejects_a_wrong_apt_repository_before_changing_the_host(playbook, inventory, spare, tmp_path):
     [archive] = apt_archive.read_hosts(inventory, "archive")
     generate = "gpg --batch --passphrase '' --quick-generate-key other@example.com ed25519 default never"
     archive.run(f"gpg --list-keys other@example.com > /dev/null 2>&1 || {generate}")
@@ -36,7 +36,7 @@ def test_rejects_wrong_repository_before_changing_the_host(playbook, inventory, 
     assert not spare.host.exists("pg_lsclusters") and not spare.host.file("/etc/postgresql-common").exists
 
 
-def test_worker_joins_after_killed_installation(playbook, coordinator, cluster, joined, spare, tables):
+def test_rerun_adds_a_worker_whose_installation_was_killed(playbook, coordinator, cluster, joined, spare, tables):
     before = states.start_times(cluster.values())
     with citus_load.assert_uninterrupted_writes(coordinator.place()):
         playbook.kill_when(
@@ -89,7 +89,7 @@ def assert_not_leaked(passwords, nodes, output, command_lines):
         assert not [password for password in passwords if password in journal]
 
 
-def test_deferred_restart_and_password_change_apply_without_leaks(playbook, joined, coordinator, workers, spare):
+def test_deferred_restart_and_password_change_leak_no_secrets(playbook, joined, coordinator, workers, spare):
     """Both changes need two runs, which they share. The next test reverts the settings."""
     nodes, password = joined.values(), coordinator.vars["citus_password"]
     setting, before = "max_locks_per_transaction", states.start_times(nodes)

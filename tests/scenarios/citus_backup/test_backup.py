@@ -8,7 +8,7 @@ from waiting import wait_for
 pytestmark = pytest.mark.usefixtures("base_backups")
 
 
-def test_backup_verification_restores_each_node_to_latest_point(backups, cluster, coordinator):
+def test_backup_verification_restores_each_node_to_the_latest_restore_point(backups, cluster, coordinator):
     point = backups[coordinator.name].run("point")["name"]
     for name, node in cluster.items():
         assert backups[name].run("verify")["text"] == Message("BACKUP_VERIFY", point)

@@ -6,7 +6,7 @@ from writer import Writer
 
 
 @pytest.mark.smoke
-def test_corrects_a_setting_without_restart_or_failed_requests(all_instances, playbook):
+def test_corrects_a_redis_setting_without_restart_or_failed_requests(all_instances, playbook):
     [instance] = all_instances.values()
     pid = instance.pid()
     instance.redis().config_set("maxmemory", "96mb")

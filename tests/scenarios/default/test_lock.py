@@ -10,7 +10,7 @@ from waiting import wait_for
 LOCK = "/run/cistern/locks/redis-cache"
 
 
-def test_locked_deployment_is_not_changed(all_instances, playbook):
+def test_deployment_locked_by_another_run_is_not_changed(all_instances, playbook):
     [instance] = all_instances.values()
     # The run that provisioned the host has taken and released the lock.
     wait_for(lambda: instance.host.check_output("ls %s", LOCK) == "")

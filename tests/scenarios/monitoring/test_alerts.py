@@ -31,7 +31,7 @@ def test_cache_warming_loads_rows_from_citus(playbook, primary, country_count):
     assert json.loads(primary.redis().get("country:c7"))["name"] == "country 7"
 
 
-def test_primary_failure_sends_alerts_and_warms_new_primary(
+def test_primary_failure_sends_alerts_and_warms_the_cache_on_the_new_primary(
     all_instances, primary, prometheus_host, receiver, wait_for_targets, country_count
 ):
     wait_for_targets()

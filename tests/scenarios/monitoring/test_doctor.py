@@ -97,7 +97,7 @@ def test_doctor_fails_on_clock_skew_and_pending_restart_only_in_strict_mode(diag
         assert ("redis-restart-pending", upgraded.name) in found.of("warning")
 
 
-def test_doctor_reports_stopped_server_and_bad_files_with_working_fixes(
+def test_doctor_reports_a_stopped_server_and_bad_files_and_its_suggested_fixes_work(
     diagnose, replicas, coordinator, prometheus_host, app_env, cleanup
 ):
     stopped, misconfigured = replicas

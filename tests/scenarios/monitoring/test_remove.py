@@ -41,7 +41,7 @@ def test_removes_and_reinstalls_prometheus_without_losing_metrics(playbook, prom
     assert after <= before
 
 
-def test_removes_only_managed_exporters(playbook, machines):
+def test_removal_uninstalls_only_the_exporters_that_the_role_installed(playbook, machines):
     """The next test reinstalls them."""
     machine = machines["redis3"]
     machine.run(f"printf '[Service]\\nNice=1\\n' > {CUSTOM_DROP_IN}")

@@ -91,7 +91,7 @@ def run_runbook_command(host, command):
 
 
 @pytest.mark.parametrize("command", PLAYBOOKS)
-def test_runbook_playbook_succeeds(inventory, command, tmp_path):
+def test_playbook_commands_in_runbooks_succeed(inventory, command, tmp_path):
     arguments = shlex.split(
         command.replace("inventories/<environment>", inventory)
         .replace("<deployment>", "cache")

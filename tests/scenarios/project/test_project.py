@@ -83,7 +83,7 @@ def test_redis_role_ignores_firewall_and_monitoring_variables_of_other_roles(pro
     assert connect(ADDRESSES[0]).acl_users() == ["default"]
 
 
-def test_default_callback_shows_steps_and_a_summary(project):
+def test_default_ansible_output_shows_the_changes_and_a_summary(project):
     assert re.search(r"^  h2: \[[A-Z_]+\]", project.first_output, re.MULTILINE)
     assert re.search(r"Primary +h1\n +Replicas +h2, h3\n", project.first_output)
 

@@ -92,7 +92,7 @@ def test_quickstart_installs_a_password_protected_server(home):
     assert "NOAUTH" in run_shell(f"{ssh} redis-cli ping", home, home)
 
 
-def test_sentinel_tutorial_promotes_the_second_host(home):
+def test_sentinel_tutorial_ends_with_the_second_host_promoted_to_primary(home):
     output = run_shell(read_commands("quickstart-sentinel.md"), home, home)
     first_run, switchover, second_run = count_changes_per_run(output)
     assert first_run and switchover and not second_run, output

@@ -22,7 +22,7 @@ def server_info(cluster, field):
 
 
 @pytest.mark.smoke
-def test_live_change_and_switchover_lose_no_writes(playbook, cluster):
+def test_runtime_config_change_and_switchover_lose_no_writes(playbook, cluster):
     run_ids = server_info(cluster, "run_id")
     replica = cluster.replica_of(cluster.primaries()[0])
     with cluster.load() as load:
@@ -54,7 +54,7 @@ def test_backup_restores_all_shards(playbook, cluster, spare):
     assert Message("RESTORE_ROLLBACK_BACKUP", "redis_restore_to=") in run.messages
 
 
-def test_cache_invalidation_fails_if_a_primary_is_excluded(playbook, cluster):
+def test_cache_invalidation_fails_if_a_primary_is_excluded_from_the_run(playbook, cluster):
     excluded = cluster.primaries()[0]
     run = playbook.run(
         {"cache_family": "message"}, ["--limit", f"!{excluded.name}"], name="cache_invalidate", fails=True

@@ -88,7 +88,7 @@ def configure_cluster(inventory, spare, nodes):
     return "CHANGED" in done.stdout
 
 
-def test_adds_shard_to_unmanaged_servers_without_losing_writes(inventory, spare, nodes):
+def test_adds_a_shard_to_a_manually_created_cluster_without_losing_writes(inventory, spare, nodes):
     initial_nodes = [each for each in nodes if each["port"] % 4]
     assert configure_cluster(inventory, spare, initial_nodes)
     with ClusterLoad([(each["address"], each["port"]) for each in initial_nodes], PASSWORD, writers=2, rate=60) as load:

@@ -91,7 +91,7 @@ def controller(inventory):
     return host
 
 
-def test_ansible_core_is_newer_than_the_locked_version(controller):
+def test_ansible_core_under_test_is_newer_than_the_version_in_the_lock_file(controller):
     newest = controller.run("/opt/controller/venv/bin/ansible --version").split("core ")[1].split("]")[0]
     assert [int(part) for part in newest.split(".")[:2]] > [int(part) for part in locked.split(".")[:2]]
 

@@ -26,7 +26,7 @@ def app_env(playbook):
     playbook.run(name="app_env")
 
 
-def test_doctor_reports_only_known_vulnerabilities(playbook, inventory, all_instances, app_env, tmp_path):
+def test_doctor_reports_nothing_except_known_vulnerabilities(playbook, inventory, all_instances, app_env, tmp_path):
     """Debian 11 no longer patches its Redis package."""
     found = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json")
     assert found.code == 0 and found.critical == set(), found.output
@@ -79,7 +79,7 @@ def test_rolling_restart_loses_no_writes(all_instances, playbook, load):
     assert not [name for name, each in all_instances.items() if each.pid() == pids[name]]
 
 
-def test_cache_warming_report_and_invalidation_work_on_the_oldest_redis(playbook, primary, tmp_path):
+def test_cache_warming_and_cache_report_and_invalidation_work_on_the_oldest_redis(playbook, primary, tmp_path):
     primary().redis().flushall()
     assert playbook.run({"cistern_target": "cache"}, name="cache_warm").changed
     assert primary().redis().dbsize() == 3

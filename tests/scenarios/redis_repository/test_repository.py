@@ -80,7 +80,7 @@ def test_apt_signing_key_is_trusted_only_for_the_redis_repository(machine):
     assert not machine.host.run("ls /etc/apt/trusted.gpg.d | grep -i cistern").stdout
 
 
-def test_second_run_changes_nothing_and_calls_only_the_observe_module(repeated_run):
+def test_second_run_changes_nothing_and_only_inspects_the_host(repeated_run):
     assert repeated_run.changed == 0
     assert {*re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output)} == {"observe"}
 
@@ -92,7 +92,7 @@ def test_run_and_doctor_report_a_known_redis_vulnerability(repeated_run, playboo
     )
 
 
-def test_rejects_redis_downgrade_and_tls_on_a_vulnerable_package(all_instances, playbook):
+def test_rejects_a_redis_downgrade_and_rejects_enabling_tls_on_a_vulnerable_package(all_instances, playbook):
     before = snapshot(all_instances)
     run = playbook.run({"redis_tls": "both", "redis_version": "6.2"}, fails=True)
     assert Message("TLS_VULNERABLE_REDIS", "redis_tls", OLD, CVE, "--only-upgrade") in run.messages, run.output

@@ -72,7 +72,7 @@ def test_restores_backup_without_failover(playbook, cache):
 
 
 @pytest.mark.smoke
-def test_changes_settings_and_sentinel_password_live(playbook, cache, sentinels):
+def test_changes_settings_and_the_sentinel_password_without_a_restart(playbook, cache, sentinels):
     pids, primary = (read_pids(cache), read_pids(sentinels)), find_primary(cache)
     old, new = primary.vars["redis_sentinel_password"], r"another\one#of$the%Sentinels{}ä|=!"
     change = {
@@ -149,7 +149,7 @@ def test_failed_sentinel_restart_prevents_restarts_of_the_other_sentinels(playbo
             )
 
 
-def test_every_member_can_start_after_a_failed_restart(playbook, cache):
+def test_every_instance_can_still_start_after_a_failed_rolling_restart(playbook, cache):
     pids = read_pids(cache)
     try:
         run = playbook.run(override_cache_config({"unixsocket": "/nonexistent/redis.sock"}), fails=True, name="redis")
@@ -183,7 +183,7 @@ class TestChangeThatNeedsRestarts:
             (tmp_path / name).write_text(f'#!/bin/sh\necho "$@" >> /var/lib/redis/{name}\n', encoding="utf-8")
         return {f"redis_sentinel_{name}_script": str(tmp_path / name) for name in self.HOOKS}
 
-    def test_restart_policy_report_defers_sentinel_restarts(self, playbook, sentinels, hooks):
+    def test_sentinel_is_not_restarted_if_the_restart_policy_is_report(self, playbook, sentinels, hooks):
         pids = read_pids(sentinels)
         run = playbook.run(hooks | {"redis_restart_policy": "report"})
         for name, sentinel in sentinels.items():
@@ -205,7 +205,7 @@ class TestChangeThatNeedsRestarts:
         downtimes = sorted(map(read_downtime, sentinels.values()))
         assert all(earlier[1] < later[0] for earlier, later in itertools.pairwise(downtimes)), downtimes
 
-    def test_run_waits_for_failover_and_sentinel_hook_scripts_run(self, playbook, cache, sentinels, load, hooks):
+    def test_run_waits_for_a_failover_and_sentinel_executes_hook_scripts(self, playbook, cache, sentinels, load, hooks):
         for sentinel in sentinels.values():
             sentinel.run("cd /var/lib/redis; rm -f notification reconfig")
         old = find_primary(cache)
@@ -229,7 +229,7 @@ class TestChangeThatNeedsRestarts:
 
         wait_for(lambda: all(map(has_executed_hooks, sentinels.values())), 60)
 
-    def test_run_clears_stale_replica_address_and_removes_sentinel_hooks_last(self, playbook, cache, sentinels):
+    def test_run_clears_a_stale_replica_address_and_deletes_sentinel_scripts_last(self, playbook, cache, sentinels):
         replica = next(instance for instance in cache.values() if instance.role() == "slave")
         replica.redis().config_set("replica-announce-port", 9)
         replica.redis().client_kill_filter(_type="master")
@@ -258,7 +258,7 @@ def test_rejects_sentinel_port_in_use(playbook, sentinels):
     assert read_pids(sentinels) == pids
 
 
-def test_broken_deployment_does_not_block_another(playbook, cache, sessions):
+def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook, cache, sessions):
     pids, primary = read_pids(cache), find_primary(cache)
     configured = primary.redis().config_get("slowlog-log-slower-than")
     for instance in cache.values():
@@ -282,7 +282,7 @@ def test_broken_deployment_does_not_block_another(playbook, cache, sessions):
         sentinel.execute_command("SENTINEL", "SET", MONITORS[1], "parallel-syncs", 1)
 
 
-def test_reboot_causes_no_change_and_lost_quorum_is_reported(playbook, cache, sentinels, wait_until_healthy):
+def test_reboot_causes_no_drift_and_lost_sentinel_quorum_is_reported(playbook, cache, sentinels, wait_until_healthy):
     for instance in cache.values():
         faults.reboot_host(instance)
         wait_for(instance.role, 60)

@@ -61,7 +61,7 @@ def test_env_file_values_are_read_back_unchanged_by_every_parser(reader, tmp_pat
 
 @pytest.mark.parametrize("reader", READERS)
 @pytest.mark.parametrize("value", ["'", "'\\", "'$", "'`", "${A}"])
-def test_env_file_defines_the_helper_variables_needed_to_quote_a_value(reader, value, tmp_path):
+def test_env_file_defines_helper_variables_for_characters_that_cannot_be_quoted_directly(reader, value, tmp_path):
     assert read_back(reader, {"ONE": value}, tmp_path) == {"ONE": value}
 
 
@@ -85,7 +85,7 @@ BROKEN = {
 
 
 @pytest.mark.parametrize("name", BROKEN)
-def test_env_file_round_trip_check_detects_wrong_quoting(name, tmp_path):
+def test_test_helper_that_reads_back_env_files_detects_wrong_quoting(name, tmp_path):
     quote, failing_readers = BROKEN[name]
 
     def differs(reader):
@@ -217,7 +217,7 @@ def test_env_file_lists_all_sentinels_in_sentinel_mode():
     assert values(*arguments)["REDIS_SENTINEL_PASSWORD"] == "another one"
 
 
-def test_sentinel_password_comes_from_the_first_sentinel():
+def test_sentinel_password_in_the_env_file_comes_from_the_first_sentinel_host():
     """The order is its redis_sentinel_password, its redis_password, then the deployment's redis_password."""
     arguments = inventory("sentinel")
     _host, hostvars, deployments, _baseline = arguments
@@ -278,7 +278,7 @@ def test_env_file_puts_ipv6_addresses_in_brackets():
 
 
 @pytest.mark.parametrize("bind", [None, ["127.0.0.1"], ["-::1", "localhost"]])
-def test_loopback_server_is_usable_only_from_its_own_machine(bind):
+def test_redis_bound_to_loopback_is_accepted_only_for_an_app_on_the_same_machine(bind):
     arguments = inventory()
     arguments[1]["redis1"]["redis_bind"] = bind
     [error] = collect_errors(arguments)
@@ -287,7 +287,7 @@ def test_loopback_server_is_usable_only_from_its_own_machine(bind):
     assert values(*arguments)["REDIS_URL"] in ("redis://127.0.0.1:6379/0", "redis://[::1]:6379/0")
 
 
-def test_app_env_overrides_default_keys():
+def test_app_env_variable_overrides_the_default_env_file_settings():
     own = {"CACHE_ENABLED": False, "CACHE_DEFAULT_TTL": None, "MORE": "x"}
     found = values(*inventory(app_env=own))
     assert list(found)[2:] == ["CACHE_ENABLED", "MORE"] and found["CACHE_ENABLED"] is False
@@ -304,13 +304,13 @@ def test_env_file_exports_ttls_from_the_cache_policy():
     assert "CACHE_USER_TTL" not in other, "TTLs of another deployment must not be exported"
 
 
-def test_rejects_policy_ttl_in_app_env():
+def test_rejects_a_cache_ttl_set_in_app_env_instead_of_the_cache_policy():
     host, *others = inventory(app_env={"CACHE_USER_TTL": 5})
     [error] = find_errors([host], *others, policies=POLICIES)
     assert error == Message("APP_ENV_KEY_COMPUTED", "CACHE_USER_TTL", "app_env", "cache_ttls", "[app1]")
 
 
-def test_exports_key_families_to_a_policy_file():
+def test_cache_key_families_are_exported_to_a_json_file_for_the_application():
     family = {"key": "news:{id}", "ttl": 60, "jitter": 0, "type": "string", "description": "", "invalidated_by": {}}
     warmed = {**family, "ttl_name": None, "warm": {"sql": "SELECT 1"}}
     policy = {"deployment": "cache", "ttls": {}, "events": {"a": ["id"]}, "families": {"news": warmed}}
@@ -353,13 +353,13 @@ def test_all_app_env_errors_are_reported_together():
     assert len(collect_errors(inventory(**own))) == 5
 
 
-def test_requires_app_env_deployment_with_several_deployments():
+def test_app_env_deployment_must_be_set_if_there_are_several_redis_deployments():
     arguments = inventory()
     arguments[2]["sessions"] = arguments[2]["cache"]
     assert collect_errors(arguments) == [Message("VAR_MISSING", "app_env_deployment", "cache, sessions")]
 
 
-def test_requires_app_env_primary_with_several_standalone_servers():
+def test_app_env_primary_must_be_set_if_there_are_several_standalone_servers():
     arguments = inventory("replication")
     arguments[2]["cache"]["mode"] = "standalone"
     [error] = collect_errors(arguments)
@@ -368,7 +368,7 @@ def test_requires_app_env_primary_with_several_standalone_servers():
     assert values(*arguments)["REDIS_URL"] == "redis://10.0.0.3:6379/0"
 
 
-def test_rejects_app_env_primary_with_sentinel():
+def test_rejects_the_app_env_primary_variable_if_the_deployment_uses_sentinel():
     assert collect_errors(inventory("sentinel", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
 
 
@@ -543,7 +543,7 @@ def test_env_file_enables_redis_retry_on_timeout_by_default():
     assert baseline["REDIS_RETRY_ON_TIMEOUT"] is True and baseline["CACHE_ENABLED"] is True
 
 
-def test_default_env_keys_match_the_setup_guide():
+def test_default_env_file_settings_match_the_redis_setup_guide():
     baseline = {"REDIS_MAX_CONNECTIONS": 20, "REDIS_RETRY_ON_TIMEOUT": True, "CACHE_ENABLED": True}
     assert baseline == env_file.BASELINE
 

@@ -45,7 +45,7 @@ def test_example_app_requires_redis_and_citus_hosts():
     ]
 
 
-def test_ignores_hosts_without_app_example():
+def test_example_app_validation_ignores_hosts_that_do_not_run_the_app():
     assert errors(["app1", "app2"], {"app1": VALID, "app2": {"app_example": "no"}}, GROUPS) == []
 
 

@@ -133,7 +133,7 @@ def make_listing(**at):
         (NOON + 4000, "second", None),  # No AOF covers the time, so the newest earlier backup is used.
     ],
 )
-def test_selects_point_in_time_if_an_aof_covers_it(wanted, meant, moment):
+def test_selects_point_in_time_recovery_if_an_aof_backup_covers_the_requested_time(wanted, meant, moment):
     found = make_listing(
         before=(NOON - 3600, None, None),
         first=(NOON + 1005, NOON, NOON + 1000),
@@ -143,7 +143,7 @@ def test_selects_point_in_time_if_an_aof_covers_it(wanted, meant, moment):
     assert (chosen["id"], chosen.get("moment")) == (meant, moment)
 
 
-def test_selection_by_time_never_returns_a_pre_restore_backup():
+def test_selecting_a_backup_by_time_skips_safety_backups_taken_before_a_restore():
     found = [
         {**each, "kept": each["id"] == "kept"}
         for each in make_listing(taken=(NOON, None, None), kept=(NOON + 9, NOON, NOON + 8))

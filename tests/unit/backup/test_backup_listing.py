@@ -29,7 +29,7 @@ def test_parses_restic_timestamps(text, at):
     assert listing.format_timestamp(NOON) == "2026-11-28 12:00:00 UTC"
 
 
-def test_reads_backup_details_from_tags():
+def test_backup_details_are_read_from_the_restic_snapshot_tags():
     tags = ["redis", "keys=7", "bytes=900", "redis=7.0.15", "rdb=10", "host=redis2", "verified", "verified=1795867300"]
     [found] = listing.list_backups([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
     known = {"id": "00000001", "at": NOON, "keys": 7, "bytes": 900, "redis": "7.0.15", "rdb": 10, "host": "redis2"}
@@ -105,7 +105,7 @@ def test_selects_backup_by_id_or_time(wanted, name):
         ("2026-11-28 25:00", Message("RESTORE_TIME_INVALID", "2026-11-28 25:00")),
     ],
 )
-def test_rejects_selector_that_matches_no_backup(wanted, why):
+def test_rejects_an_id_or_time_that_matches_no_backup(wanted, why):
     with pytest.raises(BackupFailed) as raised:
         listing.select_backup(FOUND, wanted)
     assert raised.value == why
@@ -118,7 +118,7 @@ def test_backup_selection_fails_on_empty_repository(found):
 
 
 @pytest.mark.parametrize(("wanted", "name"), [(None, None), ("latest", "aaaa0003")])
-def test_list_returns_all_backups_and_the_selected_one(wanted, name):
+def test_backup_listing_returns_all_backups_and_the_selected_one(wanted, name):
     taken = {"short_id": "aaaa0003", "time": "2026-11-28T11:00:00Z", "tags": ["redis"]}
     restic = types.SimpleNamespace(snapshots=lambda series: [taken] if series == "cache" else [])
     job = types.SimpleNamespace(
@@ -162,7 +162,7 @@ def test_retention_keeps_the_last_good_and_the_newest_accepted_backup():
     assert retention.build_keep_options(found)[1::2] == ["redis,keys=0,taken=3", "redis,keys=800,bytes=7"]
 
 
-def test_backup_in_a_shared_repository_is_attributed_to_the_local_host():
+def test_backup_in_a_shared_repository_is_listed_once_as_available_locally():
     found = list_hourly("keys=1")
     assert [each["stored_on"] for each in listing.merge_backup_listings({"a": found, "b": found, "c": found}, "b")] == [
         "b"

@@ -151,7 +151,7 @@ def test_backup_saves_job_state_if_metrics_are_disabled(tmp_path):
     assert job.facts == {"run": RUN, "verify": {}, "snapshots": []} and list(tmp_path.iterdir()) == []
 
 
-def test_reports_highest_latency_during_backup(tmp_path, monkeypatch):
+def test_backup_metrics_report_the_highest_redis_latency_during_the_backup(tmp_path, monkeypatch):
     answers = {"persistence": {}, "memory": {"used_memory": 9}, "keyspace": {"db0": {"keys": 1}}}
     runs = []
     monkeypatch.setattr(take, "_elect_source", lambda _job: Election(True, "replica", "redis2 is a replica"))
@@ -214,7 +214,7 @@ SPRING = "    Next elapse: Sun 2027-03-28 00:30:00 UTC\n       Iter. #2: Sun 202
         (SPRING.replace("00:30", "02:30").replace("01:30", "03:30"), 3600),
     ],
 )
-def test_schedule_period_is_the_longest_gap_between_timer_runs(monkeypatch, output, seconds):
+def test_backup_interval_metric_is_the_longest_gap_between_timer_runs(monkeypatch, output, seconds):
     def run(words, **options):
         assert (words[:2], words[-1]) == (["/usr/bin/systemd-analyze", "calendar"], "Mon 04:00")
         assert (options["env"]["TZ"], options["env"]["LC_ALL"]) == ("UTC", "C")

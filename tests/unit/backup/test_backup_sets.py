@@ -46,7 +46,7 @@ def test_selection_by_time_never_returns_a_cluster_backup_with_a_missing_shard()
         select_backup(list_backups(partial), "latest")
 
 
-def test_migrated_slot_is_restored_from_the_later_shard_snapshot():
+def test_slot_that_moved_during_a_backup_is_restored_from_the_later_shard_snapshot():
     found = list_backups([make_snapshot("1", "0-9999", second=1), make_snapshot("2", "9000-16383", second=2)])[0]
     assert {part["id"]: part["slots"] for part in found["parts"]} == {"1": ["0-8999"], "2": ["9000-16383"]}
     # A slot that migrated in the other direction is in neither snapshot.
@@ -74,7 +74,7 @@ def test_several_slot_ranges_are_encoded_in_one_snapshot_tag():
     assert sets.has_first_slot(slots) and not sets.has_first_slot(["1-5460"])
 
 
-def test_aof_time_range_of_a_cluster_backup_is_the_intersection_of_its_shards():
+def test_recoverable_time_range_of_a_cluster_backup_is_the_range_that_all_shards_cover():
     reach = [(NOON - 500, NOON - 1), (NOON - 300, NOON - 2), (NOON - 400, NOON - 3)]
     copies = [
         make_snapshot(str(number), slots, aof_since=since, aof_until=until)
@@ -95,6 +95,6 @@ def test_assigns_each_snapshot_to_one_shard_after_resharding():
     assert sets.find_assigned_parts({"id": "3810fb4c"}, ["0-16383"]) == []
 
 
-def test_pre_restore_backup_can_be_selected_only_by_id():
+def test_safety_backup_taken_before_a_restore_can_be_selected_only_by_id():
     found = list_backups([make_snapshot(str(number), slots, kept=True) for number, slots in enumerate(SHARDS)])
     assert found[0]["kept"] and filter_usable_backups(found) == [] and select_backup(found, "6b0ac240")["keys"] == 30

@@ -138,7 +138,7 @@ def test_backup_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch)
         shards.observe(job(3))
 
 
-def test_pre_restore_backup_reads_from_all_primaries(fake_cluster):
+def test_safety_backup_before_a_restore_reads_from_all_primaries(fake_cluster):
     assert [node["host"] for node in shards.find_primaries(job(3))] == ["feed1", "feed2"]
     strange = job(3)
     strange.nodes = [NODES[0], NODES[2]]

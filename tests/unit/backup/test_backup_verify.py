@@ -31,7 +31,7 @@ def test_sampled_binary_keys_survive_json_serialization():
         (("", 0), ("", 0), False),
     ],
 )
-def test_sampled_keys_match_only_with_equal_value_and_expiry_time(one, other, same):
+def test_sampled_keys_match_the_backup_only_if_value_and_expiry_time_are_equal(one, other, same):
     assert samples.is_same_sample(one, other) is same
 
 
@@ -65,7 +65,7 @@ class Server:
         return list(self.keys)[self.draws % len(self.keys)] if self.keys else None
 
 
-def test_value_digest_includes_absolute_expiry_time(monkeypatch):
+def test_key_checksum_includes_the_absolute_expiry_time(monkeypatch):
     monkeypatch.setattr(samples.time, "time", lambda: 1000.04)
     server = Server({b"a": (b"x", None), b"b": (b"x", 100), b"c": (b"y", 0), b"d": (b"y", 0.2)})
     a, b, c, d = (samples.compute_key_digest(server, key) for key in (b"a", b"b", b"c", b"d"))
@@ -102,7 +102,7 @@ def test_mismatch_message_lists_at_most_three_example_keys():
     assert len(samples.format_examples(drawn).split(", ")) == 3
 
 
-def test_value_digest_ignores_order_of_hashes_and_sets():
+def test_key_checksum_ignores_the_element_order_of_hashes_and_sets():
     """Hash table order depends on a per-process random seed."""
 
     def digest(kind, found):

@@ -44,7 +44,7 @@ def run(monkeypatch, tmp_path):
     return run
 
 
-def test_verification_result_is_recorded_only_on_the_elected_instance(run):
+def test_verification_result_is_recorded_only_on_the_instance_that_takes_the_backups(run):
     found, verdict, reached = run(True)
     assert found == {"text": "backup 1 is intact", "took": True, "snapshot": {"id": "1"}}
     assert verdict["ok"] is True and verdict["at"] <= time.time() and 0 <= verdict["seconds"] < 60
@@ -74,7 +74,7 @@ def test_only_corruption_counts_as_failed_verification(run, error, is_verdict, r
     ("found", "why"),
     [({}, None), ({"keys": 6}, [6, "keys", 7]), ({"bytes": 899}, [899, "bytes", 900]), ({"rdb": 11}, [11, "rdb", 10])],
 )
-def test_compares_downloaded_rdb_with_manifest(monkeypatch, tmp_path, found, why):
+def test_verification_compares_the_downloaded_rdb_file_with_the_backup_manifest(monkeypatch, tmp_path, found, why):
     manifest = {"keys": 7, "bytes": 900, "rdb": 10, "expires": 1}
 
     def restore(*words):

@@ -54,7 +54,7 @@ def test_backup_error_is_not_reported_as_unreachable_coordinator(tmp_path, coord
         raise nodes.client.Error("in the backup")
 
 
-def test_cluster_lock_wait_times_out(tmp_path, coordinator, monkeypatch):
+def test_waiting_for_the_cluster_wide_backup_lock_times_out(tmp_path, coordinator, monkeypatch):
     monkeypatch.setattr(nodes, "BACKUP_LOCK_TIMEOUT_SECONDS", -1)
     coordinator.answers = [False]
     with raises(BackupFailed, "BACKUP_CLUSTER_LOCK_TIMEOUT"):

@@ -67,7 +67,7 @@ def test_pgbackrest_restore_targets_the_requested_restore_point(tmp_path, fake_s
     assert fake_server.settled == {"1": ["10.0.0.2", 5432]}
 
 
-def test_restore_fetch_returns_the_counts_of_the_restored_data(tmp_path, fake_server, monkeypatch):
+def test_fetching_a_backup_reports_the_counts_of_the_restored_data(tmp_path, fake_server, monkeypatch):
     job = Job(tmp_path, Repository("db2"))
     (tmp_path / "state/request.json").write_text(json.dumps(request(tmp_path)), "utf-8")
     monkeypatch.setattr(fetch, "open_repository", lambda job, _request: contextlib.nullcontext(job.pgbackrest))
@@ -184,12 +184,12 @@ def test_unreachable_repository_is_not_reported_as_corruption(run_verify, error,
         ("", Message("RESTORE_TEMPORARY_SERVER_FAILED")),
     ],
 )
-def test_reports_why_temporary_server_exited(tmp_path, log, why):
+def test_reports_why_the_temporary_postgresql_server_exited(tmp_path, log, why):
     (tmp_path / "log").write_text(log, "utf-8")
     assert temporary_postgres._describe_exit(tmp_path / "log") == why
 
 
-def test_temporary_server_uses_limits_from_control_file(monkeypatch):
+def test_temporary_postgresql_server_uses_the_limits_recorded_in_pg_control(monkeypatch):
     shown = (
         "max_connections setting:              910\nmax_prepared_xacts setting:   400\nwal_level setting:  logical\n"
     )

@@ -55,7 +55,7 @@ def test_pgbackrest_setup_creates_the_stanza_and_checks_wal_archiving(tmp_path):
         ({"stanza_create": failure(LOCKED)}, Message("BACKUP_WAL_ARCHIVING_OK", "db1")),
     ],
 )
-def test_stanza_job_tolerates_pending_restart_and_running_backup(tmp_path, fails, text):
+def test_stanza_creation_tolerates_a_pending_restart_and_a_running_backup(tmp_path, fails, text):
     assert stanza.main(Job(tmp_path, Repository("db1", **fails)))["text"] == text
 
 
@@ -70,7 +70,7 @@ def test_failed_stanza_creation_is_recorded_in_the_job_state(tmp_path, fails):
     assert (facts["check"]["ok"], facts["reachable"]) == (False, UNREACHABLE not in fails.values())
 
 
-def test_rejects_stanza_of_other_cluster_except_after_restore(tmp_path):
+def test_stanza_of_another_cluster_is_rejected_unless_a_restore_requests_a_stanza_upgrade(tmp_path):
     repository = Repository("db1", stanza_create=OtherCluster("it has others"))
     job = Job(tmp_path, repository)
     with raises(BackupFailed, "BACKUP_STANZA_MISMATCH", "--config=/etc/x.conf --stanza=db1 stanza-upgrade"):
@@ -93,7 +93,7 @@ def test_backup_job_runs_pgbackrest_and_records_success(tmp_path, operation, kin
     assert job.load_state()["run"]["ok"] is True
 
 
-def test_backup_result_includes_coordinator_warning(tmp_path, monkeypatch):
+def test_backup_result_warns_if_the_coordinator_was_unreachable(tmp_path, monkeypatch):
     monkeypatch.setattr(
         nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext("the coordinator did not answer")
     )
@@ -102,7 +102,7 @@ def test_backup_result_includes_coordinator_warning(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("error", [UNREACHABLE, BackupFailed("the repository is full")])
-def test_failed_backup_keeps_last_good_backup_in_state(tmp_path, error):
+def test_failed_backup_keeps_the_record_of_the_last_successful_backup(tmp_path, error):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)))
     take.main(job)
     job.pgbackrest.fails["backup"] = error
@@ -145,7 +145,7 @@ def test_archiving_check_takes_a_full_backup_if_none_exists(tmp_path):
     assert job.pgbackrest.calls == [("check",), ("backup", "--type=full", "--no-expire-auto")]
 
 
-def test_archiving_check_takes_no_backup_if_another_job_just_took_the_first(tmp_path, monkeypatch):
+def test_wal_archiving_check_skips_the_initial_backup_if_another_job_just_took_it(tmp_path, monkeypatch):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", code=2)), "check")
 
     @contextlib.contextmanager
@@ -168,7 +168,7 @@ def test_failed_wal_archiving_check_is_recorded_in_the_job_state(tmp_path, error
 
 
 @pytest.mark.parametrize(("point_at", "full", "differential"), [(1, 3, 5), (2, 3, 4), (3, 2, 3), (5, 1, 2)])
-def test_retention_keeps_the_base_backup_of_a_required_restore_point(point_at, full, differential):
+def test_retention_keeps_the_base_backup_that_a_retained_restore_point_needs(point_at, full, differential):
     kinds = ("full", "diff", "full", "full", "diff")
     backups = [{"type": kind, "at": at, "timeline": 1, "lsn": f"0/{at}"} for at, kind in enumerate(kinds, 1)]
     point = {"at": point_at, "nodes": {"0": ["db1", 1, f"0/{point_at}", []], "1": ["db2", 1, "0/1", []]}}

@@ -40,7 +40,7 @@ def test_list_job_returns_the_backups_in_the_repository(tmp_path):
     assert (found["text"], found["points"], len(found["backups"]["db1"])) == (Message("BACKUP_LIST", 0), [], 1)
 
 
-def test_secrets_of_another_repository_are_written_to_private_files(tmp_path, monkeypatch):
+def test_secrets_for_restoring_from_another_repository_are_written_to_private_files(tmp_path, monkeypatch):
     monkeypatch.setattr(listing, "SOURCE", str(tmp_path / "source"))
     job = Job(tmp_path, Repository("db1"))
     with listing.open_repository(

@@ -118,7 +118,7 @@ def test_backup_succeeds_without_prometheus_client(tmp_path, monkeypatch, capsys
     assert "[BACKUP_METRICS_NOT_WRITTEN]" in capsys.readouterr().err
 
 
-def test_period_metric_is_omitted_for_a_disabled_schedule(tmp_path, monkeypatch):
+def test_backup_interval_metric_is_omitted_for_a_disabled_schedule(tmp_path, monkeypatch):
     monkeypatch.setattr(metrics, "compute_longest_interval", lambda calendar: 60.0 if calendar else 1 / 0)
     file = tmp_path / "x.prom"
     for verify, coordinates in (("weekly", True), ("", False)):

@@ -115,7 +115,7 @@ def test_restore_point_is_refused_if_a_node_is_not_in_the_inventory(tmp_path, cl
     assert cluster.done == ["look"]
 
 
-def test_restore_point_annotation_is_deferred_while_a_backup_runs(tmp_path, cluster):
+def test_restore_point_is_recorded_in_the_repository_only_after_a_running_backup_ends(tmp_path, cluster):
     locked = Failure("pgbackrest annotate: [050]")
     locked.code = LOCKED
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL), annotate=locked))
@@ -132,7 +132,7 @@ def test_restore_point_annotation_is_deferred_while_a_backup_runs(tmp_path, clus
     assert point.store_points_as_annotations(job) is True and len(job.pgbackrest.calls) == 1
 
 
-def test_restore_point_annotation_is_deferred_until_the_first_backup(tmp_path, cluster):
+def test_restore_point_is_recorded_in_the_repository_only_once_a_backup_exists(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1"))
     assert (
         "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job)["text"])
@@ -168,7 +168,7 @@ def test_rejects_duplicate_restore_point_name(tmp_path, cluster):
             point.main(job)
 
 
-def test_failed_job_still_reserves_the_restore_point_name(tmp_path, cluster, monkeypatch):
+def test_name_of_a_restore_point_stays_reserved_even_if_creating_it_failed(tmp_path, cluster, monkeypatch):
     """The name may already be in the WAL of some nodes."""
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
     monkeypatch.setattr(point, "ARCHIVE_SECONDS", -1)
@@ -190,7 +190,7 @@ def test_restore_point_pauses_worker_commits_only_before_citus_14(tmp_path, clus
     assert locks == ([f"lock {TWO}", f"release {TWO}"] if pauses else [])
 
 
-def test_restore_point_releases_worker_locks_between_retries(tmp_path, cluster):
+def test_creating_a_restore_point_releases_worker_locks_between_retries(tmp_path, cluster):
     cluster.busy = 2
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)), pause_workers=True)
     write_request(job, name="noon")

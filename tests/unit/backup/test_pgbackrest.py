@@ -123,7 +123,7 @@ def test_known_pgbackrest_errors_map_to_error_codes(fake_pgbackrest, name):
     assert "\n" not in str(raised.value)
 
 
-def test_full_disk_during_restore_is_attributed_to_node(fake_pgbackrest):
+def test_no_space_error_during_a_restore_is_reported_as_a_full_disk_on_the_node(fake_pgbackrest):
     with raises(BackupFailed, "RESTORE_DISK_FULL"):
         fake_pgbackrest(stderr="ERROR: [064]: unable to write '/x': [28] No space left on device\n", code=64).call(
             "restore"

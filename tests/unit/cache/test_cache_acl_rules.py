@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules, policy
 
 
-def test_application_acl_covers_only_the_keys_and_types_of_its_families():
+def test_application_acl_allows_only_the_keys_and_data_types_of_its_cache_key_families():
     text, hashes = {"type": "string", "key": "a:{id}", "ttl": 1}, {"type": "hash", "key": "b:{<id>}", "ttl": 1}
     no_baseline = dict.fromkeys(policy.resolve_families({}))
     rules = acl_rules.build_application_rules({**no_baseline, "a": text, "b": hashes}, divided=False).split()

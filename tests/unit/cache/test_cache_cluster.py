@@ -76,7 +76,7 @@ def test_parses_shard_members_and_slot_ownership():
     assert nodes.parse_slot_ownership(REPLICA_VIEW).own == set()
 
 
-def test_scan_candidates_are_limited_to_the_local_shard():
+def test_instance_to_scan_for_the_cache_report_is_chosen_within_the_local_shard():
     where = [("a1", 1, 6379), ("a2", 2, 6379), ("b1", 2, 6380), ("b2", 3, 6380)]
     deployment = [{"host": host, "address": f"192.0.2.{n}", "port": port} for host, n, port in where]
     assert [node["host"] for node in election.select_shard_nodes(deployment, nodes.parse_shard(CLUSTER_NODES))] == [
@@ -134,7 +134,7 @@ def key_in(slots):
 OWN, MIGRATING, IMPORTING, STRAY = (key_in(slots) for slots in (range(100, 5000), {7}, {9000}, range(12000, 16000)))
 
 
-def test_invalidates_keys_in_owned_and_importing_slots():
+def test_invalidation_deletes_keys_in_slots_that_the_node_owns_or_is_importing():
     """Keys that a migration left in other slots are not counted or deleted."""
     client = Client(OWN, MIGRATING, IMPORTING, STRAY)
     node = cache_node.Node(client, nodes.parse_slot_ownership(CLUSTER_NODES))
@@ -144,7 +144,7 @@ def test_invalidates_keys_in_owned_and_importing_slots():
 
 
 @pytest.mark.parametrize(("key", "count"), [(OWN, 1), (MIGRATING, 1), (IMPORTING, 1), (STRAY, 0)])
-def test_invalidates_a_single_key_only_in_owned_or_importing_slots(key, count):
+def test_single_key_is_invalidated_only_if_the_node_owns_or_is_importing_its_slot(key, count):
     target = {"family": "message", "pattern": "message:{id}", "values": {"id": key.decode().partition(":")[2]}}
     assert (
         invalidate.delete_keys(cache_node.Node(Client(key), nodes.parse_slot_ownership(CLUSTER_NODES)), target)[0]
@@ -307,11 +307,11 @@ def policy(**rules):
         ({"a": ["a:{<id>}"], "b": ["b:{id}"]}, True),
     ],
 )
-def test_detects_events_that_delete_keys_in_several_slots(rules, scattered):
+def test_detects_invalidation_events_that_delete_keys_in_several_slots(rules, scattered):
     assert hash_tags.find_cross_slot_events(policy(**rules)) == (["changed"] if scattered else [])
     assert bool(hash_tags.describe_cross_slot_events(policy(**rules))) == scattered
 
 
-def test_cross_slot_events_of_the_baseline_produce_one_warning():
+def test_default_invalidation_events_that_span_several_slots_produce_one_warning():
     text = hash_tags.describe_cross_slot_events({**GUIDE, "deployment": "feed"})
     assert text == Message("CACHE_EVENT_CROSS_SLOT", "feed", "user_deleted, message_sent", "{<user_id>}")

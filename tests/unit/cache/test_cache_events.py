@@ -40,7 +40,7 @@ def test_invalidation_request_resolves_to_the_expected_keys_or_errors(path):
     assert request["flush"] == case.get("flush", False)
 
 
-def test_invalidation_case_files_exist():
+def test_yaml_test_cases_for_invalidation_exist():
     assert len(CASES) >= 10
 
 
@@ -52,7 +52,7 @@ def test_invalidation_case_files_exist():
         (["cache"], {"cache_family": "message", "cistern_target": "cache"}, []),
     ],
 )
-def test_only_a_flush_locks_its_target(deployments, variables, locks):
+def test_cache_flush_locks_the_deployment_but_other_invalidations_do_not(deployments, variables, locks):
     check = {"policies": dict.fromkeys(deployments, POLICY), "members": {n: {"instances": ["a"]} for n in deployments}}
     host = resolve_host_variables("cache", "a", {"a": variables}, registers={"a": {"__cache_check": check}})
     assert [lock["name"] for lock in cache_model.SPECS["flush_locks"](host)] == locks
@@ -111,7 +111,7 @@ def test_invalidation_in_check_mode_predicts_the_real_run(monkeypatch):
     assert databases[0] == {b"unread_count:8"} and run_module(monkeypatch, databases, True, **run_variables) == ([], {})
 
 
-def test_invalidates_a_family_in_every_database(monkeypatch):
+def test_invalidation_deletes_a_key_family_from_every_redis_database(monkeypatch):
     databases = {0: {b"message:1"}, 1: set(), 3: {b"message:1", b"message:2", b"left"}}
     steps = [
         Message("CACHE_DELETE_KEYS", ["message", 1, "message:{message_id}", "message:1"]),
@@ -122,7 +122,7 @@ def test_invalidates_a_family_in_every_database(monkeypatch):
     assert databases == {0: set(), 1: set(), 3: {b"left"}}
 
 
-def test_key_count_deduplicates_only_a_bounded_number_of_keys(monkeypatch):
+def test_counting_distinct_keys_remembers_only_a_bounded_number_of_key_names(monkeypatch):
     """Beyond that bound, a key that SCAN repeats is counted twice. Real deletions are counted by the server."""
     monkeypatch.setattr(invalidate, "MAX_REMEMBERED_KEYS", 2)
     monkeypatch.setattr(invalidate, "BATCH", 1)

@@ -34,7 +34,7 @@ def test_finds_a_key_that_matches_two_overlapping_patterns(one, other, overlaps)
                 assert re.fullmatch(Pattern(text).build_regex(), key.encode()), (text, key)
 
 
-def test_pattern_overlap_agrees_with_brute_force():
+def test_key_pattern_overlap_check_agrees_with_a_brute_force_search():
     """Two patterns of a small alphabet overlap exactly when some short key matches both."""
     rng = random.Random(5)
     keys = [""]
@@ -62,7 +62,7 @@ def test_rejects_invalid_key_pattern(text):
         Pattern(text)
 
 
-def test_classifies_keys_by_family():
+def test_keys_are_assigned_to_the_key_family_whose_pattern_they_match():
     policy = {"families": {"one": {"key": "one:{id}"}, "page": {"key": "c:{a}:{b}:{limit}"}, "only": {"key": "only"}}}
     families = Families(policy)
     found = {
@@ -88,7 +88,7 @@ def test_hash_tag_placeholder_is_rendered_in_braces():
     assert pattern.get_hash_tag_parts() == [("name", "user_id")] != Pattern("cart:{user_id}:items").get_hash_tag_parts()
 
 
-def test_substituted_values_are_escaped_in_glob_and_regex():
+def test_placeholder_values_are_escaped_in_glob_and_regex_key_patterns():
     glob, regex = Pattern("user_email:{email}:*").build_matcher({"email": "a*[x]?\\"})
     assert glob == "user_email:a\\*\\[x\\]\\?\\\\:*"
     assert regex.fullmatch(b"user_email:a*[x]?\\:anything:at all\n") and not regex.fullmatch(b"user_email:ab[x]?\\:1")

@@ -42,11 +42,11 @@ def test_cache_policy_validation_reports_the_expected_errors(path):
         assert {key: found[key] for key in family} == family
 
 
-def test_cache_policy_case_files_exist():
+def test_yaml_test_cases_for_cache_policy_exist():
     assert len(CASES) >= 12
 
 
-def test_baseline_key_families_match_the_setup_guide():
+def test_default_cache_key_families_match_the_redis_setup_guide():
     policies, errors = check(hosts_of({}))
     assert errors == []
     families = policies["cache"]["families"]
@@ -92,7 +92,7 @@ del CITUS_DATABASE["ca"]
         ({"host": "db9"}, CITUS, {"host": "db9", "port": 5432, "sslmode": "require", "sslrootcert": "", "user": ""}),
     ],
 )
-def test_warming_database_defaults_to_the_citus_cluster(own, cluster, found):
+def test_cache_warming_reads_from_the_citus_cluster_by_default(own, cluster, found):
     assert cache_warming.resolve_database({"cache_warm_database": own}, cluster) == found
 
 
@@ -177,7 +177,7 @@ def test_changed_credentials_restart_the_cache_warming_service():
     assert len(read) == 3 and read <= set(units["units"][0]["files"])
 
 
-def test_cache_warming_trusts_the_ca_in_citus_ca_certificate():
+def test_cache_warming_trusts_the_ca_from_the_citus_ca_certificate_variable():
     pem = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"
     citus = {"groups": {"citus_coordinator": ["a"]}, "citus_ca_dir": "/missing"}
     citus["citus_ca_certificate"] = f"{pem}\n-----BEGIN PRIVATE KEY-----\nBBBB\n-----END PRIVATE KEY-----\n"
@@ -187,7 +187,7 @@ def test_cache_warming_trusts_the_ca_in_citus_ca_certificate():
     assert "BEGIN CERTIFICATE-----\\nAAAA" not in str(derive("units", warm, ca=model.__file__, **citus))
 
 
-def test_missing_database_ca_is_an_error_only_when_applying():
+def test_missing_database_ca_file_is_an_error_only_when_changes_are_applied():
     """The Citus CA does not exist until site.yml has applied the Citus role once."""
     warm, ca = {**QUERY, "every": "1h"}, "/missing/ca.crt"
     assert derive("observation", warm, ca=ca)["needs_changes"] == {"cache": {"has_files": False}}

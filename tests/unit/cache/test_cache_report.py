@@ -111,7 +111,7 @@ def build_observations(case):
 
 
 @CASES.each
-def test_cache_report_gives_the_expected_advice_for_each_observation(path):
+def test_cache_report_gives_the_expected_advice_for_each_kind_of_problem(path):
     case = CASES.read(path)
     found = build_recommendations(build_observations(case))
     assert [finding["id"] for finding in found] == case["advice"]
@@ -198,7 +198,7 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
         ("persistence", {"fork_usec": 200_000, "snapshots": ""}, {"fork_usec": 200_000, "snapshots": "", "aof": 1}),
     ],
 )
-def test_cache_advice_about_a_server_is_triggered_only_from_its_threshold(name, below, above):
+def test_cache_report_gives_server_advice_only_once_the_threshold_is_reached(name, below, above):
     assert name not in [each["id"] for each in build_recommendations(build_observations({"instance": below}))]
     assert name in [each["id"] for each in build_recommendations(build_observations({"instance": above}))]
 
@@ -222,13 +222,13 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
         ],
     ],
 )
-def test_cache_advice_about_keys_is_triggered_only_from_its_threshold(name, below, above):
+def test_cache_report_gives_key_advice_only_once_the_threshold_is_reached(name, below, above):
     for change, found in ((below, False), (above, True)):
         report = build_observations({"families": {"user_profile": change}})
         assert (name in [each["id"] for each in build_recommendations(report)]) == found
 
 
-def test_cache_report_flags_undeclared_keys_above_one_percent():
+def test_cache_report_warns_if_over_one_percent_of_keys_match_no_key_family():
     for keys, found in ((10, False), (11, True)):
         unknown = {"keys": keys, "bytes": 9, "biggest": [{"key": "x", "bytes": 9}]}
         report = build_observations({"families": {"user_profile": {"keys": 1000 - keys}}, "unknown": unknown})
@@ -252,7 +252,7 @@ def summarize_keys(*keys):
     return tally.summary()
 
 
-def test_key_with_zero_ttl_does_not_count_as_persistent():
+def test_key_with_a_ttl_of_zero_is_not_counted_as_having_no_expiry():
     family = summarize_keys((b"user_profile:1", 0, 100, "string"), (b"user_profile:2", -1, 100, "string"))["families"]
     assert family["user_profile"]["ttl_histogram"] == [1, *[0] * 9] and family["user_profile"]["without_ttl"] == 1
     assert family["user_profile"]["samples"]["without_ttl"] == ["user_profile:2"]
@@ -298,7 +298,7 @@ def test_cache_report_lists_the_twenty_most_frequent_undeclared_key_patterns():
     assert patterns[0] == {"pattern": "u:<n>", "keys": 3, "bytes": 30, "example": "u:1"}
 
 
-def test_family_of_type_any_accepts_every_type():
+def test_key_family_declared_with_type_any_accepts_every_redis_data_type():
     policy = {"families": {"user_profile": {**FAMILY, "type": "any"}}}
     tally = Tally(policy, Families(policy))
     tally.add(
@@ -308,7 +308,7 @@ def test_family_of_type_any_accepts_every_type():
     assert (family["wrong_type"], family["samples"], family["types"]) == (0, {}, {"string": 1, "hash": 2})
 
 
-def test_number_of_tracked_unknown_patterns_is_bounded():
+def test_cache_scan_tracks_a_bounded_number_of_undeclared_key_patterns():
     tally = Tally(POLICY, Families(POLICY))
     letters = str.maketrans("0123456789", "abcdefghij")
     tally.add([(str(number).translate(letters).encode(), -1, 1, "string") for number in range(3000)])
@@ -327,7 +327,7 @@ def test_number_of_tracked_unknown_patterns_is_bounded():
         (b"x" * 500, "x" * 120 + "...", "x" * 120 + "..."),
     ],
 )
-def test_key_names_are_escaped_truncated_and_generalized(key, shown, shape):
+def test_key_names_in_the_report_are_escaped_truncated_and_reduced_to_patterns(key, shown, shape):
     assert names.format_key(key) == shown and names.derive_pattern(key) == shape
 
 
@@ -377,7 +377,7 @@ def test_cache_report_scans_the_first_synchronized_replica(replication_info, me,
         (REPLICA, "redis3", ("redis1",), True, Text("redis3")),
     ],
 )
-def test_elects_an_instance_to_scan_without_credentials_for_peers(replication_info, me, up, is_elected, reason):
+def test_instance_to_scan_is_chosen_without_credentials_for_its_peers(replication_info, me, up, is_elected, reason):
     found = election.elect_instance_to_scan(replication_info, me, NODES, is_up=lambda node: node["host"] in up)
     assert found.mine == is_elected and found.why == reason
 
@@ -386,7 +386,7 @@ def test_elects_an_instance_to_scan_without_credentials_for_peers(replication_in
     ("replication_info", "is_in_sync"),
     [(REPLICA, True), ({**REPLICA, "master_link_status": "down"}, False), (PRIMARY, False), (None, False)],
 )
-def test_sync_probe_accepts_only_an_authenticated_connected_replica(monkeypatch, replication_info, is_in_sync):
+def test_replica_counts_as_synced_only_if_login_works_and_its_link_is_up(monkeypatch, replication_info, is_in_sync):
     def connect(addresses, port, password, user, seconds):
         assert (addresses, port, password, user) == (["192.0.2.2"], 6379, "secret", None)
         if not replication_info:
@@ -400,7 +400,7 @@ def test_sync_probe_accepts_only_an_authenticated_connected_replica(monkeypatch,
     assert not election.make_sync_probe("secret")(NODES[1])
 
 
-def test_scan_host_election_normalizes_ipv6_addresses():
+def test_choosing_the_instance_to_scan_normalizes_ipv6_addresses():
     nodes = [{"host": f"redis{n}", "address": f"2001:DB8::{n}", "port": "6379"} for n in (1, 2)]
     replica = {**REPLICA, "master_host": "2001:db8::1"}
     assert election.elect_instance_to_scan(replica, "redis2", nodes, is_up=lambda _node: True).mine
@@ -423,7 +423,7 @@ def test_cache_report_scans_the_primary_if_it_is_the_only_server():
         ("", "", None),
     ],
 )
-def test_cache_report_report_uses_the_named_or_the_only_deployment(named, policies, found):
+def test_cache_report_uses_the_named_deployment_or_else_the_only_one(named, policies, found):
     deployment, errors = cache_members.select_deployment(named, dict.fromkeys(policies.split(), {}))
     assert deployment == found and bool(errors) == (found is None)
 
@@ -636,7 +636,7 @@ def test_ttl_histogram_buckets_are_tenths_of_the_family_ttl():
     assert [(each["keys"], each["height"]) for each in found] == [*[(0, 0), (4, 20), *[(0, 0)] * 8], *[(8, 40), (0, 0)]]
 
 
-def test_small_histogram_buckets_have_a_minimum_height():
+def test_small_ttl_histogram_bars_are_drawn_with_a_minimum_height():
     found = cache_html.build_histogram(
         {"ttl": 10, "ttl_histogram": [1, 100, 300, *[0] * 7], "over_ttl": 0, "without_ttl": 3000}
     )
@@ -670,7 +670,7 @@ def test_terminal_histogram_uses_block_characters():
     assert cache_pages.format_sparkline([0, 0]) == ""
 
 
-def test_ten_largest_families_get_their_own_colour():
+def test_ten_largest_key_families_get_their_own_chart_colour():
     family = {"keys": 1, "ttl_histogram": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
     many = {f"f{number:02}": {**family, "bytes": 20 - number} for number in range(12)}
     unknown_keys = {"keys": 1, "bytes": 10}

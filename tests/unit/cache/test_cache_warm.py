@@ -41,7 +41,7 @@ def test_cache_warming_writes_a_string_with_set_nx(value, text):
     assert pack({"user_id": 7, "value": value}) == pack_command("SET", "user_profile:7", text, "PX", 95000, "NX")
 
 
-def test_cache_warming_with_replace_policy_writes_without_nx():
+def test_cache_warming_overwrites_existing_keys_if_configured_to_replace_them():
     assert pack({"user_id": 7, "value": "x"}, "replace") == pack_command("SET", "user_profile:7", "x", "PX", 95000)
 
 
@@ -74,7 +74,7 @@ def test_cache_warming_writes_a_collection_atomically_with_a_lua_script(kind, va
         ({"user_id": 7, "value": {"a": "b"}}, {"type": "zset"}, ["CACHE_ROW_SCORE_INVALID"]),
     ],
 )
-def test_cache_warming_rejects_row_that_cannot_become_a_key(row, more, error_message):
+def test_cache_warming_rejects_a_source_row_that_cannot_be_converted_to_a_key(row, more, error_message):
     with raises(values.InvalidRow, *error_message):
         pack(row, **more)
 
@@ -125,7 +125,7 @@ def test_cache_warming_rate_limit_does_not_burst_after_a_pause():
 # -- Checkpoints
 
 
-def test_warming_checkpoint_is_valid_for_the_same_source_and_server_until_the_ttl(tmp_path):
+def test_warming_checkpoint_applies_only_to_the_same_source_and_server_until_keys_expire(tmp_path):
     now = [1000.0]
     checkpoints = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "one", lambda: now[0])
     assert checkpoints.get_resume_position("message", "a", 300) is None
@@ -147,7 +147,7 @@ def test_warming_checkpoint_is_valid_for_the_same_source_and_server_until_the_tt
     assert checkpoint.read_json_file(tmp_path / "checkpoint.json")["message"]["began"] == 1301
 
 
-def test_warming_file_source_resumes_after_the_last_row(tmp_path):
+def test_cache_warming_from_a_file_resumes_after_the_last_processed_row(tmp_path):
     path = tmp_path / "rows.jsonl"
     path.write_text('{"a": 1}\n\nno json\n[1]\n{"a": "ä"}\n', encoding="utf-8")
     source = sources.File(path)
@@ -191,11 +191,11 @@ def query(sql, **more):
         ("SELECT 1 AS value FROM t WHERE a = %(a)s ORDER BY a;", True),
     ],
 )
-def test_only_warming_queries_with_a_top_level_order_by_can_resume(sql, can_resume):
+def test_cache_warming_can_resume_a_query_only_if_it_has_a_top_level_order_by(sql, can_resume):
     assert query(sql).is_resumable == can_resume
 
 
-def test_source_digest_depends_on_the_query_and_its_parameters():
+def test_checksum_of_a_warming_source_depends_on_the_query_and_its_parameters():
     one = query("SELECT 1", parameters={"a": 1})
     assert one.digest == query("SELECT 1", parameters={"a": 1}).digest
     assert one.digest != query("SELECT 1", parameters={"a": 2}).digest != query("SELECT 2", parameters={"a": 2}).digest
@@ -420,7 +420,7 @@ def test_interrupted_warming_resumes_from_its_checkpoint(tmp_path):
         (lambda server: setattr(server, "run_id", "two"), 0),
     ],
 )
-def test_warming_starts_over_if_the_server_lost_the_first_keys(tmp_path, change_server, resumed_at):
+def test_cache_warming_starts_over_if_the_keys_it_already_wrote_are_gone(tmp_path, change_server, resumed_at):
     server, source = Server(lambda _number: b"+OK"), Rows(3500, sources.SourceLost("lost"))
     run(tmp_path, server, {"one": source})
     change_server(server)
@@ -467,7 +467,7 @@ def test_warming_after_failover_skips_a_key_family_that_is_already_cached(tmp_pa
     )
 
 
-def test_warming_reads_pipelined_replies_before_the_next_key_family(tmp_path):
+def test_warming_reads_all_pending_redis_replies_before_starting_the_next_key_family(tmp_path):
     server = Server(lambda number: b"$-1" if number < 5000 else b"+OK")
     result = run(tmp_path, server, {"one": Rows(50_000), "two": Rows(10)}, probe=True)
     one, two = result["reports"]
@@ -479,7 +479,7 @@ def test_warming_reads_pipelined_replies_before_the_next_key_family(tmp_path):
     ("error", "state", "mark"),
     [(sources.SourceLost("lost"), "interrupted", (3000,)), (sources.Failed("no"), "failed", None)],
 )
-def test_warming_reads_pipelined_replies_after_the_source_fails(tmp_path, error, state, mark):
+def test_warming_reads_all_pending_redis_replies_after_the_data_source_fails(tmp_path, error, state, mark):
     server = Server(lambda _number: b"+OK")
     result = run(tmp_path, server, {"one": Rows(3500, error)})
     [report] = result["reports"]
@@ -488,14 +488,14 @@ def test_warming_reads_pipelined_replies_after_the_source_fails(tmp_path, error,
     assert tuple(checkpoints["one"]["position"] if mark else ()) == (mark or ())
 
 
-def test_persistence_error_is_reported_for_every_family(tmp_path):
+def test_redis_persistence_error_during_warming_is_reported_for_every_key_family(tmp_path):
     server = Server(lambda _number: b"-MISCONF Redis is configured to save RDB snapshots")
     result = run(tmp_path, server, {"one": Rows(5000), "two": Rows(5000)})
     failure = ("failed", Message("CACHE_WARM_PERSISTENCE_FAILED"))
     assert [(each["state"], each["why"]) for each in result["reports"]] == [failure] * 2
 
 
-def test_warming_checkpoint_stays_before_the_first_rejected_write(tmp_path):
+def test_warming_checkpoint_does_not_advance_past_the_first_rejected_write(tmp_path):
     _server, checkpoints, report = warm_family(
         tmp_path, lambda number: b"-READONLY no" if 1000 <= number < 2000 else b"+OK", 5000
     )
@@ -530,7 +530,7 @@ def test_warming_reconnects_after_an_idle_connection_is_closed(tmp_path, monkeyp
     assert len(server.sockets) == 3 and result["evicted"] == 0
 
 
-def test_check_mode_reconnects_after_an_idle_connection_is_closed(monkeypatch):
+def test_warming_in_check_mode_reconnects_after_an_idle_connection_is_closed(monkeypatch):
     monkeypatch.setattr(redis_connection, "IDLE_SECONDS", 0)
     server = Server(None)
     source = slow(server)
@@ -558,7 +558,7 @@ def test_warming_is_interrupted_if_a_busy_connection_is_lost(tmp_path):
     assert report["state"] == "interrupted" and report["why"] == Message("CACHE_WARM_CONNECTION_LOST")
 
 
-def test_late_replies_are_not_attributed_to_later_commands(tmp_path):
+def test_late_redis_replies_are_not_matched_to_later_commands(tmp_path):
     server = Server(lambda _number: b"+OK")
 
     class Late(FakeSocket):
@@ -676,7 +676,7 @@ def test_waiting_for_the_warming_lock_fails_at_the_timeout(module, tmp_path):
     assert result["failed"] and result["msg"] == Message("CACHE_WARM_LOCK_TIMEOUT", "cache_warm_timeout")
 
 
-def test_overdue_warming_worker_is_stopped_and_reported(module, monkeypatch):
+def test_warming_process_that_exceeds_its_timeout_is_stopped_and_reported(module, monkeypatch):
     stopped = []
     monkeypatch.setattr(warm_worker, "request_job_stop", lambda _directory, name: stopped.append(name))
     monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: {"ended": False, "reports": []})
@@ -691,7 +691,7 @@ def test_stopping_warming_changes_nothing_if_none_is_running(module, tmp_path):
         assert (result["failed"], result["changed"], result["steps"]) == (False, False, [])
 
 
-def test_stopping_warming_in_check_mode_leaves_the_worker_running(module, tmp_path, monkeypatch):
+def test_stopping_cache_warming_in_check_mode_leaves_the_process_running(module, tmp_path, monkeypatch):
     (tmp_path / "redis").mkdir()
     path = warm_worker.get_state_path(tmp_path / "redis", "a")
     checkpoint.write_json_file(path, {"pid": os.getpid(), "ended": False, "why": "", "reports": []})
@@ -720,7 +720,7 @@ def test_warming_in_check_mode_reports_missing_and_replaced_keys(module, existin
     assert result["changed"] == changed and result["steps"] == [text]
 
 
-def test_stop_request_reads_no_data_file_on_the_controller(monkeypatch):
+def test_stopping_cache_warming_reads_no_data_file_on_the_controller(monkeypatch):
     task = mock.Mock(check_mode=True, args={"stop": "true", "families": {"a": family()}, "files": {"a": "/no/file"}})
     monkeypatch.setattr(cache_warm_action.PollingAction, "run", lambda *_: {"steps": []})
     action = cache_warm_action.ActionModule.__new__(cache_warm_action.ActionModule)
@@ -740,7 +740,7 @@ def policies(**more):
     return {"cache": {"families": families}, "sessions": {"families": {"message": family(warm=None)}}, **more}
 
 
-def test_warming_defaults_to_the_only_deployment_with_sources():
+def test_warming_defaults_to_the_only_deployment_that_has_data_sources():
     request = deployments.resolve_warm_request(policies(), "", "")
     assert (request["deployment"], list(request["families"]), request["errors"]) == ("cache", ["user_profile"], [])
 
@@ -769,12 +769,12 @@ def test_warming_request_parses_comma_separated_key_family_names():
     assert request["errors"] == [Message("CACHE_FAMILY_NOT_WARMED", "cache_warm_families", ["cache", "x", "a, b, c"])]
 
 
-def test_warming_requires_a_name_if_there_are_several_deployments():
+def test_warming_requires_a_deployment_name_if_there_are_several_deployments():
     errors = deployments.resolve_warm_request(policies(media=policies()["cache"]), "", "")["errors"]
     assert errors == [Message("CACHE_DEPLOYMENT_REQUIRED", "cistern_target", "cache, media")]
 
 
-def test_warming_user_can_write_only_the_keys_of_warmed_families():
+def test_warming_acl_user_can_write_only_the_keys_of_the_families_it_warms():
     rules = acl_rules.build_warming_rules({"user_profile": {"warm": {"sql": "x"}}, "message": {"warm": None}}, False)
     assert rules.split()[0] == "~user_profile:*" and "message" not in rules and "+set" in rules and "+@" not in rules
     assert acl_rules.build_warming_rules({}, False) == "" == acl_rules.build_warming_rules(None, False)
@@ -795,7 +795,7 @@ def test_progress_line_shows_the_current_family_and_counts():
     ("existing", "missing", "replaced"),
     [("replace", 4, True), ("replace", 5, False), ("keep", 0, False), (None, 0, False)],
 )
-def test_family_counts_as_replaced_only_with_replace_policy_and_existing_keys(existing, missing, replaced):
+def test_check_mode_predicts_overwrites_only_if_replacing_is_enabled_and_keys_exist(existing, missing, replaced):
     job = {"families": {"a": family(warm={"existing": existing} if existing else {})}}
     assert cache_warm_report.would_replace_keys(job, {"family": "a", "missing": missing, "probed": 5}) is replaced
 

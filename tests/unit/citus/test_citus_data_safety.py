@@ -58,7 +58,7 @@ CLUSTERS = {
 
 
 @pytest.mark.parametrize(("changes", "errors"), CLUSTERS.values(), ids=CLUSTERS)
-def test_comparing_node_metadata_detects_erased_swapped_and_foreign_nodes(changes, errors):
+def test_node_metadata_reveals_nodes_that_are_erased_swapped_or_from_another_cluster(changes, errors):
     assert check(changes) == (parse_expected_messages(errors), [])
 
 
@@ -69,7 +69,7 @@ def test_data_loss_confirmation_applies_only_to_the_named_host(host):
     assert check({host: EMPTY}, "maintenance", [host], absent=["w1", "w2"])[0]
 
 
-def test_missing_shard_blocks_maintenance_but_not_a_normal_run():
+def test_missing_shard_blocks_maintenance_operations_but_not_provisioning():
     damaged = {"w1": member(1, shard_tables="1 2")}
     assert check(damaged) == check(damaged, "maintenance", absent=HOSTS) == ([], [])
     assert check(damaged, "maintenance")[0] == [Message("CITUS_SHARDS_MISSING", "w1", 3)]
@@ -103,7 +103,7 @@ def test_unsafe_postgresql_setting_needs_confirmation_only_when_first_applied(na
     assert not assess(want, have)
 
 
-def test_refuses_changed_missing_and_unconfigured_data_directories(tmp_path):
+def test_refuses_a_data_directory_that_is_changed_or_missing_or_unconfigured(tmp_path):
     want, have = make_converged_state()
     empty = data_directory.observe(tmp_path)
     with raises(Refused, "CITUS_DATA_DIR_CHANGED", "db1"):

@@ -46,7 +46,7 @@ def parse_origin_key(words):
     return tuple(words.split()) if " " in words else words
 
 
-def test_citus_inventory_case_files_exist():
+def test_yaml_test_cases_for_citus_inventory_exist():
     assert len(CASES) >= 25
 
 
@@ -69,7 +69,7 @@ def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(pat
 @pytest.mark.parametrize(
     "value", [None, 5, -1.5, True, "", "words", [], [None], [[]], {}, {"a": None}, {1: 2}], ids=repr
 )
-def test_validates_variable_of_any_type_without_crashing(variable, value):
+def test_citus_validation_does_not_crash_on_a_variable_of_any_type(variable, value):
     hosts = {"a": {"says": {variable: value}}, "b": {"says": {variable: value}}}
     errors, _warnings = citus_inventory.validate_inventory(
         nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
@@ -83,7 +83,7 @@ def test_validates_variable_of_any_type_without_crashing(variable, value):
 
 @pytest.mark.parametrize("value", [None, 5, True, "", [], [None], {}, {1: 2}], ids=repr)
 @pytest.mark.parametrize("key", ["work_mem", "citus.shard_count", "port", 1, None, True, "shared_preload_libraries"])
-def test_validates_setting_of_any_type_without_crashing(key, value):
+def test_citus_validation_does_not_crash_on_a_setting_of_any_type(key, value):
     hosts = {"a": {"says": {"citus_config": {key: value}}}}
     errors, _warnings = citus_inventory.validate_inventory(
         nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
@@ -105,7 +105,7 @@ def test_reports_malformed_table_entry(spec):
     "value", [None, 5, True, "", "x", [], [None], {}, {1: 2}, {"type": []}, {"type": {}}], ids=repr
 )
 @pytest.mark.parametrize("key", sorted(citus_schema.load_options()["citus_backup"]["options"]))
-def test_validates_backup_key_of_any_type_without_leaking_password(key, value):
+def test_backup_settings_of_any_type_are_validated_without_leaking_the_password(key, value):
     declared = {"repository": {"type": "gcs", "gcs-bucket": "x"}, "password": "geheim-geheim-geheim", key: value}
     hosts = {"a": {"says": {"citus_backup": declared}}}
     errors, _warnings = citus_inventory.validate_inventory(

@@ -68,11 +68,11 @@ def render(variables, files, suffix):
         ("cache", set()),
     ],
 )
-def test_observe_request_covers_only_the_components_of_the_host(host, parts):
+def test_host_inspection_covers_only_the_components_that_the_host_runs(host, parts):
     assert set(derive("observation", host, citus_backup=BACKUP, citus_tables={"t": {"type": "reference"}})) == parts
 
 
-def test_role_model_fails_if_the_validation_task_was_skipped():
+def test_citus_role_fails_if_its_inventory_validation_task_was_skipped():
     skipped = {"db1": {"__citus_check": {"skipped": True}}}
     assert derive("observation", "db1", skipped) == {}
     with pytest.raises(AnsibleError, match="ROLE_TASKS_SKIPPED"):
@@ -132,12 +132,12 @@ def test_restarts_the_coordinator_last(policy, restarts):
     ("own", "peer", "reverts"),
     [(["port"], {"failed": True}, True), ([], {"failed": True}, False), (["port"], {"failed": False}, False)],
 )
-def test_reverts_a_pending_restart_if_configuring_another_node_failed(own, peer, reverts):
+def test_config_awaiting_a_restart_is_rolled_back_if_another_node_failed_to_configure(own, peer, reverts):
     registers = {"db1": {**observed(), "__citus_configured": {"pending": own}}, "db2": {"__citus_configured": peer}}
     assert derive("changes", "db1", registers)["needs_revert"] is reverts
 
 
-def test_every_host_derives_the_same_cluster_lock_hosts():
+def test_all_hosts_agree_on_where_the_cluster_lock_is_stored():
     assert derive("locks", "cache") == [{"name": "citus-cluster", "host": host} for host in HOSTS[:3]]
 
 
@@ -165,7 +165,7 @@ def test_citus_variables_given_as_strings_are_converted_to_their_types():
     assert json.loads(render(variables, request["node_backup"]["files"], ".json").partition("\n")[2])["port"] == 6432
 
 
-def test_pg_hba_during_restore_blocks_clients_but_admits_nodes():
+def test_pg_hba_during_a_restore_blocks_clients_but_allows_citus_nodes():
     variables = resolve(
         citus_client_networks=["192.0.2.0/24"], citus_hba=[{"user": "ops", "address": "198.51.100.0/24"}]
     )
@@ -260,7 +260,7 @@ def test_pg_hba_rules_are_rendered_from_inventory_entries(rule, line):
     assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line
 
 
-def test_pg_hba_rule_for_the_application_covers_both_rotation_roles():
+def test_pg_hba_rule_for_the_app_user_also_lists_its_alternate_role_for_password_rotation():
     rule = {"user": "ops,chat_app", "address": "10.0.0.0/8", "method": "reject"}
     line = "hostssl   all   ops,chat_app,chat_app_b   10.0.0.0/8   reject"
     assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line

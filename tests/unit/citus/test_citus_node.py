@@ -82,7 +82,7 @@ def load_case(case):
     return want, deep_merge(have, case.get("have", {}))
 
 
-def test_citus_membership_case_files_exist():
+def test_yaml_test_cases_for_citus_membership_exist():
     assert len(CASES) >= 30
 
 
@@ -144,7 +144,7 @@ def test_diff_shows_added_and_removed_citus_nodes():
     assert set(before) - set(after) == {diff_line("w3")}
 
 
-def test_diff_shows_inactive_nodes_and_shard_eligibility():
+def test_diff_shows_whether_nodes_are_active_and_may_hold_shards():
     want, have = load_case(
         {
             "want": {"nodes": {"w2": {"shards": False}, "w3": None}},
@@ -165,14 +165,14 @@ def test_diff_shows_inactive_nodes_and_shard_eligibility():
     ]
 
 
-def test_diff_keeps_a_coordinator_without_shards_ineligible_for_shards():
+def test_diff_shows_that_a_coordinator_without_shards_still_may_not_hold_shards():
     want, have = load_case({})
     assert format_nodes(predict_nodes(want, have), map_host_names(want)).splitlines()[0] == diff_line(
         "c", group=0, takes=False
     )
 
 
-def test_diff_shows_moved_coordinator_only_at_new_address():
+def test_diff_shows_a_coordinator_with_a_changed_address_only_at_the_new_address():
     want, have = load_case({"have": {"nodes": {"c": None, "10.0.0.9 5432": COORDINATOR}}})
     workers = [diff_line(host) for host in ("w1", "w2", "w3")]
     assert format_nodes(predict_nodes(want, have), map_host_names(want)).splitlines() == [
@@ -253,7 +253,7 @@ def test_shard_move_error_omits_the_postgresql_context_lines():
     assert citus_moves.format_task_error(error) == "logical decoding requires wal_level"
 
 
-def test_steps_and_diffs_of_repeated_module_polls_are_merged():
+def test_results_of_repeated_module_calls_are_merged_while_waiting_for_shard_moves():
     first = {"steps": ["add w1", "wait"], "changed": True, "diff": [1], "progress": {"message": "1 of 4"}}
     second = {"steps": ["wait", "remove w3"], "changed": False, "notes": ["x"], "diff": []}
     assert merge_results(merge_results({"steps": [], "changed": False}, first), second) == {

@@ -26,7 +26,7 @@ def make_balanced_state():
     return {"stop": False, "shard_transfer_mode": "auto", "nodes": nodes}, {**have, "moves": []}
 
 
-def test_citus_rebalance_case_files_exist():
+def test_yaml_test_cases_for_citus_rebalance_exist():
     assert len(CASES) >= 10
 
 

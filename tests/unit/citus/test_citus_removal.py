@@ -20,7 +20,7 @@ def cluster():
 @pytest.mark.parametrize(
     ("target", "gone"), [("db2", ["db2"]), ("chat", ["db1", "db2", "db3"]), ("db1", []), ("db9", []), ("", [])]
 )
-def test_citus_remove_selects_the_hosts_of_its_target(target, gone):
+def test_citus_remove_selects_the_hosts_named_by_cistern_target(target, gone):
     assert citus_removal.select_hosts(cluster(), OPTIONS, target) == gone
 
 

@@ -29,14 +29,14 @@ def node(make_node):
     return make_node()
 
 
-def test_fetching_a_backup_does_not_interrupt_clients(node):
+def test_downloading_a_backup_for_a_restore_does_not_interrupt_clients(node):
     node.go("fetch")
     assert node.serves() and node.has() == ("now", ["noon"])
     [(operation, request)] = node.requests
     assert operation == "fetch" and {**request, **PLAN} == request and request["source"] == {}
 
 
-def test_restore_swaps_the_data_directory_and_readmits_clients(node):
+def test_restore_swaps_the_data_directory_and_then_allows_clients_to_connect_again(node):
     node.go("fetch", "close")
     assert (node.active, node.hba, (node.state / journal.CLOSED).exists()) == (False, "closed", True)
     node.go("replace")
@@ -89,14 +89,14 @@ def test_interrupted_rollback_can_be_repeated_or_restore_resumed(make_node, phas
         assert steps > 3
 
 
-def test_rollback_ignores_data_set_aside_by_an_older_restore(node):
+def test_rollback_does_not_use_the_data_directory_saved_by_an_older_restore(node):
     node.go(point="noon")
     node.go("fetch", "close", point="evening")
     node.go("roll_back")
     assert node.has() == ("noon", ["now"]) and node.serves()
 
 
-def test_resumed_restore_skips_finished_node(node):
+def test_resumed_restore_skips_a_node_that_has_already_finished(node):
     node.go()
     (node.data / "moment").write_text("noon, and what was written since", "utf-8")
     node.go(is_resumed=True)
@@ -116,14 +116,14 @@ def test_undoing_a_restore_twice_returns_to_the_restored_data(node):
         assert node.has() == has and node.serves()
 
 
-def test_rollback_of_an_undo_keeps_the_pre_restore_data(node):
+def test_rolling_back_an_undo_keeps_the_data_from_before_the_restore(node):
     node.go(point="noon")
     node.go("fetch", "close", "replace", point=FORMER)
     node.go("roll_back")
     assert node.has() == ("noon", ["now"]) and node.serves()
 
 
-def test_undoing_a_restore_is_refused_without_pre_restore_data(node):
+def test_restore_cannot_be_undone_if_the_previous_data_directory_is_missing(node):
     with raises(Refused, "RESTORE_PREVIOUS_DATA_MISSING"):
         node.go(point=FORMER)
     assert node.serves() and node.has() == ("now", [])
@@ -151,7 +151,7 @@ def test_restore_discards_data_fetched_for_another_restore_point(node, point):
     assert node.has() == ("noon", ["evening", "now"] if point == "evening" else ["now"])
 
 
-def test_restore_readmits_clients_even_if_backups_cannot_resume(node):
+def test_restore_allows_clients_to_connect_again_even_if_backups_cannot_resume(node):
     node.go("fetch", "close", "replace")
     node.fails["stanza"] = Refused("the repository does not answer")
     [where, why] = node.restore().finish("secret")

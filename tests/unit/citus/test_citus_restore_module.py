@@ -89,7 +89,7 @@ def test_restore_module_lists_restore_points_in_check_mode_too(module, programs)
     assert programs.requests == [("list", {"source": source})] * 2
 
 
-def test_restore_module_returns_its_journal_if_the_repository_is_unreachable(module, programs):
+def test_restore_module_returns_saved_progress_even_if_the_repository_is_unreachable(module, programs):
     programs.answer = Refused("the repository does not answer")
     found = module(citus_restore, phase="observe")
     assert (found["repository_error"], found["points"]) == ("the repository does not answer", []) and "journal" in found
@@ -138,7 +138,7 @@ def test_restore_module_reports_one_step_for_each_phase(module, plan, steps):
 
 
 @pytest.mark.parametrize("phase", ["fetch", "close", "replace"])
-def test_phase_error_is_returned_as_a_change_without_failing(module, phases, phase):
+def test_error_in_a_restore_phase_is_returned_in_the_result_without_failing_the_task(module, phases, phase):
     phases.fails[phase] = Refused("no room")
     found = module(citus_restore, phase=phase)
     assert (found["failed"], found["changed"], found["problem"]) == (False, True, Message("RESTORE_FAILED", "no room"))
@@ -155,7 +155,7 @@ def test_final_restore_phase_rolls_back_if_any_node_had_a_problem(module, phases
     assert module(citus_restore, True, phase="finish", problems=["db2: no room"])["changed"] is False
 
 
-def test_restore_rollback_is_refused_once_other_nodes_admit_clients(module, phases):
+def test_restore_rollback_is_refused_once_other_nodes_accept_clients(module, phases):
     """Those nodes would have the restored data, and this node the previous data."""
     found = module(citus_restore, phase="finish", problems=["db2: no room"], plan={**PLAN, "admits_clients": True})
     assert phases.taken == [] and found["failed"]
@@ -198,7 +198,7 @@ def test_citus_backup_takes_no_backup_in_check_mode(module, programs):
     assert (found["changed"], found["steps"], programs.requests) == (True, [Message("BACKUP_CREATE_RESTORE_POINT")], [])
 
 
-def test_failed_backup_points_to_journalctl(module, programs):
+def test_error_of_a_failed_backup_suggests_a_journalctl_command(module, programs):
     programs.answer = Refused("the repository is full")
     found = module(citus_backup, operation="full")
     assert found["failed"] and found["msg"] == Message("BACKUP_FAILED", programs.answer, f"journalctl -u '{UNIT}@*'")

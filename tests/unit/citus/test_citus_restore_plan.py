@@ -67,7 +67,7 @@ def summarize_plan(plan):
     return f"{plan['point']} by {plan['label']} of {plan['stanza']} as group {plan['group']}"
 
 
-def test_citus_restore_case_files_exist():
+def test_yaml_test_cases_for_citus_restore_exist():
     assert len(CASES) >= 20
 
 
@@ -110,7 +110,7 @@ def test_restore_plan_of_each_node_includes_all_node_addresses():
         ({"db2": {"state": "replaced", "point": "former"}}, True, False),
     ],
 )
-def test_every_plan_reports_whether_restore_is_resumed(journals, is_resumed, admits_clients):
+def test_restore_plan_always_reports_whether_it_resumes_an_earlier_restore(journals, is_resumed, admits_clients):
     found = restore.plan(*build_arguments({"have": {"journals": journals}}))["nodes"]
     assert {(plan["is_resumed"], plan["admits_clients"]) for plan in found.values()} == {
         (is_resumed, admits_clients)

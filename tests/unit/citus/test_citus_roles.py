@@ -44,7 +44,7 @@ def test_alternate_role_name_fits_the_postgresql_identifier_limit(role):
         ([{**NONE, "login": False}, NEW], "chat_app_b", "chat_app_b", False),
     ],
 )
-def test_active_application_role_is_derived_from_the_stored_passwords(states, name, following, whole):
+def test_database_role_that_the_app_uses_is_detected_from_the_stored_passwords(states, name, following, whole):
     assert citus_roles.determine_rotation_state(ROLES, have(*states)) == {
         "name": name,
         "next": following,
@@ -52,7 +52,7 @@ def test_active_application_role_is_derived_from_the_stored_passwords(states, na
     }
 
 
-def test_no_application_role_is_active_before_the_roles_exist():
+def test_no_database_role_counts_as_in_use_before_the_app_roles_exist():
     assert citus_roles.determine_rotation_state(ROLES, {}) is None
 
 
@@ -76,7 +76,7 @@ CREATE_A, CREATE_B = (Message("CITUS_ROLE_CREATE", name) for name in ROLES)
         ([{**NONE, "login": False}, NEW], "chat_app_b", True, [Message("CITUS_ROLE_ALLOW_LOGIN", "chat_app")]),
     ],
 )
-def test_plans_password_change_with_or_without_revoking_old_one(states, role, alone, steps):
+def test_password_change_is_planned_with_or_without_revoking_the_old_password(states, role, alone, steps):
     assert [citus_roles.describe_step(step) for step in citus_roles.plan(ROLES, have(*states), role, alone)] == steps
 
 

@@ -64,7 +64,7 @@ def make_converged_state():
     return want, have
 
 
-def test_postgresql_server_case_files_exist():
+def test_yaml_test_cases_for_postgresql_server_exist():
     assert len(CASES) >= 20
 
 
@@ -100,7 +100,7 @@ WRITE, RELOAD, RESTART, REPORT = ({"do": name} for name in ("write", "reload", "
         ([WRITE, RELOAD, RESTART], True, [RESTART]),
     ],
 )
-def test_restart_phase_runs_steps_only_if_restart_is_needed(steps, reports_only, taken):
+def test_restart_phase_does_nothing_unless_postgresql_needs_a_restart(steps, reports_only, taken):
     assert citus_server.select_restart_steps(steps, reports_only) == taken
 
 
@@ -134,6 +134,6 @@ def test_postgresql_settings_depend_on_hardware_and_installed_version(version, h
 
 
 @pytest.mark.parametrize(("phase", "restart"), [("observe", False), ("change", False), ("restart", True)])
-def test_postgresql_may_restart_only_in_the_restart_phase(phase, restart):
+def test_postgresql_is_restarted_only_when_the_module_is_called_with_phase_restart(phase, restart):
     have = {"version": (15, 20), "facts": {"memory_mb": 1024, "cores": 2}}
     assert drift.build_desired_state(params(phase=phase), have)["restart"] is restart

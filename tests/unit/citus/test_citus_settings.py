@@ -45,7 +45,7 @@ def test_connection_pools_shrink_as_node_count_grows(nodes, clients, pool, most)
     assert (found["citus.max_shared_pool_size"], found["max_connections"]) == (pool, most)
 
 
-def test_fewer_clients_get_more_work_mem():
+def test_work_mem_is_larger_when_there_are_fewer_clients():
     """work_mem assumes that one in four connections sorts at a time."""
     few = citus_settings.compute_baseline({"memory_mb": 1024, "cores": 2}, cluster(nodes=1, clients=1))
     assert (few["max_connections"], few["work_mem"]) == (171, "6MB")
@@ -199,12 +199,12 @@ def test_renders_all_settings_for_4gb_2_core_host():
         ((13, 99), False),
     ],
 )
-def test_sets_output_plugin_libraries_only_if_supported(version, has):
+def test_output_plugin_libraries_setting_is_used_only_if_postgresql_supports_it(version, has):
     found = citus_settings.compute_managed_settings(cluster(version=version))
     assert found.get("output_plugin_libraries") == ("pgoutput, test_decoding, citus" if has else None)
 
 
-def test_managed_settings_use_node_address_and_certificate():
+def test_settings_controlled_by_the_role_use_the_node_address_and_certificate():
     found = citus_settings.compute_managed_settings(cluster(port=6432))
     assert found["port"] == 6432 and found["listen_addresses"] == "127.0.0.1, 10.0.0.1"
     assert found["citus.local_hostname"] == "10.0.0.1"
@@ -220,7 +220,7 @@ def test_enables_archiving_only_with_archive_command():
     assert {"archive_mode", "archive_command"} <= set(citus_inventory.ARCHIVE_SETTINGS)
 
 
-def test_validation_rejects_managed_settings_but_not_baseline_settings():
+def test_inventory_may_override_default_settings_but_not_those_controlled_by_the_role():
     computed, baseline = (
         citus_settings.compute_managed_settings(cluster()),
         citus_settings.compute_baseline(MACHINE, cluster()),
@@ -236,7 +236,7 @@ def test_validation_rejects_managed_settings_but_not_baseline_settings():
 # -- Layers
 
 
-def test_config_layers_override_defaults_in_order_of_precedence():
+def test_inventory_config_variables_override_defaults_in_order_of_precedence():
     layers = [
         {"work_mem": "1MB", "max_wal_size": "1GB", "log_temp_files": 0},
         {"work_mem": "2MB", "max_wal_size": "2GB"},
@@ -248,18 +248,18 @@ def test_config_layers_override_defaults_in_order_of_precedence():
     assert found["random_page_cost"] == 1.1
 
 
-def test_null_removes_setting_and_later_layer_restores_it():
+def test_null_removes_a_setting_and_a_higher_precedence_variable_can_set_it_again():
     assert "log_temp_files" not in citus_settings.merge_layers(MACHINE, cluster(), [{"log_temp_files": None}])
     found = citus_settings.merge_layers(MACHINE, cluster(), [{"log_temp_files": None}, {"log_temp_files": "1MB"}])
     assert found["log_temp_files"] == "1MB"
 
 
-def test_config_layers_cannot_override_managed_settings():
+def test_inventory_config_variables_cannot_override_settings_controlled_by_the_role():
     found = citus_settings.merge_layers(MACHINE, cluster(), [{"port": 1, "wal_level": None, "ssl": False}])
     assert (found["port"], found["wal_level"], found["ssl"]) == (5432, "logical", True)
 
 
-def test_merging_config_layers_does_not_modify_them():
+def test_merging_config_variables_does_not_modify_the_inputs():
     layer = {"work_mem": "1MB", "log_temp_files": None}
     citus_settings.merge_layers(MACHINE, cluster(), [layer])
     assert layer == {"work_mem": "1MB", "log_temp_files": None}

@@ -94,7 +94,7 @@ def load_case(case):
     return {name: table for name, table in want.items() if table is not None}, {"tables": tables, "keys": keys}
 
 
-def test_citus_table_case_files_exist():
+def test_yaml_test_cases_for_citus_table_exist():
     assert len(CASES) >= 35
 
 

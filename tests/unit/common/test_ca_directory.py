@@ -84,7 +84,7 @@ def test_created_ca_directory_does_not_break_inventory_parsing(project, source, 
     assert "cache1" in output and "WARNING" not in output
 
 
-def test_git_ignores_private_keys(project):
+def test_git_ignores_the_private_keys_in_the_ca_directory(project):
     [key] = project.rglob("ca.key")
     (key.parent / "issued").mkdir()
     shutil.copy(key, key.parent / "issued/cache1.key")
@@ -176,7 +176,7 @@ def test_new_deployment_does_not_replace_a_shared_ca(tmp_path, observed, error):
 
 
 @pytest.mark.parametrize(("role", "group", "host"), [("redis", "redis", "cache2"), ("citus", "citus_worker", "db3")])
-def test_rejects_members_with_different_default_ca_directories(project, role, group, host):
+def test_rejects_a_deployment_whose_hosts_have_different_default_ca_directories(project, role, group, host):
     (project / "more.yml").write_text(json.dumps({group: {"hosts": {host: {}}}}))
     with pytest.raises(AssertionError, match=rf"\[VAR_DIFFERS_BETWEEN_HOSTS\].*{role}_ca_dir"):
         ansible(project, "ansible-playbook", "-i", "mine", "-i", "more.yml", f"cistern.core.{role}_validate")

@@ -103,7 +103,7 @@ def test_ca_key_of_the_wrong_type_is_not_printed_in_the_error(pem, tmp_path, rol
 
 
 @for_each_role
-def test_rejects_members_with_different_cas(pem, tmp_path, role):
+def test_rejects_a_deployment_whose_hosts_have_different_cas(pem, tmp_path, role):
     a, b = ({"certificate": pem[f"{name}.crt"], "key": pem[f"{name}.key"]} for name in ("root", "other"))
     assert validate(role, tmp_path, a=a, b=b) == [
         Message("VAR_DIFFERS_BETWEEN_HOSTS", f"{role}_ca_{name}") for name in ("certificate", "key")
@@ -115,7 +115,7 @@ def test_rejects_members_with_different_cas(pem, tmp_path, role):
     ("path", "name", "codes"),
     [("ca.crt", "root", []), ("ca.crt", "other", ["TLS_CA_CONFLICT"]), ("trusted/old.crt", "other", [])],
 )
-def test_rejects_ca_variable_that_differs_from_the_ca_directory(pem, tmp_path, role, path, name, codes):
+def test_rejects_a_ca_certificate_variable_that_differs_from_the_ca_directory(pem, tmp_path, role, path, name, codes):
     (tmp_path / "trusted").mkdir()
     (tmp_path / path).write_text(pem[f"{name}.crt"])
     own = {"certificate": pem["root.crt"]}
@@ -124,7 +124,7 @@ def test_rejects_ca_variable_that_differs_from_the_ca_directory(pem, tmp_path, r
 
 @for_each_role
 @pytest.mark.parametrize(("name", "codes"), [("root", []), ("other", ["TLS_CERT_UNTRUSTED"])])
-def test_issued_certificates_are_checked_against_the_ca_variable(pem, source, role, name, codes):
+def test_externally_issued_certificates_are_checked_against_the_ca_certificate_variable(pem, source, role, name, codes):
     own = {"certificate": pem[f"{name}.crt"]}
     assert extract_codes(validate(role, source, a=own, b=own)) == codes
 
@@ -159,7 +159,7 @@ def test_application_receives_the_ca_certificate_but_not_the_ca_key(pem, tmp_pat
     assert pem["root.key"].splitlines()[2] not in output
 
 
-def test_reports_expiring_or_expired_ca_variable(pem, tmp_path, monkeypatch):
+def test_reports_an_expiring_or_expired_ca_certificate_given_in_a_variable(pem, tmp_path, monkeypatch):
     given = {"directory": tmp_path, "variable": "citus_ca_dir", "certificate": pem["root.crt"]}
     assert [*certificates.find_ca_warnings(**given)] == [Message("TLS_CA_EXPIRING", "citus_ca_certificate")]
     monkeypatch.setattr(time, "time", lambda: 2**33)
@@ -169,7 +169,7 @@ def test_reports_expiring_or_expired_ca_variable(pem, tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("reason", "errors"), [(CERTIFICATE_MISSING, []), (UNTRUSTED, [Message("TLS_CA_LOST", "citus_ca_certificate")])]
 )
-def test_ca_variable_needs_no_directory_but_must_trust_existing_certificates(pem, tmp_path, reason, errors):
+def test_ca_given_in_a_variable_needs_no_directory_but_must_match_existing_certificates(pem, tmp_path, reason, errors):
     reports = [("a", reason), ("b", None)]
     assert certificates.check_presence(tmp_path, "citus_ca_dir", reports, "/ca.crt", pem["root.crt"]) == (errors, [])
 

@@ -151,7 +151,7 @@ def test_health_reports_inactive_unreachable_and_unsynced_citus_nodes():
     ]
 
 
-def test_health_summary_prefers_verified_results_and_removes_duplicates():
+def test_health_summary_prefers_the_final_health_check_results_and_removes_duplicates():
     lost = {"instance": [], "deployment": ["[REDIS_REPLICA_LINK_DOWN] c"]}
     hosts = {
         "a": {"redis_deployment": "cache", "__redis_observed": {"instance": {"health": lost}}},
@@ -247,7 +247,7 @@ def test_final_health_check_runs_on_the_expected_hosts(instances, applies, verif
         ("CITUS_SHARDS_MISSING", True, True),
     ],
 )
-def test_check_mode_ignores_citus_problems_that_the_run_repairs(code, differs, lasts):
+def test_check_mode_ignores_citus_health_problems_that_a_real_run_would_repair(code, differs, lasts):
     node = {"differs": differs, "tls": {"why": ""}, "database": {"extensions": {"citus": {"has": "13.0-1"}}}}
     assert has_lasting_problem([{"cluster": {"health": [f"[{code}] x"]}}, {"node": node}]) is lasts
 

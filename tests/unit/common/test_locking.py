@@ -34,7 +34,7 @@ def contend(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     "other", [ME, {**LOCAL, "pid": 2**30}, {**LOCAL, "started": "1"}], ids=["own", "exited", "reused"]
 )
-def test_own_or_abandoned_local_lock_is_acquired_without_waiting(contend, other):
+def test_lock_held_by_this_run_or_by_a_dead_local_process_is_acquired_immediately(contend, other):
     assert contend(other) == (None, 0)
 
 
@@ -42,11 +42,11 @@ def test_lock_held_by_a_running_local_process_is_refused_immediately(contend):
     assert contend(LOCAL) == (LOCAL, 0)
 
 
-def test_lock_abandoned_by_a_remote_run_expires(contend):
+def test_lock_abandoned_by_a_run_on_another_controller_expires(contend):
     assert contend(REMOTE) == (None, DURATION)
 
 
-def test_lock_is_refused_while_a_remote_run_renews_its_lease(contend, tmp_path):
+def test_lock_is_refused_while_a_run_on_another_controller_keeps_renewing_it(contend, tmp_path):
     assert contend(REMOTE, lambda: lease.acquire_lease(tmp_path, REMOTE, DURATION)) == (REMOTE, locking.POLL_SECONDS)
 
 

@@ -21,7 +21,7 @@ PROGRAMS = {
 }
 
 
-def test_jobs_installed_on_hosts_share_no_python_files():
+def test_each_background_job_installed_on_a_host_has_its_own_python_files():
     paths = [
         {file["path"] for file in base.build_program_file_specs(path, name)} for name, path in set(PROGRAMS.values())
     ]

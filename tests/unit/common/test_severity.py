@@ -33,7 +33,7 @@ def test_alerts_have_the_same_severity_as_the_health_check(code):
     assert severities == (set() if code in WITHOUT_ALERT else {problem.severity})
 
 
-def test_severity_table_contains_only_existing_codes():
+def test_severity_table_contains_only_existing_message_codes():
     assert set(PROBLEMS) - read_codes(*MODULE_UTILS.parent.rglob("*.py")) == set()
 
 
@@ -42,5 +42,5 @@ def test_every_availability_problem_is_critical():
     assert {PROBLEMS[code].severity for code in codes} == {CRITICAL}
 
 
-def test_every_citus_health_problem_is_classified():
+def test_every_citus_health_problem_has_a_severity():
     assert read_codes(MODULE_UTILS / "citus/health.py") - set(PROBLEMS) == set()

@@ -82,11 +82,11 @@ def test_rejects_values_that_do_not_match_the_spec(value, option, problem):
     ("kind", "value", "has_hint"),
     [("list", " [a]", True), ("dict", "{a: 1}", True), ("list", "a", False), ("int", "{", False)],
 )
-def test_list_or_mapping_passed_as_a_string_gets_an_extra_vars_hint(kind, value, has_hint):
+def test_list_or_mapping_passed_as_a_string_gets_a_hint_about_extra_vars_syntax(kind, value, has_hint):
     assert (variables.validate_value(value, {"type": kind}) == Message("VAR_WRONG_TYPE", "-e")) is has_hint
 
 
-def test_boolean_given_for_a_choice_lists_the_choices():
+def test_error_for_a_boolean_in_a_choice_variable_lists_the_valid_choices():
     options = {"redis_tls": {"type": "str", "choices": ["off", "both"]}}
     assert variables.split_by_type_validity({"redis_tls": True}, options) == (
         {},
@@ -206,7 +206,7 @@ EXAMPLE = "replace-this-example-of-production"
         ("citus_restore_backup", {"password": EXAMPLE}, False),
     ],
 )
-def test_rejects_published_passwords(name, value, is_refused):
+def test_rejects_passwords_copied_from_the_published_examples(name, value, is_refused):
     found = [*variables.validate_variables(host(**{name: value}), {name: {"type": type(value).__name__}}, "group_vars")]
     assert found == [Message("VAR_PASSWORD_PUBLISHED", name)] * is_refused
     assert EXAMPLE not in str(found)

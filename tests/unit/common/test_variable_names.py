@@ -56,7 +56,7 @@ def test_rejects_misspelled_variable_names(name, suggestion):
         ("redis_slave_priority", "replica-priority in redis_config"),
     ],
 )
-def test_names_the_replacement_for_settings_of_other_redis_roles(name, replacement):
+def test_error_for_a_variable_of_a_third_party_redis_role_names_the_equivalent(name, replacement):
     assert validate(name) == [Message("VAR_OF_OTHER_ROLE", name, replacement, "cistern_ignore_variables")]
 
 
@@ -72,11 +72,11 @@ def test_names_the_replacement_for_settings_of_other_redis_roles(name, replaceme
         ),
     ],
 )
-def test_names_the_replacement_for_renamed_keys_and_choices(name, value, problem):
+def test_error_for_a_renamed_key_or_choice_shows_its_new_name(name, value, problem):
     assert validation.validate_value(value, schema.load_options()[name]) == problem
 
 
-def test_directives_suggested_for_variables_of_other_roles_are_valid():
+def test_redis_directives_suggested_to_replace_third_party_role_variables_are_valid():
     assert not variable_names.FOREIGN_VARIABLES.keys() & schema.load_options().keys()
     for name in variable_names.FOREIGN_DIRECTIVES.values():
         found = str(

@@ -70,7 +70,7 @@ def test_rejects_mapping_keys_that_are_not_strings(tmp_path):
     assert errors == [Message("VAR_YAML_KEY_NOT_STRING", True), Message("VAR_YAML_KEY_NOT_STRING", 12)]
 
 
-def test_type_name_ignores_ansible_tagged_subclasses():
+def test_type_name_in_errors_hides_the_internal_subclasses_of_ansible():
     class Tagged(datetime.date):
         """Like the subclasses in which Ansible records a value's origin."""
 

@@ -75,7 +75,7 @@ def test_suggested_playbooks_tags_and_variables_exist():
     assert set(re.findall(r" -e (\w+)=", commands)) <= variables - {"cistern_confirm", "redis_failover_force"}
 
 
-def test_suggested_fixes_quote_names_and_use_the_right_address():
+def test_suggested_fix_commands_quote_names_and_use_the_right_server_address():
     odd = "/srv/the app's; rm -rf x/.env"
     case = doctor_case.Diagnosis({"inventory": "-i inventories/staging", "limits": {}}, {})
     assert shlex.split(case.format_playbook("app_env", limit="app 1")) == [
@@ -93,7 +93,7 @@ def test_suggested_fixes_quote_names_and_use_the_right_address():
 
 
 @CASES.each
-def test_harmless_variant_of_a_fault_triggers_no_doctor_finding(path):
+def test_harmless_conditions_that_resemble_a_fault_trigger_no_doctor_finding(path):
     quiet = CASES.read(path)["quiet"]
     assert quiet.get("have") or quiet.get("want")
     found, _evidence = evaluate_case(path, "quiet")

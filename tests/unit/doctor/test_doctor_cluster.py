@@ -37,7 +37,7 @@ def diagnose(have, want=None):
     }
 
 
-def test_stopped_shard_leaves_slots_uncovered():
+def test_doctor_reports_uncovered_slots_when_a_shard_is_stopped():
     seen = diagnose(stopped("feed2", "feed4"))
     assert set(seen) == {"feed2 redis-stopped", "feed4 redis-stopped", "feed1 cluster-slots-unserved"}
     finding = seen["feed1 cluster-slots-unserved"]
@@ -45,7 +45,7 @@ def test_stopped_shard_leaves_slots_uncovered():
     assert "cluster-require-full-coverage" not in str(finding.evidence)
 
 
-def test_uncovered_slots_explain_clusterdown_with_full_coverage():
+def test_doctor_reports_uncovered_slots_instead_of_the_clusterdown_that_they_cause():
     have = stopped("feed2", "feed4")
     for host in ("feed1", "feed3", "feed5", "feed6"):
         have[host]["redis"]["node"]["ok"] = False
@@ -55,7 +55,7 @@ def test_uncovered_slots_explain_clusterdown_with_full_coverage():
     assert not [name for name in seen if name.endswith("cluster-down")]
 
 
-def test_fully_stopped_cluster_has_only_service_findings():
+def test_doctor_reports_only_stopped_services_if_the_whole_cluster_is_stopped():
     assert set(diagnose(stopped(*HOSTS))) == {f"{host} redis-stopped" for host in HOSTS}
 
 
@@ -85,7 +85,7 @@ def test_unresponsive_node_with_dns_name_is_not_reported_as_unknown(address, kno
     assert ("feed1 cluster-unknown-node" in seen) is not known
 
 
-def test_slots_taken_by_unknown_node_cause_no_replica_finding():
+def test_slots_taken_by_an_unknown_node_are_reported_only_as_an_unknown_node():
     taken = {"id-unknown": {**UNKNOWN_NODE, "slots": ["0-5460"]}}
     assert set(diagnose(node("feed1", knows=taken))) == {"feed1 cluster-unknown-node"}
 
@@ -94,7 +94,7 @@ def test_doctor_reports_unprotected_bus_without_tls_support():
     assert "feed1 cluster-bus-open" in diagnose(config(tls_cluster="gone"))
 
 
-def test_cluster_bus_protection_depends_on_loaded_firewall_rules():
+def test_doctor_checks_the_loaded_firewall_rules_to_decide_if_the_cluster_bus_is_protected():
     want = make_healthy_cluster()[0]["deployments"]["feed"]
     guarded = {**want, "nodes": [{**each, "guarded": True} for each in want["nodes"]]}
     opened = config(tls_cluster="no")

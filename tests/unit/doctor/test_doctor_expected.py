@@ -27,11 +27,11 @@ def test_expected_paths_and_unit_name_include_the_redis_instance_name():
         (["0.0.0.0", "127.0.0.1"], ["127.0.0.1"]),
     ],
 )
-def test_derives_connection_addresses_from_bind(bind, addresses):
+def test_doctor_derives_the_addresses_to_connect_to_from_the_bind_setting(bind, addresses):
     assert expected.list_connect_addresses(bind) == addresses
 
 
-def test_sentinel_options_come_from_sentinel_variables():
+def test_doctor_takes_its_sentinel_connection_options_from_the_sentinel_variables():
     found = expected.describe_sentinel(variables(redis_sentinel_bind=["::"], redis_sentinel_password="sesame"), False)
     assert found == {
         "unit": "redis-sentinel.service",
@@ -57,7 +57,7 @@ def test_citus_paths_follow_the_version_and_cluster_name():
     }
 
 
-def test_doctor_probes_only_the_components_in_the_groups_of_a_host():
+def test_doctor_probes_only_the_services_of_the_inventory_groups_that_a_host_is_in():
     def list_components(sentinels=(), **groups):
         groups = {group: ["a"] for group in groups}
         topology = {"deployments": {}, "sentinels": sentinels, "cluster": {}}
@@ -95,7 +95,7 @@ def test_doctor_compares_only_the_generated_keys_of_the_env_file(monkeypatch):
 
 
 @pytest.mark.parametrize(("host_vars", "path"), [({}, "/srv/app/.env"), ({"app_env_path": "/opt/.env"}, "/opt/.env")])
-def test_doctor_checks_only_the_env_file_path_if_its_variables_are_invalid(host_vars, path, monkeypatch):
+def test_doctor_skips_comparing_env_file_values_if_the_app_variables_are_invalid(host_vars, path, monkeypatch):
     def file(*_words):
         raise expected.InvalidVariables("app_env_deployment is missing")
 

@@ -596,7 +596,7 @@ def isolate_sentinels(*hosts):
 
 
 @pytest.mark.parametrize("stopped", [[], ["redis2"], ["redis2", "redis3"]])
-def test_lost_quorum_distinguishes_stopped_from_unreachable_sentinels(stopped):
+def test_lost_quorum_finding_distinguishes_stopped_from_unreachable_sentinels(stopped):
     running = [host for host in HOSTS if host not in stopped]
     have = isolate_sentinels(*running) | {host: {"sentinel": UNRESPONSIVE_SENTINEL} for host in stopped}
     [finding] = [each for each in evaluate_changes({"have": have})[0] if each.id == "sentinel-no-quorum"]
@@ -608,7 +608,7 @@ def test_lost_quorum_distinguishes_stopped_from_unreachable_sentinels(stopped):
     assert finding.fix == f"nc -vz {addresses[0]} 26379" if addresses else "playbooks/redis.yml" in finding.fix
 
 
-def test_memory_finding_reports_usage_in_the_unit_of_its_remedy():
+def test_memory_finding_uses_the_same_unit_for_memory_usage_and_suggested_maxmemory():
     have = override_redis_info(used_memory=1024 << 20, maxmemory=1024 << 20)
     [finding] = [each for each in evaluate_changes({"have": have})[0] if each.id == "memory-at-limit"]
     assert_finding(finding, evidence=["1024mb", "1024mb", ["2048mb", "redis_config"]])

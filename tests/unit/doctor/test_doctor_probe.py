@@ -54,7 +54,7 @@ def test_doctor_reports_the_numbers_of_invalid_env_file_lines(text, wrong):
     assert doctor_dotenv.parse_env_file(text)[1] == wrong
 
 
-def test_doctor_checks_only_the_env_file_mode_without_python_dotenv(tmp_path, monkeypatch):
+def test_doctor_checks_only_the_env_file_permissions_if_python_dotenv_is_missing(tmp_path, monkeypatch):
     monkeypatch.setattr(doctor_dotenv, "dotenv", None)
     (tmp_path / ".env").touch(0o600)
     result = doctor_app.observe({"path": tmp_path / ".env", "values": {"REDIS_URL": "redis://h"}, "secrets": {}})
@@ -77,7 +77,7 @@ def test_strips_credentials_from_urls():
         ("postgresql://chat_app_b:another@db1:5432/chat", False),
     ],
 )
-def test_doctor_accepts_either_rotation_role_in_the_database_url(url, same):
+def test_doctor_accepts_either_of_the_two_alternating_app_logins_in_the_database_url(url, same):
     assert doctor_app._is_expected_value("DATABASE_URL", url, "postgresql://chat_app:x%20y@db1:5432/chat") is same
     assert not doctor_app._is_expected_value("REDIS_PASSWORD", "//a_b:", "//a:")
 
@@ -195,7 +195,7 @@ def test_doctor_accepts_a_replica_as_a_cluster_startup_node(monkeypatch):
     assert list(found["redis"]) == ["192.0.2.1 6379", "2001:db8::1 6380"]
 
 
-def test_doctor_queries_role_with_info_if_role_command_is_denied():
+def test_doctor_reads_the_replication_role_from_info_if_the_role_command_is_denied():
     answers = {"INFO": "# Replication\r\nrole:slave\r\nmaster_host:192.0.2.1\r\n"}
     assert doctor_app._query_role(types.SimpleNamespace(query=lambda name, *_more: answers.get(name))) == "slave"
     assert doctor_app._query_role(types.SimpleNamespace(query=lambda *_words: None)) == ""

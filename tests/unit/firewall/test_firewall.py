@@ -50,7 +50,7 @@ def test_firewall_admits_peers_and_the_configured_networks():
     }
 
 
-def test_machine_protects_only_the_ports_of_hosts_with_the_firewall_enabled():
+def test_firewall_protects_only_the_ports_of_inventory_hosts_that_enable_it():
     hosts = [
         host("a", "192.0.2.1", REDIS),
         host("b", "192.0.2.1", {**REDIS, "port": 6380}, cistern_firewall=False),

@@ -76,11 +76,11 @@ def test_plaintext_and_tls_ports_are_protected_even_with_tls_off(allowed_sources
     assert allowed_sources["h4"] == {6379: [APP], 7379: [APP], **EXPORTERS}
 
 
-def test_firewall_port_order_does_not_depend_on_the_tls_rollout_stage(allowed_sources):
+def test_firewall_port_order_stays_the_same_while_tls_is_being_enabled(allowed_sources):
     assert [*allowed_sources["h1"]] == [6379, 7379, 9100, 9121] == [*allowed_sources["h4"]]
 
 
-def test_unused_tls_port_gets_the_rule_of_another_server_on_that_port(allowed_sources):
+def test_reserved_tls_port_that_another_server_listens_on_gets_that_servers_rule(allowed_sources):
     assert allowed_sources["h5"] == allowed_sources["second"] == {6379: [APP], 7379: [APP], 8379: [APP], **EXPORTERS}
 
 

@@ -24,7 +24,7 @@ def resolve_host(host, port_rules=PORT_RULES, **registers):
         ("app", {"cistern_firewall": True}, False),
     ],
 )
-def test_firewall_is_enabled_if_any_server_sets_the_variable(host, variables, expected):
+def test_firewall_role_runs_if_any_server_sets_cistern_firewall(host, variables, expected):
     assert (
         SPECS["is_enabled"](resolve_host_variables("firewall", "a", {**HOSTS, host: variables}, {"redis": ["a", "b"]}))
         is expected
@@ -48,19 +48,19 @@ def test_firewall_state_is_read_once_per_machine():
 
 
 @pytest.mark.parametrize(("programs", "expected"), [(None, True), ([UNIT_FILE], True), ([], False)])
-def test_disabled_firewall_is_cleaned_up_unless_known_to_be_absent(programs, expected):
+def test_disabled_firewall_is_uninstalled_unless_inspection_shows_it_is_not_installed(programs, expected):
     observed = {} if programs is None else {"__observed": {"facts": {"programs": programs}}}
     state = SPECS["state"](resolve_host("a", [], a=observed))
     assert (state["is_needed"], state["needs_inspection"]) == (expected, programs is None)
 
 
 @pytest.mark.parametrize(("running", "winner"), [("ab", "a"), ("b", "b")])
-def test_elects_one_host_per_machine_to_apply_the_firewall(running, winner):
+def test_only_one_inventory_host_applies_the_firewall_on_a_shared_machine(running, winner):
     tickets = {host: {"__firewall_ticket": SPECS["election"](resolve_host(host))["ticket"]} for host in running}
     assert [host for host in running if SPECS["election"](resolve_host(host, **tickets))["is_winner"]] == [winner]
 
 
 @pytest.mark.parametrize(("parent", "expected"), [(role_files.ROLES / "redis", "redis"), ("/srv/roles/redis", None)])
-def test_detects_which_collection_role_included_the_firewall(parent, expected):
+def test_firewall_role_detects_which_other_role_included_it(parent, expected):
     task_vars = {"role_path": str(role_files.ROLES / "firewall"), "ansible_parent_role_paths": [str(parent)]}
     assert hostvars._find_calling_role(task_vars) == expected

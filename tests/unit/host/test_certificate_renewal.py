@@ -142,7 +142,7 @@ def test_renews_certificate_that_lacks_a_required_name(node, name):
 
 
 @pytest.mark.parametrize("name", ["10.0.0.11", "2001:db8::11", "b.example.org", "citus-node"])
-def test_partial_or_common_name_match_does_not_satisfy_a_required_name(node, name):
+def test_required_certificate_name_must_fully_match_a_subject_alternative_name(node, name):
     assert renewal_reason({**node(), "names": [name]}) == Message("TLS_CERT_NAME_MISMATCH", name)
 
 

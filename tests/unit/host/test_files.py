@@ -40,7 +40,7 @@ def observe_file(want):
         ({"absent": True}, True),
     ],
 )
-def test_comparison_by_checksum_agrees_with_comparison_by_content(want, change, differs):
+def test_comparing_files_by_checksum_gives_the_same_result_as_by_content(want, change, differs):
     missing = {**want, **change}
     assert files.differs_from_fingerprint(missing, None) == (not change.get("absent", False))
     files.write_managed_file(want)
@@ -80,7 +80,7 @@ def test_failed_write_keeps_the_old_file_and_leaves_no_temporary_file(want, monk
     assert os.listdir(os.path.dirname(want["path"])) == ["file"]
 
 
-def test_file_diff_applies_the_masking_function(want):
+def test_file_diff_masks_secrets(want):
     files.write_managed_file(want)
     shown = files.build_file_diff(
         {**want, "content": "secret"}, observe_file(want), show=lambda text: text.replace("secret", "(hidden)")
@@ -130,7 +130,7 @@ def test_temporary_file_is_hidden_and_lacks_the_target_suffix(tmp_path):
     assert (tmp_path / "a.prom").stat().st_mtime == 9
 
 
-def test_only_atomic_py_creates_temporary_files():
+def test_temporary_files_are_created_only_by_the_atomic_write_module():
     """A second implementation of atomic writes would miss the fixes made to the first."""
     root = Path(files.__file__).resolve().parents[2]
     observe_file = [path.name for path in root.rglob("*.py") if "mkstemp(" in path.read_text(encoding="utf-8")]

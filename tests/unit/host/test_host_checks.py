@@ -111,7 +111,7 @@ def check_monitoring(case, reported):
     return [text for host in reported for text in conflicts.find_conflicts(claims[host], reported[host])], []
 
 
-def test_host_check_case_files_exist():
+def test_yaml_test_cases_for_host_check_exist():
     assert len(CASES) >= 25
 
 
@@ -133,14 +133,14 @@ class HostVars(dict):
         return self[name].get(register, {})
 
 
-def test_facts_are_read_from_a_registered_result_or_one_of_its_sections():
+def test_host_facts_are_read_from_a_registered_result_or_from_a_key_inside_it():
     hostvars = HostVars(a={"told": {"facts": {"of": "all"}, "redis": {"facts": {"of": "redis"}}}}, b={})
     assert host_checks.get_facts(hostvars, "a", "told") == {"of": "all"}
     assert host_checks.get_facts(hostvars, "a", "told", "redis") == {"of": "redis"}
     assert host_checks.get_facts(hostvars, "a", "told", "citus") == {} == host_checks.get_facts(hostvars, "b", "told")
 
 
-def test_collects_observations_only_from_checked_hosts_that_responded():
+def test_host_check_collects_results_only_from_checked_hosts_that_responded():
     hostvars = HostVars(
         a={"told": {"facts": {"host": {"own": []}}}},
         b={"told": {"facts": {}}},
@@ -153,7 +153,7 @@ def test_collects_observations_only_from_checked_hosts_that_responded():
     assert host_checks.collect_observations(required, hostvars, "told", "redis") == {"c": {"own": ["10.0.0.3"]}}
 
 
-def test_host_check_finds_no_conflicts_if_no_resources_are_required():
+def test_host_check_finds_no_conflicts_if_no_ports_or_paths_are_needed():
     assert conflicts.find_conflicts({}, {}) == []
 
 
@@ -172,7 +172,7 @@ def summarize(claims):
     }
 
 
-def test_lists_resources_required_by_instances_and_sentinels():
+def test_lists_the_ports_paths_and_units_that_redis_and_sentinel_need():
     own = {"redis_instance": "x", "redis_config": {"tls-port": 6390, "bind-source-addr": "10.0.0.1"}}
     shared = {"redis_mode": "sentinel"}
     claims, *_hosts = claims_of_redis(
@@ -240,12 +240,12 @@ def test_lists_resources_required_by_instances_and_sentinels():
     assert found["d"]["names"] == []
 
 
-def test_sentinel_host_that_monitors_nothing_requires_no_host_resources():
+def test_sentinel_host_that_monitors_nothing_needs_no_ports_or_paths():
     claims, *_hosts = claims_of_redis({"redis": {"a": {}}, "sentinels": {"s": {"says": {"redis_deployment": "cache"}}}})
     assert list(claims) == ["a"]
 
 
-def test_lists_resources_required_by_citus_nodes():
+def test_lists_the_ports_paths_and_units_that_citus_nodes_need():
     variables = {"postgresql_version": "17", "citus_port": "5433"}
     claims, _nodes = claims_of_citus(
         {
@@ -295,7 +295,7 @@ def test_single_citus_node_requires_no_name_resolution():
     assert claims["a"]["names"] == []
 
 
-def test_lists_resources_required_by_monitoring():
+def test_lists_the_ports_and_units_that_monitoring_needs():
     node = "prometheus-node-exporter.service"
     exporters = {
         "monitoring_node_exporter_port": (9100, ["10.0.0.1"]), "monitoring_redis_exporter_port": (9121, ["10.0.0.1"]),

@@ -68,7 +68,7 @@ def test_listener_with_an_unreadable_process_still_reports_its_user(server, monk
     assert found["process"] is None and found["user"]
 
 
-def test_root_without_proc_access_inspects_the_process_as_its_owner(server, monkeypatch):
+def test_process_on_a_port_is_found_even_if_root_is_denied_access_to_its_proc_entry(server, monkeypatch):
     if os.geteuid():
         pytest.skip("needs root to switch users")
     us, look = os.getpid(), processes._find_open_sockets
@@ -83,7 +83,7 @@ def test_root_without_proc_access_inspects_the_process_as_its_owner(server, monk
     assert found["process"]["pid"] == server[0].pid
 
 
-def test_finds_servers_by_working_directory(server, tmp_path):
+def test_finds_running_servers_by_their_working_directory(server, tmp_path):
     with open(f"/proc/{server[0].pid}/comm", encoding="utf-8") as comm:
         name = comm.read()[:6]
     link = tmp_path.parent / "link"
@@ -158,7 +158,7 @@ def test_resolves_names_concurrently_with_a_timeout(monkeypatch, tmp_path):
     }
 
 
-def test_endpoint_key_ignores_case_and_trailing_dot():
+def test_endpoint_comparison_ignores_case_and_a_trailing_dot_in_the_host_name():
     assert redis_topology.normalize_endpoint("Redis-1.Example.NET.", 6379) == redis_topology.normalize_endpoint(
         "redis-1.example.net", "6379"
     )
@@ -208,7 +208,7 @@ def test_detects_unmanaged_unit_file_that_replaces_the_packaged_one(tmp_path):
     assert claims.find_custom_unit_file("redis-server@a.service", [str(tmp_path)]) is None
 
 
-def test_observes_unit_overrides_with_systemd_precedence(tmp_path):
+def test_systemd_unit_overrides_are_read_in_systemd_order_of_precedence(tmp_path):
     directories = [str(tmp_path / "etc"), str(tmp_path / "run")]
 
     def write(path, *lines):
@@ -237,7 +237,7 @@ def test_observes_unit_overrides_with_systemd_precedence(tmp_path):
     assert unit_overrides.observe(unit, directories) == {}
 
 
-def test_ignores_drop_ins_that_the_managed_drop_in_overrides(tmp_path):
+def test_ignores_systemd_drop_ins_that_the_drop_in_of_the_role_overrides(tmp_path):
     directory = tmp_path / "prometheus.service.d"
     directory.mkdir()
     for name in ("a.conf", "cistern.conf"):
@@ -248,7 +248,7 @@ def test_ignores_drop_ins_that_the_managed_drop_in_overrides(tmp_path):
     assert found == {"path": f"{directory}/override.conf", "value": "/o"}
 
 
-def test_full_unit_file_counts_as_an_exec_start_override(tmp_path):
+def test_unit_file_that_replaces_the_packaged_one_counts_as_overriding_execstart(tmp_path):
     path = tmp_path / "redis-server.service"
     path.write_text("[Service]\nExecStart=/usr/bin/redis-server /etc/redis/redis.conf --hz 9\n", encoding="utf-8")
     [found] = unit_overrides.observe("redis-server.service", [str(tmp_path)])["ExecStart"]
@@ -278,11 +278,11 @@ def test_detects_overlapping_bind_addresses(wanted, listening, overlaps):
     assert conflicts.has_address_overlap(wanted, listening) is overlaps
 
 
-def test_host_inspection_is_empty_if_no_resources_are_required():
+def test_host_inspection_returns_nothing_if_no_ports_or_paths_are_requested():
     assert claims.observe({}) == {} and claims.observe(None) == {}
 
 
-def test_host_inspection_finds_a_listener_when_all_resource_types_are_requested(server):
+def test_full_host_inspection_finds_the_process_listening_on_a_requested_port(server):
     required = {
         "ours": [],
         "ports": [{"port": server[1]}],
@@ -295,7 +295,7 @@ def test_host_inspection_finds_a_listener_when_all_resource_types_are_requested(
     assert claims.observe(required)["listeners"]
 
 
-def test_ignores_process_that_exits_while_it_is_read(monkeypatch):
+def test_host_inspection_ignores_a_process_that_exits_while_being_inspected(monkeypatch):
     """A child of a server that has just exited has no unit, and must not be reported as an unmanaged server."""
     monkeypatch.setattr(processes, "_read_link", lambda path: "" if path.endswith("/exe") else os.readlink(path))
     with open(f"/proc/{os.getpid()}/comm", encoding="utf-8") as file:
@@ -303,7 +303,7 @@ def test_ignores_process_that_exits_while_it_is_read(monkeypatch):
     assert processes.find_by_working_directory([os.getcwd()], (name,)) == []
 
 
-def test_observes_port_and_directory_of_servers_enabled_at_boot(tmp_path):
+def test_host_inspection_finds_the_port_and_directory_of_servers_enabled_at_boot(tmp_path):
     wants = tmp_path / "multi-user.target.wants"
     wants.mkdir()
     conf = tmp_path / "6379.conf"

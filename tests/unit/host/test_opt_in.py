@@ -39,11 +39,11 @@ def test_monitoring_group_is_ignored_unless_cistern_monitoring_is_set(value, mem
         ({"unreachable": True}, {}, []),
     ],
 )
-def test_run_is_refused_if_an_installed_feature_has_no_opt_in_variable(result, variables, errors):
+def test_run_fails_if_firewall_or_exporters_are_installed_but_their_enable_variable_is_unset(result, variables, errors):
     assert find_refusals(result, variables) == errors
 
 
 @pytest.mark.parametrize(("address", "errors"), [("192.0.2.1", []), ("192.0.2.2", [FIREWALL])])
-def test_firewall_opt_in_of_one_host_covers_its_whole_machine(address, errors):
+def test_enabling_the_firewall_on_one_inventory_host_covers_its_whole_machine(address, errors):
     other = {"ansible_host": address, "cistern_firewall": True}
     assert find_refusals(INSTALLED, {"cistern_monitoring": False}, b=other) == errors

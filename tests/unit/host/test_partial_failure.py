@@ -12,7 +12,7 @@ from local_host import ModuleFailed, run_module
 
 
 @pytest.mark.parametrize(("failing", "changed"), [("observe", False), ("apply", True)])
-def test_failure_reports_changed_only_after_the_first_step_started(monkeypatch, failing, changed):
+def test_failed_module_reports_changed_only_if_it_had_started_making_changes(monkeypatch, failing, changed):
     monkeypatch.setattr(citus_password.citus_sql, "connect_with_lock", lambda _module: contextlib.nullcontext())
     monkeypatch.setattr(citus_password.citus_roles, "observe", lambda *_args: {})
     monkeypatch.setattr(citus_password.citus_roles, failing, mock.Mock(side_effect=OSError("connection lost")))
@@ -22,7 +22,7 @@ def test_failure_reports_changed_only_after_the_first_step_started(monkeypatch, 
     assert failure.value.result.get("changed", False) is changed
 
 
-def test_failed_write_reports_earlier_files_as_changed(tmp_path):
+def test_failed_file_write_still_reports_the_files_written_before_it(tmp_path):
     file = {"owner": getpass.getuser(), "group": grp.getgrgid(os.getgid()).gr_name, "mode": "0600", "content": "x"}
     files = [{**file, "path": str(tmp_path / "a")}, {**file, "path": str(tmp_path / "a/b")}]
     with pytest.raises(ModuleFailed, match="FILE_WRITE_FAILED") as failure:

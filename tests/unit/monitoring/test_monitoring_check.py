@@ -33,7 +33,7 @@ def inventory():
     return {"all": {"vars": common, "children": {"redis": {"children": children}, "monitoring": monitoring}}}
 
 
-def test_exporter_targets_use_the_tls_stage_reached_by_this_run(tmp_path):
+def test_exporter_uses_the_redis_port_and_url_scheme_that_match_the_current_tls_state(tmp_path):
     (tmp_path / "hosts.json").write_text(json.dumps(inventory()), encoding="utf-8")
     tasks = [
         {

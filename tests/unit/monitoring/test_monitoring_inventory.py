@@ -51,7 +51,7 @@ def test_monitoring_validation_reports_the_expected_errors(path):
         assert word not in " ".join(errors)
 
 
-def test_monitoring_case_files_exist():
+def test_yaml_test_cases_for_monitoring_exist():
     assert len(CASES) >= 8
 
 
@@ -81,7 +81,7 @@ def test_scrape_targets_are_labeled_with_inventory_hostnames():
     assert "redis" not in monitoring_inventory.build_scrape_targets([hosts({})[3]], OPTIONS)
 
 
-def test_one_inventory_host_manages_the_exporters_of_its_machine():
+def test_only_one_inventory_host_configures_the_exporters_on_a_shared_machine():
     found = monitoring_inventory.assign_services(hosts({}), OPTIONS, ["sessions1", "watch1"])
     assert {name: each["is_owner"] for name, each in found.items()} == {
         "redis1": False,
@@ -94,7 +94,7 @@ def test_one_inventory_host_manages_the_exporters_of_its_machine():
     assert found["db1"]["postgresql"]["database"] == "chat"
 
 
-def test_only_the_monitoring_host_manages_a_machine_that_runs_prometheus():
+def test_shared_prometheus_machine_is_configured_by_its_host_in_the_monitoring_group():
     """Only its variables configure the alert receivers."""
     both = [each._replace(machine=("m", 22), fallback="10.0.0.1") for each in hosts({}) if each.name != "db1"]
     for playing, owner in ((["redis1", "sessions1", "watch1"], "watch1"), (["watch1"], "watch1"), (["redis1"], None)):
@@ -106,7 +106,7 @@ def test_only_the_monitoring_host_manages_a_machine_that_runs_prometheus():
     assert monitoring_inventory.list_warnings(both, ["redis1", "watch1"]) == []
 
 
-def test_redis_exporter_may_connect_to_its_non_loopback_targets():
+def test_redis_exporter_is_allowed_to_connect_to_redis_on_non_loopback_addresses():
     [one, *_others] = hosts({})
     far = one._replace(instance={**REDIS, "uri": "redis://[2001:db8::5]:6379"}, sentinel="redis://198.51.100.13:26379")
     assert monitoring_inventory.assign_services([far], OPTIONS, [])["redis1"]["redis_hosts"] == [
@@ -116,7 +116,7 @@ def test_redis_exporter_may_connect_to_its_non_loopback_targets():
     assert monitoring_inventory.assign_services([one], OPTIONS, [])["redis1"]["redis_hosts"] == []
 
 
-def test_second_postgresql_on_a_machine_gets_a_warning_and_no_target():
+def test_second_postgresql_server_on_a_machine_is_not_scraped_and_causes_a_warning():
     [_redis1, _sessions1, first, _watch1] = hosts({})
     two = [first, first._replace(name="db2", node={**first.node, "port": 5433})]
     assert [
@@ -178,7 +178,7 @@ def test_sentinel_target_gets_the_deployment_label_of_the_local_instance():
     assert target["labels"]["deployment"] == "cache"
 
 
-def test_no_warning_about_monitoring_hosts_outside_the_run():
+def test_monitoring_hosts_excluded_from_the_run_cause_no_warning():
     both = [each._replace(machine=("m", 22), fallback="10.0.0.1") for each in hosts({}) if each.name != "db1"]
     assert monitoring_inventory.list_warnings(both, []) == []
     assert monitoring_inventory.list_warnings(hosts({}), ["redis1"]) == []

@@ -60,12 +60,12 @@ def test_alertmanager_sends_no_notifications_by_default(contents):
     assert yaml.safe_load(contents["/etc/prometheus/alertmanager.yml"])["route"]["receiver"] == "nobody"
 
 
-def test_omits_advisories_that_need_an_open_cluster_bus(contents):
+def test_omits_vulnerabilities_that_require_an_exposed_cluster_bus(contents):
     advisories = json.loads(contents["/usr/local/lib/cistern/monitoring/redis-advisories.json"])
     assert advisories == {"advisories": [{"needs": "login"}]}
 
 
-def test_check_mode_does_not_need_the_password_file():
+def test_check_mode_does_not_require_the_exporter_password_file_to_exist():
     found = [
         SPECS["prerequisites"](resolve_host("a", ansible_check_mode=mode))["claims"]["needs"] for mode in (False, True)
     ]
@@ -78,11 +78,11 @@ def test_monitoring_state_is_read_once_per_machine():
 
 
 @pytest.mark.parametrize(("target", "hosts"), [("all", ["a"]), ("b", ["b"])])
-def test_monitoring_is_removed_through_one_host_per_machine(target, hosts):
+def test_only_one_inventory_host_removes_monitoring_from_a_shared_machine(target, hosts):
     assert [host for host in ("a", "b", "app") if SPECS["removals"](resolve_host(host, cistern_target=target))] == hosts
 
 
-def test_monitoring_conflicts_are_counted_and_listed():
+def test_monitoring_error_counts_and_lists_the_resource_conflicts():
     assert SPECS["conflicts"](resolve_host("a")) == ""
     summary, *lines = SPECS["conflicts"](
         resolve_host("a", {"__monitoring_configured": {"refused": ["x"]}})

@@ -94,7 +94,7 @@ def test_refuses_first_install_with_tls_if_the_apt_candidate_is_vulnerable(tls, 
     assert advisories.needs_post_install_check(fresh) == ("differing_files" in facts or facts["closed"] is None)
 
 
-def test_unknown_package_is_checked_for_vulnerabilities_after_installation():
+def test_package_of_unknown_version_is_checked_for_vulnerabilities_after_installation():
     facts = {"packages": {}, "offered": "", "closed": None}
     fresh = Instance("a", ("a", 22), {"redis_tls": "required"}, {}, {}, {}, facts=facts)
     assert advisories.needs_post_install_check(fresh) and not advisories.needs_post_install_check(

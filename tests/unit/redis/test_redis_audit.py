@@ -28,7 +28,7 @@ def test_merges_audit_results_of_all_instances_of_a_deployment():
     assert (refused["count"], refused["instances"]) == (4, ["a", "b"])
 
 
-def test_audit_ignores_certificate_denials_of_servers_and_services():
+def test_audit_ignores_failed_certificate_logins_by_redis_servers_and_local_services():
     """Servers and services present a certificate but authenticate by password. For an application, the denial means
     that its user is missing.
     """
@@ -60,7 +60,7 @@ def test_audit_remembers_when_each_user_was_last_connected():
     assert [re.findall(r"\d[\d.-]+\d", line) for line in shown] == [["2026-12-01"], ["10.0.0.9"], ["2026-12-02"]]
 
 
-def test_audit_keeps_dates_from_report_of_earlier_version():
+def test_audit_keeps_last_seen_dates_from_a_report_in_the_older_format():
     found = audit.combine_audits(DEPLOYMENTS, {"a": result()})
     audit.update_last_seen(found, {"cache": {"seen": {"default": "2026-12-01"}}}, "2026-12-09")
     assert found["cache"]["last_seen"] == {"default": "2026-12-01"}

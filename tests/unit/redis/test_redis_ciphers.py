@@ -39,7 +39,7 @@ def test_rejects_unusable_ciphers(settings, error):
     assert ciphers.get_cipher_settings(instance) == settings
 
 
-def test_cipher_check_leaves_type_errors_to_the_directive_check():
+def test_cipher_validation_ignores_settings_of_the_wrong_type():
     settings = {"tls-protocols": 1.3, "tls-ciphers": ["DEFAULT"], "tls-ciphersuites": ["TLS_AES_256_GCM_SHA384"]}
     instance = Instance("redis1", ("redis1", 22), {"redis_tls": "both", "redis_config": settings}, {}, {}, {})
     assert [*ciphers.validate_ciphers(instance)] == []

@@ -127,7 +127,7 @@ def test_client_retries_a_failed_command_only_once(server):
     assert client.execute_command("PING") == "PONG"
 
 
-def test_client_does_not_continue_a_transaction_on_a_new_connection(server):
+def test_client_does_not_resume_a_transaction_after_reconnecting(server):
     client = start_client(server, b"+OK\r\n" + THEN_CLOSES, b"+OK\r\n")
     with pytest.raises(OSError):
         client.execute_transaction(("INFO",), ("CONFIG", "SET", "maxmemory", "1"))
@@ -184,7 +184,7 @@ def test_connect_timeout_is_shorter_than_the_command_timeout(monkeypatch):
         "ERR max number of clients reached",
     ],
 )
-def test_error_reply_keeps_its_prefix_and_the_connection(server, text):
+def test_error_reply_keeps_its_redis_error_prefix_and_leaves_the_connection_open(server, text):
     port, replies, seen, thread = server
     replies += [f"-{text}\r\n".encode(), b"+PONG\r\n"]
     thread.start()
@@ -207,7 +207,7 @@ def test_connection_never_reconnects_implicitly(server):
     assert connection.reconnect_if_closed() and connection.call("PING") == b"PONG"
 
 
-def test_job_client_sends_only_auth_and_select_and_does_not_retry(server):
+def test_client_for_background_jobs_sends_only_auth_and_select_on_connect_and_never_retries(server):
     port, replies, seen, thread = server
     replies += [b"+OK\r\n", b"+OK\r\n", b"+PONG\r\n", None]
     thread.start()

@@ -58,7 +58,7 @@ def test_distinguishes_application_clients_from_health_checks(lists, found, look
     assert len(waited) == looks - 1
 
 
-def test_client_list_is_filtered_by_port_with_and_without_laddr(monkeypatch):
+def test_client_list_is_filtered_by_port_whether_or_not_redis_reports_laddr(monkeypatch):
     """CLIENT LIST has no laddr before 6.2."""
     old = [" ".join(word for word in line.split() if word[:6] != "laddr=") for line in (WORKS, IDLE, CART)]
     monkeypatch.setattr(ports, "list_clients", lambda port: {6379: {("10.0.0.5", 5005), ("fd00::7", 5007)}}[port])

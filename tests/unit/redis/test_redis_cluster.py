@@ -85,7 +85,7 @@ def guarded_plan(want, have, confirm=()):
     return steps
 
 
-def test_cluster_case_files_exist():
+def test_yaml_test_cases_for_cluster_exist():
     assert len(CASES) >= 40
 
 
@@ -126,7 +126,7 @@ def test_refuses_duplicate_node_ids():
         plan(want, have)
 
 
-def test_slot_ownership_is_taken_from_the_owners_own_view():
+def test_slot_ownership_is_taken_from_what_each_node_reports_about_itself():
     """A node that was down when a slot was unassigned still reports the previous owner."""
     want, cluster = build_state({})
     have = cluster.observe(want)
@@ -135,7 +135,7 @@ def test_slot_ownership_is_taken_from_the_owners_own_view():
     assert (step["do"], step["slots"]) == ("assign", ["5461"])
 
 
-def test_unobserved_cluster_node_is_reported_as_unreachable():
+def test_cluster_node_that_was_not_inspected_is_reported_as_unreachable():
     want, cluster = build_state({"servers": {"r5": {"of": None}}})
     have = cluster.observe(want)
     del have["nodes"][endpoint_of("r4")]
@@ -243,7 +243,7 @@ def validate(want, have, stopped, confirm=()):
     return compare_clusters({"feed": {**want, "mode": "cluster"}}, observed)[1]
 
 
-def test_validation_distinguishes_a_stopped_shard_from_a_reinstalled_one():
+def test_cluster_check_distinguishes_a_stopped_shard_from_a_reinstalled_one():
     want, have = with_data({})
     assert validate(want, have, {host: {"is_member": True} for host in ("r1", "r4")}) == []
     reinstalled = {host: {"is_member": False} for host in ("r1", "r4")}
@@ -251,7 +251,7 @@ def test_validation_distinguishes_a_stopped_shard_from_a_reinstalled_one():
     assert validate(want, have, reinstalled, ["feed"]) == []
 
 
-def test_validation_checks_keys_and_memory_of_new_nodes_before_they_start():
+def test_keys_and_memory_of_new_cluster_nodes_are_checked_before_they_start():
     want, cluster = build_state({"want": GROWING["want"]})
     have = {"nodes": cluster.observe(want)["nodes"] | with_data({})[1]["nodes"]}
     assert validate(want, have, {}) == []

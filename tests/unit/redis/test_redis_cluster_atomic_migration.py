@@ -103,7 +103,7 @@ def moved_key_by_key(monkeypatch):
     return found
 
 
-def test_migrates_slots_atomically_and_keeps_the_importing_mark_of_remaining_slots(moved_key_by_key):
+def test_atomic_slot_migration_keeps_the_importing_state_of_other_slots(moved_key_by_key):
     target = Server()
     target.marks = {99: ("importing", IDS[SOURCE])}
     mover(Server(), target).move([1, 2, 3, 7])
@@ -129,7 +129,7 @@ def test_half_migrated_slots_are_moved_key_by_key(moved_key_by_key):
 
 
 @pytest.mark.parametrize("end", ["source", "target"])
-def test_slot_migration_leaves_open_slots_of_other_migrations_unchanged(end, moved_key_by_key):
+def test_slot_migration_does_not_touch_slots_that_another_migration_has_left_open(end, moved_key_by_key):
     ends = {"source": Server(), "target": Server()}
     ends[end].marks = {5: ("migrating", "d" * 40)}
     mover(**ends).move([1])
@@ -137,7 +137,7 @@ def test_slot_migration_leaves_open_slots_of_other_migrations_unchanged(end, mov
     assert ends[end].marks == {5: ("migrating", "d" * 40)}
 
 
-def test_failed_migration_is_canceled_and_stays_marked_for_the_next_run():
+def test_failed_slot_migration_is_canceled_and_left_for_the_next_run_to_resume():
     target = Server(fails=True)
     target.marks = {3: ("importing", IDS[SOURCE])}
     with messages.raises(redis_server.RedisError, "CLUSTER_MIGRATION_FAILED", "1-3", ["r2", "r1"]):
@@ -182,7 +182,7 @@ def test_cancels_a_failed_migration_instead_of_waiting_for_retries():
     ("task", "supports_atomic"),
     [(status(operation="migrate", state="send-stream"), True), (status(state="send-stream"), False)],
 )
-def test_finds_no_import_task_on_a_source_node_or_an_older_server(task, supports_atomic):
+def test_no_slot_import_task_is_found_on_the_source_node_or_on_an_older_redis(task, supports_atomic):
     server = Server(supports_atomic)
     server.task = task
     assert tasks.find_active_import(server) is None

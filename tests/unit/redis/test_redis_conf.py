@@ -26,7 +26,7 @@ SPECIAL_VALUES = [
 
 
 @pytest.mark.parametrize("word", SPECIAL_VALUES)
-def test_rendered_value_is_parsed_back_unchanged_and_masked(word):
+def test_value_written_to_redis_conf_parses_back_unchanged_and_can_be_masked(word):
     [line] = redis_directives.format_config_lines({"requirepass": word}, redis_schema.load_directives())
     assert redis_conf.split_arguments(line) == ["requirepass", word]
     assert list(redis_conf.parse_directives(line + "\r\n")) == [("requirepass", [word], line + "\r")]
@@ -123,14 +123,14 @@ def test_parses_the_primary_from_replicaof_and_slaveof(text, primary):
         ("", ""),
     ],
 )
-def test_keeps_replaces_or_removes_the_replicaof_line(follow, more):
+def test_replicaof_line_can_be_kept_replaced_or_removed(follow, more):
     on_disk = "replicaof 10.0.0.1 6379\nslaveof 10.0.0.2 6379\n"
     assert sorted(redis_conf.merge_server_lines("port 2\n", on_disk, follow).splitlines(keepends=True)) == sorted(
         ("port 2\n" + more).splitlines(keepends=True)
     )
 
 
-def test_keeps_only_user_lines_of_unmanaged_users():
+def test_keeps_only_the_user_lines_of_acl_users_that_the_role_does_not_manage():
     kept = 'user app on\nuser "broken on\n'
     on_disk = f"user default on\nuser cistern-a on\n{kept}"
     assert redis_conf.merge_server_lines("user cistern-a off\n", on_disk, ours=["cistern-a"]) == (

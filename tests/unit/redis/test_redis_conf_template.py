@@ -78,14 +78,14 @@ def test_rejects_custom_template_that_omits_a_directive(name):
         ("dbfilename other.rdb", ("REDIS_TEMPLATE_RESERVED_DIRECTIVE", "dbfilename")),
     ],
 )
-def test_validates_extra_template_lines_without_showing_secrets(line, error):
+def test_extra_lines_in_a_custom_template_are_validated_without_showing_secrets(line, error):
     errors = conf_template.find_errors(f"{render_default(SETTINGS)}{line}\n", SETTINGS, BASELINE)
     assert errors == ([Message(*error)] if error else [])
     assert "secret2" not in str(errors) and "{{ et }}" not in str(errors)
 
 
 @pytest.mark.parametrize("name", ["requirepass", "save"])
-def test_rejects_directive_on_the_wrong_side_of_an_include(name):
+def test_rejects_a_custom_template_with_directives_in_the_wrong_order_around_include(name):
     text = render_default(SETTINGS)
     parts = [conf.select_directives(text, [name]), conf.remove_directives(text, [name])]
     text = "".join(reversed(parts) if name == "save" else parts)
@@ -93,7 +93,7 @@ def test_rejects_directive_on_the_wrong_side_of_an_include(name):
 
 
 @pytest.mark.parametrize("mode", schema.load_baselines()["mode_baseline"])
-def test_included_file_overrides_every_baseline_directive(mode, tmp_path):
+def test_included_file_can_override_every_default_directive(mode, tmp_path):
     host = Instance("a", ("a", 22), {"redis_mode": mode}, {}, {}, **schema.load_baselines())
     settings, aliases = host.directives(), schema.get_aliases()
     old_names = {name: alias for alias, name in aliases.items()}

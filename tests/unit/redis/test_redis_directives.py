@@ -14,7 +14,7 @@ CASES = Cases("redis/directives", "versions", "config", "errors")
 CASE_VERSIONS = [(name, version) for name, case in CASES.read_all().items() for version in case["versions"]]
 
 
-def test_directive_case_files_exist():
+def test_yaml_test_cases_for_directive_exist():
     assert len(CASES) > 10
 
 
@@ -256,7 +256,7 @@ def test_acl_validation_depends_on_other_directives_and_the_version(user, more, 
         ({"activedefrag": True}, None, False, True),
     ],
 )
-def test_activedefrag_requires_the_vendor_package(config, version, vendor, is_valid):
+def test_activedefrag_requires_the_package_from_packages_redis_io(config, version, vendor, is_valid):
     assert (errors_for(config, version, vendor=vendor) == []) is is_valid
 
 
@@ -403,7 +403,7 @@ def test_returns_directive_default_for_the_version(name, version, value):
     assert redis.get_default(name, SCHEMA, version) == value
 
 
-def test_single_config_layer_is_not_checked_for_missing_directives():
+def test_partial_config_is_not_checked_for_directives_that_another_variable_may_set():
     """Another layer of the inventory may provide them."""
     assert redis.find_problems({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
 
@@ -450,14 +450,14 @@ def series_of(line):
             yield value
 
 
-def test_schema_refers_only_to_supported_series():
+def test_directive_schema_refers_only_to_supported_redis_versions():
     """With an unsupported series, every directive would be rejected on a host whose version is unknown."""
     named = {series for line in SCHEMA.values() for series in series_of(line)}
     commands = {f"{major}.{minor}" for table in (acl.COMMANDS, acl.MODULE_COMMANDS) for major, minor in table}
     assert len(named) > 3 and named | commands <= {*redis_schema.SERIES, "valkey"}
 
 
-def test_schema_file_lists_the_supported_series():
+def test_directive_schema_file_lists_the_supported_redis_versions():
     covered = f"Redis {', '.join(redis_schema.SERIES)} and Valkey 8.0"
     assert covered in redis_schema.DATA.read_text(encoding="utf-8")
 

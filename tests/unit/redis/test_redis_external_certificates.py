@@ -48,7 +48,7 @@ def warnings(directory, **values):
     return [text for refuse, text, _names in certificates.find_certificate_warnings([instance]) if not refuse]
 
 
-def test_warns_about_unused_certificate_only_while_a_host_has_none(directory):
+def test_warns_about_an_unused_certificate_file_only_if_some_host_lacks_a_certificate(directory):
     assert Message("TLS_CERT_UNUSED") not in warnings(directory, redis_tls="both")
     issue_certificate(directory, "ca", host="redis1.example.org")
     assert Message("TLS_CERT_UNUSED", "redis1.example.org.crt") in warnings(directory, redis_tls="both")
@@ -70,7 +70,7 @@ def test_warns_about_client_certificates_without_tls(directory, tls, clients, wa
     "reason, left_out, refused",
     [(OTHER_CA, "b", True), (OTHER_CA, "s", True), (OTHER_CA, "elsewhere", False), (ROTATION_REQUESTED, "b", False)],
 )
-def test_refuses_ca_change_on_part_of_a_deployment(reason, left_out, refused):
+def test_refuses_to_change_the_ca_on_only_some_hosts_of_a_deployment(reason, left_out, refused):
     declared = {"cache": {"tls": "required", "nodes": [{"host": "a"}, {"host": "b"}], "sentinels": [{"host": "s"}]}}
     found = certificates.check_partial_ca_change(declared, {"a": {"instance": {"certificate": reason}}}, {left_out})
     assert [*found] == [Message("TLS_CA_CHANGE_PARTIAL", "--limit", left_out)] * refused

@@ -76,7 +76,7 @@ def deep_merge(base, change):
     return {**base, **{SHORT.get(key, key): deep_merge(base.get(SHORT.get(key, key)), change[key]) for key in change}}
 
 
-def test_switchover_case_files_exist():
+def test_yaml_test_cases_for_switchover_exist():
     assert len(CASES) >= 20
 
 
@@ -110,7 +110,7 @@ def test_switchover_waits_until_sentinel_knows_the_priorities_of_all_candidates(
     assert waits["priorities"] == {R2: 100, R3: 1000100, r4: 101} and waits["by"] == SHORT["s3"]
 
 
-def test_resume_step_reports_how_long_writes_were_paused():
+def test_switchover_reports_how_long_writes_were_paused():
     step = {"do": "resume", "endpoint": R1}
     assert not re.search(r"\d", describe_step(step, {}))
     assert describe_step(step, {}, 0) == Message("SWITCHOVER_RESUME_WRITES", "0.0")
@@ -227,7 +227,7 @@ def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, cha
     assert not [text for _endpoint, text in servers.done if text.startswith("REPLICAOF")]
 
 
-def test_gives_up_on_endless_failover_without_resuming_writes(monkeypatch):
+def test_switchover_keeps_writes_paused_if_it_times_out_while_a_failover_is_running(monkeypatch):
     monkeypatch.setattr(redis_switchover, "FAILOVER_TIMEOUT_SECONDS", 0)
     want, have = usual()
     servers = Servers(have, {})

@@ -47,11 +47,11 @@ def test_selects_hosts_affected_by_drift(observed, instances, sentinels):
     assert (selected["instances"], selected["sentinels"]) == (instances, sentinels)
 
 
-def test_host_without_a_result_counts_as_unreachable():
+def test_host_without_an_inspection_result_counts_as_unreachable():
     assert select_hosts({"d": {"unreachable": True}, "a": None})["reached"] == ["b", "c", "w"]
 
 
-def test_limited_run_selects_only_its_own_hosts():
+def test_run_with_limit_selects_only_hosts_within_the_limit():
     """Sentinels can run on the instances' hosts, so the selection must not depend on an inventory group."""
     limited = [instance("a", *HOSTS["a"])]
     selected = select_hosts_to_change(limited, MONITORED, {"a": with_drift(instance=True)})

@@ -115,7 +115,7 @@ def test_accepts_default_user_with_password_and_required_permissions():
     )
 
 
-def test_acl_file_for_the_validation_server_keeps_all_users_and_allows_login():
+def test_temporary_acl_file_for_config_validation_keeps_all_users_and_allows_login():
     text = redis_acl_file.adapt_for_temporary_server(
         "# a comment\nuser default off +@all\nuser app on #aa ~app:* +@read\n"
     )

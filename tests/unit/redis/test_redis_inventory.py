@@ -68,7 +68,7 @@ def passwords_in(value, key=""):
     return [str(value)] if key.endswith("password") and len(str(value)) > 5 else []
 
 
-def test_inventory_case_files_exist():
+def test_yaml_test_cases_for_inventory_exist():
     assert len(CASES) >= 15
 
 
@@ -142,7 +142,7 @@ def test_repository_url_is_shown_without_credentials(repository, shown):
     assert redis_backup.redact_repository(repository) == shown
 
 
-def test_one_instance_per_machine_manages_machine_wide_settings():
+def test_only_one_instance_on_a_shared_machine_applies_the_machine_wide_settings():
     case = {
         "hosts": {
             "a": {"machine": "m"},
@@ -171,7 +171,7 @@ SENTINEL = {"redis_mode": "sentinel"}
 THREE_HOSTS = {name: {"machine": f"10.0.0.{number}"} for number, name in enumerate(("a", "b", "c"), start=1)}
 
 
-def test_sentinels_default_to_the_machines_of_the_deployment():
+def test_sentinels_run_on_the_machines_of_the_redis_instances_by_default():
     declared = deployments({"common": SENTINEL, "hosts": THREE_HOSTS})
     assert declared["cache"]["quorum"] == 2 and declared["cache"]["initial"] == "10.0.0.1 6379"
     assert [each["endpoint"] for each in declared["cache"]["sentinels"]] == [f"10.0.0.{n} 26379" for n in (1, 2, 3)]
@@ -187,7 +187,7 @@ def test_one_sentinel_per_machine_monitors_all_its_deployments():
     }
 
 
-def test_sentinel_host_monitors_its_local_deployments_or_all_if_it_has_none():
+def test_sentinel_monitors_the_deployments_on_its_machine_or_all_if_there_are_none():
     hosts = {**THREE_HOSTS, "d": {"machine": "10.0.0.4", "says": {"redis_deployment": "other"}}}
     sentinel_hosts = {"a": None, "arbiter": {"machine": "10.0.0.9"}}
     declared = deployments({"common": SENTINEL, "hosts": hosts, "sentinel_hosts": sentinel_hosts})
@@ -211,7 +211,7 @@ def test_removing_a_host_keeps_the_rest_of_its_deployment():
 
 
 @pytest.mark.parametrize(("initial", "new_initial"), [("a", "b"), ("c", "c")])
-def test_initial_primary_changes_only_if_it_is_removed(initial, new_initial):
+def test_initial_primary_changes_only_if_its_host_is_removed(initial, new_initial):
     remaining, _removed = split_removed("a", redis_initial_primary=initial)
     assert remaining["deployments"]["cache"]["initial_primary"] == new_initial
 
@@ -247,7 +247,7 @@ def test_replaced_host_leaves_the_cluster_without_being_stopped():
 
 
 @pytest.mark.parametrize("replaces", [{"g": "g"}, {"f": "g", "g": "f"}, {"h": "a"}, {"g": "nobody"}])
-def test_invalid_redis_replace_removes_no_node(replaces):
+def test_invalid_node_replacement_setting_removes_no_cluster_node(replaces):
     remaining, _removed = split_replaced(**replaces)
     assert [node["host"] for node in remaining["deployments"]["cache"]["nodes"]] == list("abcdefg")
 
@@ -274,7 +274,7 @@ def test_removed_sentinel_host_monitors_no_deployment():
     assert removed == {"instances": {}, "sentinels": ["w"]} and len(remaining["instances"]) == 5
 
 
-def test_hosts_of_a_removed_deployment_keep_monitoring_other_deployments():
+def test_sentinels_on_hosts_of_a_removed_deployment_keep_monitoring_other_deployments():
     cache_only = {"machine": "10.0.0.9", "says": {"redis_sentinel_deployments": ["cache"]}}
     remaining, removed = split_two_deployments("cache", {"a": None, "w": cache_only})
     assert [each.name for each in remaining["sentinel_hosts"]] == ["a", "w"]
@@ -282,13 +282,13 @@ def test_hosts_of_a_removed_deployment_keep_monitoring_other_deployments():
     assert removed["sentinels"] == ["w"] and set(removed["instances"]) == {"a", "b", "c"}
 
 
-def test_keeps_sentinel_that_another_deployment_on_the_machine_needs():
+def test_removal_keeps_a_sentinel_that_another_deployment_on_the_machine_needs():
     remaining, removed = split_two_deployments("a", {})
     assert [each["host"] for each in remaining["deployments"]["other"]["sentinels"]] == ["a2", "d"]
     assert removed["sentinels"] == [] and list(removed["instances"]) == ["a"]
 
 
-def test_assigns_the_sentinel_of_a_machine_to_one_inventory_host():
+def test_only_one_inventory_host_configures_the_sentinel_on_a_shared_machine():
     alone = {"redis_deployment": "alone", "redis_instance": "alone", "redis_mode": "standalone"}
     second = {"machine": "10.0.0.1", "says": {"redis_instance": "second", "redis_port": 6380}}
     declared = deployments(
@@ -383,14 +383,14 @@ def test_password_rotation_requires_all_hosts_that_share_the_password(playing, m
 
 
 @pytest.mark.parametrize(("count", "found"), [(1, []), (2, [Message("REDIS_TARGET_AMBIGUOUS", "cistern_target", "a")])])
-def test_rejects_target_that_names_both_a_host_and_a_larger_deployment(count, found):
+def test_rejects_a_target_name_that_is_both_a_host_and_a_deployment_of_several_hosts(count, found):
     declared = {"a": {"mode": "cluster", "nodes": [{"host": "a"}, {"host": "b"}][:count]}}
     target_errors = redis_deployments.validate_target("a", declared, hosts=True)
     assert list(target_errors) == found
 
 
 @pytest.mark.parametrize("page", ["redis-deployments", "reliability"])
-def test_docs_state_the_baseline_min_replicas_settings(page):
+def test_docs_state_the_default_min_replicas_settings(page):
     baseline, text = DERIVED["__redis_mode_baseline"]["sentinel"], (ROOT / f"docs/{page}.md").read_text("utf-8")
     [(replicas, lag)] = re.findall(r"`min-replicas-to-write: (\d+)` and `min-replicas-max-lag: (\d+)`", text)
     assert (int(replicas), int(lag)) == (baseline["min-replicas-to-write"], baseline["min-replicas-max-lag"])

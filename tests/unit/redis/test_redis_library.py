@@ -52,7 +52,7 @@ def run_action(results, check=False, play_check=False):
     return result, [call.args[1] for call in execute.call_args_list if call.args]
 
 
-def test_observe_action_installs_nothing_if_redis_py_is_present():
+def test_host_inspection_installs_nothing_if_redis_py_is_present():
     assert run_action([OBSERVED]) == (OBSERVED, [])
 
 
@@ -60,19 +60,19 @@ def test_observe_action_installs_nothing_if_redis_py_is_present():
     ("results", "updates"),
     [([MISSING, {}, OBSERVED], [False]), ([MISSING, APT_FAILED, MISSING, {}, OBSERVED], [False, True])],
 )
-def test_observe_action_installs_missing_redis_py_and_runs_again(results, updates):
+def test_host_inspection_installs_missing_redis_py_and_runs_again(results, updates):
     result, calls = run_action(results)
     assert result == {**OBSERVED, "changed": True, "steps": [Message("REDIS_LIBRARY_INSTALL")]}
     assert [call["update_cache"] for call in calls] == updates
 
 
-def test_observe_action_fails_if_redis_py_cannot_be_installed():
+def test_host_inspection_fails_if_redis_py_cannot_be_installed():
     result, _calls = run_action([MISSING, *[APT_FAILED, MISSING] * 2])
     assert result["failed"] and result["msg"] == Message("HOST_PYTHON_LIBRARY_MISSING", APT_FAILED["msg"])
 
 
 @pytest.mark.parametrize("mode", ["check", "play_check"])
-def test_observe_action_does_not_install_redis_py_in_check_mode(mode):
+def test_host_inspection_does_not_install_redis_py_in_check_mode(mode):
     assert run_action([MISSING], **{mode: True}) == (
         {"failed": True, "msg": Message("REDIS_NOT_INSPECTED", "cache1")},
         [],

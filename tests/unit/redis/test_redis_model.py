@@ -59,7 +59,7 @@ def test_validation_and_the_role_derive_the_same_default_values(variables):
 
 
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
-def test_validation_rejects_every_managed_directive(mode):
+def test_inventory_cannot_set_any_directive_that_the_role_controls(mode):
     variables = {"redis_mode": mode, "redis_tls": "required"}
     assert RedisInstance(resolve_checked({"a": variables})).managed_settings.keys() <= {
         *MANAGED_DIRECTIVES,
@@ -82,7 +82,7 @@ def test_restart_delay_after_a_crash_is_twice_the_failure_detection_time(variabl
     assert RedisInstance(resolve_checked({"a": variables})).restart_seconds == seconds
 
 
-def test_service_users_exist_only_for_enabled_services():
+def test_acl_users_for_local_services_exist_only_if_the_service_is_enabled():
     def list_users(variables, groups=None):
         model = RedisInstance(resolve_checked({"a": variables}, groups=groups))
         return [user["name"] for user in model.users]
@@ -94,7 +94,7 @@ def test_service_users_exist_only_for_enabled_services():
 
 
 @pytest.mark.parametrize(("cache", "expected"), [(True, True), ("yes", True), (False, False), ("no", False)])
-def test_user_cache_option_accepts_boolean_strings(cache, expected):
+def test_cache_option_of_an_acl_user_accepts_boolean_strings(cache, expected):
     users = [{"name": "chat", "password": "x", "cache": cache, "rules": "+ping"}]
     [user] = RedisInstance(resolve_checked({"a": {"redis_users": users}})).users
     assert (user["rules"] != "+ping") == expected
@@ -130,7 +130,7 @@ def test_restarts_one_instance_per_deployment_at_a_time_and_primaries_last():
         (False, {}, ""),
     ],
 )
-def test_failed_start_reverts_the_members_that_await_a_restart(register, start_failed, play, expected):
+def test_failed_start_rolls_back_the_config_of_instances_that_await_a_restart(register, start_failed, play, expected):
     hosts = {**replicated("abc"), **replicated("ef", "other")}
     registers = {host: {"__redis_configured": {"pending": ["restart"]}} for host in "bef"}
     registers["a"] = {register: {"failed": True, "start_failed": start_failed}}
@@ -141,7 +141,7 @@ def test_failed_start_reverts_the_members_that_await_a_restart(register, start_f
 
 @pytest.mark.parametrize("policy", ["rolling", "report"])
 @pytest.mark.parametrize("changed", [True, False])
-def test_replica_reaches_the_revert_without_waiting_for_a_failed_primary(policy, changed):
+def test_replica_does_not_wait_to_sync_with_a_primary_that_failed_to_start(policy, changed):
     observed = {"instance": {"differs": True}, "facts": {"packages": {}}}
     registers = {
         "a": {"__redis_configured": {"failed": True, "start_failed": True}},
@@ -154,7 +154,7 @@ def test_replica_reaches_the_revert_without_waiting_for_a_failed_primary(policy,
     assert rollout["settles"] and not rollout["waits_for_sync"]
 
 
-def test_certificate_tasks_keep_their_input_after_another_member_fails():
+def test_certificate_renewal_is_skipped_but_keeps_its_reason_after_another_host_fails():
     hosts = dict.fromkeys("ab", {"redis_mode": "replication", "redis_tls": "required"})
     registers = {"a": {"__redis_observed": {"instance": {"certificate": "expired"}}}}
     issuing = SPECS["certificates"](resolve_checked(hosts, registers=registers, ansible_play_hosts=["a"]))
@@ -205,7 +205,7 @@ UNREACHABLE = {"unreachable": True}
         ({"x": {"needs_changes": {"node": True}}, "y": {}}, {"citus": ["x"]}),  # --limit excludes y
     ],
 )
-def test_site_playbook_extends_changes_to_whole_machines_deployments_and_clusters(results, expected):
+def test_site_playbook_also_selects_hosts_sharing_a_machine_or_deployment_with_a_changed_host(results, expected):
     registers = {host: {"__observed": results.get(host, {"needs_changes": {"instance": False}})} for host in SITE}
     variables = resolve_checked(SITE, registers=registers, groups={"redis": [*"abcd"], "citus": [*"xy"]})
     assert site.select_changing_hosts(variables) == expected
@@ -244,7 +244,7 @@ def test_ca_certificate_and_key_variables_replace_the_ca_directory():
 
 
 @pytest.mark.parametrize(("differs", "status"), [(True, "changes pending"), (False, "healthy")])
-def test_summary_does_not_report_health_for_changes_that_check_mode_has_not_made(differs, status):
+def test_run_summary_omits_health_in_check_mode_if_changes_are_pending(differs, status):
     facts = {"packages": {"redis-server": {"version": "5:7.0.15-1"}}}
     registers = {"a": {"__redis_observed": {"facts": facts, "instance": {}, "needs_changes": {"instance": differs}}}}
     inventory = resolve_checked({"a": {}}, registers=registers, ansible_check_mode=True).inventory

@@ -42,7 +42,7 @@ def find_mode_literals(text):
         ("if modes.get_mode(mode).has_sentinels: pass", 0),
     ],
 )
-def test_detects_hard_coded_mode_names(text, found):
+def test_source_scan_detects_hard_coded_redis_mode_names(text, found):
     assert len(list(find_mode_literals(text))) == found
 
 
@@ -58,7 +58,7 @@ def test_mode_table_matches_the_choices_of_redis_mode():
 
 
 @pytest.mark.parametrize("name", ["", None, 5, [], {"sentinel": 1}, "Sentinel"])
-def test_unknown_redis_mode_has_no_capabilities(name):
+def test_unknown_redis_mode_has_all_feature_flags_off(name):
     assert modes.get_mode(name) is modes.UNKNOWN and not any(modes.UNKNOWN)
 
 
@@ -66,7 +66,7 @@ def test_redis_mode_of_a_deployment_is_looked_up_by_name():
     assert [modes.get_deployment_mode({"mode": name}).name for name in modes.NAMES] == list(modes.NAMES)
 
 
-def test_server_baseline_matches_the_setup_guide():
+def test_default_redis_settings_match_the_redis_setup_guide():
     assert role_files.load_vars("redis")["__redis_baseline"] == {
         "timeout": 300,
         "maxmemory": "256mb",
@@ -79,7 +79,7 @@ def test_server_baseline_matches_the_setup_guide():
     }
 
 
-def test_sentinel_baseline_matches_the_documentation():
+def test_default_sentinel_settings_match_the_documentation():
     """docs/redis-deployments.md shows these values, and the measurements in docs/reliability.md depend on them."""
     baseline = role_files.load_vars("redis")["__redis_monitor_baseline"]
     text = (PLUGINS.parent / "docs/redis-deployments.md").read_text(encoding="utf-8")

@@ -37,7 +37,7 @@ def test_installs_only_missing_packages_or_those_that_differ_from_the_pin(instal
         (["python3-redis"], False, []),
     ],
 )
-def test_finds_server_packages_with_the_wrong_hold_state(held, hold, mismatched):
+def test_finds_redis_packages_with_the_wrong_apt_hold_state(held, hold, mismatched):
     names = ["redis-server", "redis-tools", "python3-redis"]
     installed = {name: {"version": "5:7.0.15-1", "hold": name in held} for name in names}
     assert redis_packages.find_hold_mismatches(installed, hold) == mismatched

@@ -58,7 +58,7 @@ def test_rotation_adds_the_new_password_to_managed_users_and_is_idempotent():
     assert redis_password.list_users_with_old_passwords(server, params()) == ["default", "chat"]
 
 
-def test_rotation_creates_missing_users_and_adds_no_password_to_certificate_users():
+def test_password_rotation_creates_missing_acl_users_and_keeps_certificate_users_passwordless():
     by_certificate = {**CHAT, "name": "feed", "digests": []}
     server = Server(default=[NEW], feed=[OLD])
     server.settings["masterauth"] = "of the links"
@@ -75,7 +75,7 @@ def test_rotation_ignores_the_old_password_of_a_disabled_default_user():
     assert redis_password.list_users_with_old_passwords(server, params(default_user=False)) == ["chat"]
 
 
-def test_connects_with_every_port_and_password_the_instance_may_have(monkeypatch):
+def test_password_rotation_tries_every_port_and_password_that_the_instance_may_have(monkeypatch):
     tried = []
     monkeypatch.setattr(redis_password.redis_server, "connect_to_server", lambda *where: tried.append(where))
     text = "port 0\ntls-port 7379\nrequirepass former\nmasterauth links\n"

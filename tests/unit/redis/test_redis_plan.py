@@ -70,7 +70,7 @@ def test_warns_about_acl_file_risks_and_unmanaged_kernel_parameters():
     assert list_notices(want, {**have, "container": True, "kernel": {"vm.overcommit_memory": "1"}}) == ["a risk"]
 
 
-def test_instance_case_files_exist():
+def test_yaml_test_cases_for_instance_exist():
     assert len(CASES) >= 20
 
 
@@ -111,7 +111,7 @@ def test_redis_instance_plan_has_the_expected_steps_or_refusals(path):
     ("force_restart", "with_file", "operations"),
     [(False, True, ["write", "restart"]), (False, False, ["restart"]), (True, True, ["restart"])],
 )
-def test_restart_phase_contains_only_the_conf_write_and_the_restart(force_restart, with_file, operations):
+def test_restart_phase_only_writes_redis_conf_and_restarts_redis(force_restart, with_file, operations):
     """The previous phase has applied the other steps, or reported them in check mode."""
     want = {**make_converged_instance()[0], "force_restart": force_restart}
     steps = [{"do": "set", "want": {}}, {"do": "write", "path": want["conf"]["path"]}, {"do": "restart"}]

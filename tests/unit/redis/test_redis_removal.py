@@ -75,12 +75,12 @@ def test_removal_skips_daemon_reload_if_no_unit_file_is_removed():
     assert steps(files=["/etc/redis/redis.conf"])[-1] == Message("FILE_RENAME", "/etc/redis/redis.conf")
 
 
-def test_refuses_to_remove_the_primary_of_a_remaining_deployment():
+def test_refuses_to_remove_the_primary_unless_its_whole_deployment_is_removed():
     with raises(Refused, "REDIS_REMOVAL_IS_PRIMARY", "playbooks/redis_failover.yml", "cistern_target=cache"):
         steps({"deployment": DEPLOYMENT}, decision=decision("192.0.2.1 6379"))
 
 
-def test_refuses_removal_while_the_primary_is_undetermined():
+def test_refuses_removal_while_the_current_primary_is_unknown():
     with raises(Refused, "SENTINEL_FAILOVER_IN_PROGRESS", "cache"):
         steps({"deployment": DEPLOYMENT}, decision=decision(None, settled=False))
 

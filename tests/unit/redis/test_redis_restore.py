@@ -100,7 +100,7 @@ def describe_plan(want, have):
     ]
 
 
-def test_restore_case_files_exist():
+def test_yaml_test_cases_for_restore_exist():
     assert len(CASES) >= 20
 
 
@@ -134,7 +134,7 @@ def test_restore_resets_min_replicas_to_write_to_its_original_value(found, block
     assert [step["to"] for step in steps if step["do"] == "open"] == [original]
 
 
-def test_restore_resets_each_sentinel_to_its_own_down_after_time():
+def test_restore_resets_down_after_milliseconds_on_each_sentinel_to_its_previous_value():
     timeout = {"s1": 5000, "s2": 1000030000, "s3": 1000000001}
     steps = plan(*build_state({"have": {"timeout": timeout}}))
     assert [step["endpoint"] for step in steps if step["do"] == "hold"] == [S1]
@@ -152,7 +152,7 @@ def test_restore_resets_each_sentinel_to_its_own_down_after_time():
         (R1, {"primary": None, "journal": {}}, True),
     ],
 )
-def test_restore_runs_on_the_primary_or_on_the_host_of_an_interrupted_restore(me, change, is_responsible):
+def test_restore_runs_on_the_primary_or_on_the_host_where_a_restore_was_interrupted(me, change, is_responsible):
     assert is_restore_target(me, {**usual()[1], **change}) is is_responsible
 
 
@@ -416,7 +416,7 @@ def test_restore_fetches_and_loads_the_backup_before_changing_the_deployment(run
     assert [text for text in world.steps if text != rollback_point] == describe_plan(world.want, world.have)
 
 
-def test_restore_journal_exists_from_the_rollback_point_until_writes_resume(run_restore):
+def test_restore_progress_file_exists_from_the_safety_backup_until_writes_resume(run_restore):
     world, _error = run_restore()
     journaled = [(name, text) for name, text, journal in world.done if journal]
     assert journaled == [*LOADED, *WRITTEN]
@@ -434,7 +434,7 @@ def test_restore_updates_an_existing_rdb_file_on_a_server_without_persistence(ru
     assert error is None and world.dump.read_bytes() == b"REDIS"
 
 
-def test_restore_into_an_empty_server_saves_no_rollback_point(run_restore):
+def test_restore_into_an_empty_server_takes_no_safety_backup(run_restore):
     def emptied(world):
         world.nodes[R1].keys = {}
 
@@ -443,7 +443,7 @@ def test_restore_into_an_empty_server_saves_no_rollback_point(run_restore):
     assert [journal for name, text, journal in world.done if text.startswith("REPLICAOF")] == [True, True]
 
 
-def test_temporary_server_gets_the_replication_credentials_and_key_filters(run_restore):
+def test_temporary_restore_server_gets_the_replication_credentials_and_key_filters(run_restore):
     login = {"masteruser": "replica", "masterauth": "geheim"}
     world, error = run_restore(
         change={"want": {"include_patterns": ["a"], "exclude_patterns": ["b"]}, "have": {"settings": login}}
@@ -453,7 +453,7 @@ def test_temporary_server_gets_the_replication_credentials_and_key_filters(run_r
 
 
 @pytest.mark.parametrize("moment", [None, 1795867201])
-def test_fetch_request_includes_the_recovery_point_and_source(run_restore, moment):
+def test_backup_download_request_includes_the_recovery_time_and_source_repository(run_restore, moment):
     source = {"repository": "/srv/other"}
     world, error = run_restore(change={"want": {"source": source, "snapshot": {"moment": moment}}})
     assert error is None and world.requests == [{"from": "3810fb4c", "moment": moment, "source": source}]
@@ -483,7 +483,7 @@ LOST = TimeoutError("timed out")
     ],
     ids=lambda value: " ".join(value) if isinstance(value, tuple) else type(value).__name__,
 )
-def test_restore_rolls_back_after_a_failure_before_loading(run_restore, where, error):
+def test_restore_rolls_back_if_it_fails_before_loading_the_backup(run_restore, where, error):
     world, found = run_restore({where: error})
     assert found == Message("RESTORE_FAILED", error, "RESTORE_ROLLED_BACK")
     assert world.has_original_state()
@@ -507,14 +507,14 @@ def test_restore_rolls_back_on_sigterm(run_restore):
         ({"databases": "4"}, None),
     ],
 )
-def test_refuses_incompatible_settings_before_touching_data(run_restore, settings, outcome):
+def test_restore_refuses_incompatible_settings_before_changing_any_data(run_restore, settings, outcome):
     world, found = run_restore(change={"have": {"settings": settings}})
     assert world.has_original_state() and found == outcome
     touched = [text for _name, text in world.commands() if text.startswith(("REPLICAOF", "BGSAVE"))]
     assert bool(touched) is not bool(outcome)
 
 
-def test_incomplete_rollback_is_reported_and_keeps_the_journal(run_restore):
+def test_incomplete_restore_rollback_is_reported_and_keeps_the_progress_file(run_restore):
     failures = {("redis1", "REPLICAOF 127.0.0.1"): LOST, (S2, f"{DOWN} 5000"): ConnectionError("nothing answers")}
     world, found = run_restore(failures)
     assert found == Message("RESTORE_FAILED", ["timed out", "RESTORE_ROLLBACK_INCOMPLETE", "nothing answers"])
@@ -530,7 +530,7 @@ KILLED = {"settings": {REPLICAS: "1000000"}, "timeout": {"s1": 1000030000, "s2":
 @pytest.mark.parametrize(
     "where", [("program", "fetch"), (S3, f"{DOWN} 1000005000"), ("program", "store")], ids=" ".join
 )
-def test_rollback_also_undoes_the_settings_left_by_a_killed_run(run_restore, where):
+def test_restore_rollback_also_undoes_the_settings_left_by_a_killed_restore(run_restore, where):
     """The killed run had not replaced the data. Without this rollback, writes would stay blocked unnoticed."""
     world, found = run_restore({where: RedisError("does not answer")}, {"have": KILLED})
     assert found == Message("RESTORE_FAILED", "does not answer", "RESTORE_ROLLED_BACK")
@@ -561,7 +561,7 @@ def assert_not_rolled_back(world):
     ],
     ids=["loading", "loaded", "has the backup's replication ID", "connection lost"],
 )
-def test_restore_is_not_rolled_back_once_loading_has_started(run_restore, states):
+def test_restore_is_not_rolled_back_once_loading_the_backup_has_started(run_restore, states):
     world, found = run_restore(before=lambda world: world.states.extend(states))
     assert INCOMPLETE in extract_messages(found) and assert_not_rolled_back(world)
     assert world.commands()[-1] == ("source", "end") and ("redis1", "REPLICAOF NO ONE") not in world.commands()
@@ -588,14 +588,14 @@ def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
     assert error is None and world.states == []
 
 
-def test_restore_follows_a_changed_replication_id_of_the_temporary_server(run_restore, monkeypatch):
+def test_restore_tolerates_a_changed_replication_id_of_the_temporary_source_server(run_restore, monkeypatch):
     """The ID changes with the first replica if the backed-up server had none, and always in 6.x (syncCommand)."""
     monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
     world, error = run_restore(before=lambda world: setattr(world, "renews", True))
     assert error is None and world.has_original_state()
 
 
-def test_link_with_a_different_replication_id_does_not_count_as_loaded(run_restore, monkeypatch):
+def test_restore_does_not_count_replication_from_another_source_as_a_completed_load(run_restore, monkeypatch):
     monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
     other = {"master_link_status": "up", "master_replid": "id of an older source"}
     world, found = run_restore(before=lambda world: world.states.extend([other] * 9))
@@ -672,7 +672,7 @@ INTERRUPTED = {
 }
 
 
-def test_resumed_restore_keeps_the_original_rollback_point(run_restore):
+def test_resumed_restore_keeps_the_safety_backup_of_the_first_attempt(run_restore):
     world, error = run_restore(change={"have": INTERRUPTED})
     assert error is None and world.has_original_state() and world.way_back() == "4e00c3e7"
     assert world.commands() == [*FETCHED, *LOADED, *WRITTEN, *WRITES_RESUMED, *FAILOVER_RESUMED, ("source", "end")]
@@ -683,14 +683,14 @@ def test_resumed_restore_keeps_the_original_rollback_point(run_restore):
     [("program", "fetch"), ("source", "begin"), ("source", "leave out"), ("redis1", "REPLICAOF 127.0.0.1")],
     ids=" ".join,
 )
-def test_resumed_restore_that_fails_early_keeps_the_journal(run_restore, where):
+def test_resumed_restore_that_fails_early_keeps_the_progress_file(run_restore, where):
     world, found = run_restore({where: Refused("no")}, {"have": INTERRUPTED})
     assert extract_messages(found) == [Message("RESTORE_FAILED", "no"), INCOMPLETE] and assert_not_rolled_back(world)
     assert world.journal() == INTERRUPTED["journal"]
     assert not [text for _name, text in world.commands() if text.startswith(("SET", "CONFIG", "REPLICAOF NO"))]
 
 
-def test_incomplete_restore_suggests_no_rollback_without_a_rollback_point(run_restore):
+def test_incomplete_restore_suggests_no_rollback_if_there_is_no_safety_backup(run_restore):
     interrupted = {**INTERRUPTED, "journal": {"snapshot": "3810fb4c", "way_back": ""}}
     _world, found = run_restore({("program", "fetch"): Refused("no")}, {"have": interrupted})
     assert extract_codes(found)[-1] == "RESTORE_INCOMPLETE"

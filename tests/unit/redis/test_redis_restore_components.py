@@ -25,7 +25,7 @@ JOURNAL = {"snapshot": "3810fb4c", "way_back": "4e00c3e7"}
 # -- Journal
 
 
-def test_restore_journal_is_written_read_and_deleted(tmp_path):
+def test_restore_progress_file_is_written_read_and_deleted(tmp_path):
     assert restore_observe.read_journal(tmp_path) is None
     restore_observe.write_journal(tmp_path, {"snapshot": "0", "way_back": ""})
     restore_observe.write_journal(tmp_path, JOURNAL)
@@ -68,7 +68,7 @@ class Servers:
         return answer
 
 
-def test_restore_reads_primary_settings_sentinel_timeouts_and_its_journal(tmp_path, monkeypatch):
+def test_restore_reads_the_primary_settings_sentinel_timeouts_and_saved_progress(tmp_path, monkeypatch):
     monkeypatch.setattr(redis_server, "read_running_settings", lambda client: client.running)
     restore_observe.write_journal(tmp_path, JOURNAL)
     errors = (redis_server.RedisError("No such master"), ConnectionError("gone"), redis_server.WrongPassword("no"))
@@ -83,13 +83,13 @@ def test_restore_reads_primary_settings_sentinel_timeouts_and_its_journal(tmp_pa
     assert found["journal"] == JOURNAL and found["nodes"] is servers.view["nodes"]
 
 
-def test_unreachable_instance_has_no_observed_settings(tmp_path):
+def test_no_settings_are_read_from_an_unreachable_instance(tmp_path):
     servers = Servers({}, own_answers=False)
     found = restore_observe.observe(servers, R1, str(tmp_path), 0)
     assert (found["settings"], servers.connected, found["timeout"], found["journal"]) == ({}, [], {}, None)
 
 
-def test_failover_resumes_only_after_sentinel_sees_the_primary_role(monkeypatch):
+def test_restore_reenables_failover_only_after_sentinel_sees_the_server_as_primary(monkeypatch):
     """Otherwise Sentinel would fail over at once: the server was a replica for longer than down-after-milliseconds."""
     commands = []
 
@@ -228,14 +228,14 @@ def test_backup_job_is_rerun_if_its_result_belongs_to_another_request(unit, monk
             unit.programs.run("fetch", {"from": "3810fb4c"})
 
 
-def test_missing_backup_setup_error_names_the_playbook(tmp_path, unit):
+def test_error_for_missing_backup_setup_names_the_playbook_to_run(tmp_path, unit):
     programs = BackupJobRunner("cistern-redis-backup-redis", str(tmp_path / "none"))
     with raises(Refused, "BACKUP_NOT_INSTALLED", "/none", "playbooks/redis_backup.yml"):
         programs.run("list", {"source": SOURCE})
     assert unit.started == [] and not (tmp_path / "none").exists()
 
 
-def test_current_data_is_copied_with_private_permissions(tmp_path, unit):
+def test_safety_copy_of_the_current_data_has_private_permissions(tmp_path, unit):
     (tmp_path / "dump.rdb").write_bytes(b"REDIS")
     unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/dump.rdb")
     directory = unit.state / "copy"
@@ -243,7 +243,7 @@ def test_current_data_is_copied_with_private_permissions(tmp_path, unit):
     assert (directory.stat().st_mode & 0o777, (directory / "dump.rdb").stat().st_mode & 0o777) == (0o700, 0o600)
 
 
-def test_refuses_to_copy_current_data_without_enough_disk_space(tmp_path, unit, monkeypatch):
+def test_refuses_to_make_a_safety_copy_without_enough_disk_space(tmp_path, unit, monkeypatch):
     (tmp_path / "dump.rdb").write_bytes(b"REDIS")
     free = [5 + (256 << 20), 4 + (256 << 20)]
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free.pop(0)))
@@ -256,7 +256,7 @@ def test_refuses_to_copy_current_data_without_enough_disk_space(tmp_path, unit, 
 # -- Temporary server
 
 
-def test_any_bytes_survive_quoting_for_the_temporary_server():
+def test_arbitrary_bytes_survive_quoting_in_the_config_of_the_temporary_restore_server():
     every = [bytes([number]).decode("utf-8", "surrogateescape") for number in range(256)]
     texts = [*every, "".join(every), "schlüssel €", "# no comment", " a  b ", 'a"b', "a'b", "a\\x41\\n", "", '" x']
     for text in texts:
@@ -392,7 +392,7 @@ def settings(process):
     return [conf.split_arguments(line) for line in process.stdin.text.splitlines()]
 
 
-def test_temporary_server_reads_its_configuration_from_stdin(start_server):
+def test_temporary_restore_server_reads_its_configuration_from_stdin(start_server):
     source = start_server()
     assert start_server.process.words == ["setpriv", "--pdeathsig", "KILL", "/usr/bin/redis-server", "-"]
     assert start_server.process.options["user"] == os.geteuid() and start_server.process.options["extra_groups"] == []
@@ -406,7 +406,7 @@ def test_temporary_server_reads_its_configuration_from_stdin(start_server):
 
 
 @pytest.mark.parametrize("user", ["", "replica", "re'plica ü"])
-def test_temporary_server_password_is_not_in_its_arguments(start_server, user):
+def test_password_of_the_temporary_restore_server_is_not_on_its_command_line(start_server, user):
     password = 'ge "heim" \\ \udcff'
     start_server((user, password))
     assert start_server.client._options["password"] == password
@@ -418,7 +418,7 @@ def test_temporary_server_password_is_not_in_its_arguments(start_server, user):
     assert "heim" not in f"{start_server.process.words} {start_server.process.options}"
 
 
-def test_temporary_server_failure_is_reported_without_secrets(start_server):
+def test_failure_of_the_temporary_restore_server_is_reported_without_secrets(start_server):
     line = "requirepass \"geheim\" and user replica on '>geheim'"
     output = (
         f"*** FATAL CONFIG FILE ERROR ***\nReading the configuration file, at line 14\n>>> '{line}'\nwrong number\n"
@@ -430,14 +430,14 @@ def test_temporary_server_failure_is_reported_without_secrets(start_server):
     assert start_server.process.killed and not start_server.directory.exists()
 
 
-def test_temporary_server_is_killed_if_loading_times_out(start_server, monkeypatch):
+def test_temporary_restore_server_is_killed_if_loading_the_backup_times_out(start_server, monkeypatch):
     monkeypatch.setattr(server, "LOAD_SECONDS", 0.1)
     with raises(Failed, "RESTORE_TEMPORARY_SERVER_TIMEOUT", 0.1):
         start_server(loading=1)
     assert start_server.process.killed and not start_server.directory.exists()
 
 
-def test_reports_temporary_server_that_exits_before_reading_stdin(start_server, monkeypatch):
+def test_reports_a_temporary_restore_server_that_exits_before_reading_its_config(start_server, monkeypatch):
     monkeypatch.setattr(Pipe, "write", lambda *_: (_ for _ in ()).throw(BrokenPipeError("Broken pipe")))
     with raises(Failed, "RESTORE_TEMPORARY_SERVER_FAILED", "setpriv: failed to execute"):
         start_server(output="setpriv: failed to execute /usr/bin/redis-server\n")

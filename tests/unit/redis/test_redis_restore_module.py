@@ -165,7 +165,7 @@ def test_restore_in_check_mode_lists_steps_without_applying_them(module):
     ]
 
 
-def test_restore_applies_steps_and_returns_the_rollback_point(module):
+def test_restore_applies_its_steps_and_returns_the_safety_backup_for_rollback(module):
     result = module(backup="latest")
     taken = ["fetch", "hold", "close", "save", "load", "follow", "compare", "open", "release"]
     assert module.taken == taken and result["steps"] == taken
@@ -189,7 +189,7 @@ def test_restore_applies_steps_and_returns_the_rollback_point(module):
         ({}, "latest", "latest"),
     ],
 )
-def test_resumed_restore_resolves_latest_to_the_backup_in_the_journal(module, journal, backup, resolved):
+def test_resumed_restore_of_latest_uses_the_same_backup_as_the_first_attempt(module, journal, backup, resolved):
     for check in (False, True):
         module({"journal": journal, "primary": None, "settled": False} if journal else {}, check, backup=backup)
         assert [request["from"] for _operation, request in module.requests] == [resolved]
@@ -220,7 +220,7 @@ def test_failed_restore_returns_the_completed_steps(module):
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP, signal.SIGINT])
-def test_termination_signal_raises_restore_interrupted(module, number):
+def test_termination_signal_during_a_restore_raises_an_exception(module, number):
     module(backup="latest")
     with raises(Failed, "RESTORE_INTERRUPTED", number.name):
         module.signals[number](number, None)
@@ -245,7 +245,7 @@ DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online
         ("pictures", [r"pictures:[^:]+\.[^:]+"], []),
     ],
 )
-def test_converts_family_names_to_include_and_exclude_patterns(names, only, without):
+def test_key_family_names_are_converted_to_include_and_exclude_patterns(names, only, without):
     assert select_families(names, DECLARED) == {"include_patterns": only, "exclude_patterns": without, "errors": []}
 
 
@@ -271,7 +271,7 @@ def test_restore_reports_every_unknown_key_family():
     assert len(select_families("a1b2,-c3d4", None)["errors"]) == 2
 
 
-def test_family_pattern_matches_only_keys_of_the_family():
+def test_key_family_pattern_matches_only_the_keys_of_that_family():
     [only] = select_families("pictures", DECLARED)["include_patterns"]
     keys = ("pictures:7.png", "pictures:7xpng", "pictures:7:8.png", "x:pictures:7.png")
     assert [key for key in keys if re.fullmatch(only, key)] == ["pictures:7.png"]
@@ -356,20 +356,20 @@ def digest(kind, reply):
         ("string", "\udcff", "\udcfe", False),
     ],
 )
-def test_value_digest_ignores_order_only_for_unordered_types(kind, one, other, same):
+def test_value_checksum_ignores_element_order_only_for_unordered_redis_types(kind, one, other, same):
     assert digest(kind, one) and digest(kind, other)
     assert (digest(kind, one) == digest(kind, other)) is same
     # A client may return the type as bytes.
     assert digest(kind.encode(), one) == digest(kind, one)
 
 
-def test_value_digest_differs_between_redis_data_types():
+def test_value_checksum_differs_between_redis_data_types():
     found = {digest(kind, [b"a", b"1"]) for kind in ("list", "set", "hash", "zset")}
     assert len(found) == 4 and all(re.fullmatch("[0-9a-f]{32}", each) for each in found)
 
 
 @pytest.mark.parametrize("empty", [b"", ""])
-def test_empty_string_has_a_distinct_value_digest(empty):
+def test_empty_string_has_a_distinct_value_checksum(empty):
     assert digest("string", empty) and digest("string", empty) != digest("string", b" ")
 
 
@@ -389,18 +389,18 @@ def test_empty_string_has_a_distinct_value_digest(empty):
         (b"hash", redis.ResponseError("WRONGTYPE Operation against a key holding the wrong kind of value")),
     ],
 )
-def test_missing_or_unsupported_value_has_no_digest(kind, found):
+def test_missing_key_or_unsupported_type_has_no_value_checksum(kind, found):
     assert digest(kind, found) == ""
 
 
 @pytest.mark.parametrize("error", [RedisError("NOPERM"), ConnectionError("gone"), redis.TimeoutError("timed out")])
-def test_value_digest_propagates_server_errors(error):
+def test_computing_a_value_checksum_propagates_redis_errors(error):
     with pytest.raises(type(error)):
         digest("string", error)
 
 
 @pytest.mark.parametrize("key", ["ü\udcff", b"\xff\x00"])
-def test_value_digest_accepts_binary_keys(key):
+def test_value_checksum_supports_binary_key_names(key):
     names_read = []
 
     def call(command, name, *_more):

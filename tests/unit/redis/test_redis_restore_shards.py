@@ -104,7 +104,7 @@ def test_cluster_restore_step_description_mentions_key_filters():
     assert describe_step(step, {**want, "exclude_patterns": ["session:.*"]}) != describe_step(step, want)
 
 
-def test_cluster_restore_case_files_exist():
+def test_yaml_test_cases_for_cluster_restore_exist():
     assert len(CASES) >= 10
 
 
@@ -141,7 +141,7 @@ class Nodes:
         return "OK"
 
 
-def test_blocking_writes_and_reopening_restores_the_original_acl_rules():
+def test_unblocking_writes_after_a_restore_brings_back_the_original_acl_rules():
     nodes = Nodes()
     assert not users.is_write_blocked(nodes, F1)
     write_gate = users.WriteBlock(nodes, {F1: users.read_user_rules(nodes, F1)})
@@ -160,7 +160,7 @@ def test_blocking_writes_and_reopening_restores_the_original_acl_rules():
     ]
 
 
-def test_unreachable_node_does_not_prevent_reopening_the_others():
+def test_unreachable_node_does_not_prevent_unblocking_writes_on_the_other_nodes():
     nodes = Nodes(gone=[F2])
     write_gate = users.WriteBlock(nodes, {endpoint: {"default": ["on"]} for endpoint in HOSTS})
     assert write_gate.open() == [F2] and {endpoint for endpoint, _words in nodes.commands} == {F1, F3, F4}

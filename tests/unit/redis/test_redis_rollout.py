@@ -61,7 +61,7 @@ def find_codes(instance=None, sentinel=None, limit="abc", restarted="", **variab
         ({}, {"monitors": {"cache": {"replicas": ["10.0.0.9 6379"]}}}, NO_SENTINEL),
     ],
 )
-def test_impossible_switchover_blocks_only_restarts(instance, sentinel, codes):
+def test_impossible_switchover_is_an_error_only_if_the_primary_must_restart(instance, sentinel, codes):
     assert find_codes(instance | RESTART, sentinel) == codes
     assert find_codes(instance | RESTART, sentinel, redis_restart_policy="report") == []
     assert find_codes(instance | RESTART, sentinel, limit="b") == []
@@ -69,13 +69,13 @@ def test_impossible_switchover_blocks_only_restarts(instance, sentinel, codes):
 
 
 @pytest.mark.parametrize("run", [{"limit": "a"}, {"restarted": "cache"}])
-def test_restart_check_uses_the_current_state_of_replicas_outside_the_run(run):
+def test_primary_restart_check_considers_replicas_that_are_excluded_from_the_run(run):
     assert find_codes(RESTART, **run) == []
     assert find_codes(RESTART | {"priorities": dict.fromkeys(REPLICAS, 0)}, **run) == ["SWITCHOVER_NO_CANDIDATE"]
     assert find_codes(RESTART | {"priorities": {}, "replicas": REPLICAS[:1]}, **run) == ["REDIS_REPLICA_UNREACHABLE"]
 
 
-def test_address_change_requires_all_affected_hosts():
+def test_address_change_requires_all_affected_hosts_to_be_in_the_run():
     assert find_codes(MOVED, limit="b") == ["REDIS_ADDRESS_CHANGE_PARTIAL"]
     assert find_codes(MOVED, limit="b", redis_mode="replication") == []
     assert find_codes(MOVED, limit="a", redis_mode="replication") == ["REDIS_ADDRESS_CHANGE_PARTIAL"]
@@ -86,14 +86,14 @@ def test_refuses_primary_address_change_that_needs_a_restart():
     assert find_codes(moved, redis_mode="replication") == ["REDIS_ADDRESS_CHANGE_NEEDS_RESTART"]
 
 
-def test_tls_port_changes_only_while_sentinel_is_stopped():
+def test_sentinel_tls_port_can_change_only_while_sentinel_is_stopped():
     sentinel, changed = {"tls": True, "tls_port": "27379"}, {"redis_tls": "required", "redis_sentinel_tls_port": 27380}
     assert find_codes({}, sentinel, redis_tls="required") == []
     assert find_codes({}, sentinel, **changed) == ["SENTINEL_TLS_PORT_CHANGED"] * 3
     assert find_codes({}, sentinel | {"running": False}, **changed) == []
 
 
-def test_rejects_duplicate_monitor_name_on_shared_sentinel():
+def test_rejects_two_deployments_with_the_same_master_name_on_one_sentinel():
     hosts = make_hosts() + make_hosts("s", redis_deployment="sessions", redis_sentinel_master_name="cache")
     declared = deployments.build_deployments(hosts, [], schema.load_options())
     assert "SENTINEL_MONITOR_NAME_DUPLICATE" in extract_codes(

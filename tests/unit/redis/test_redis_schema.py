@@ -152,7 +152,7 @@ def test_schema_lists_the_choices_of_enum_directives(names, words):
         assert redis.get_entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
 
 
-def test_loglevel_nothing_is_rejected_before_7_2():
+def test_loglevel_value_nothing_is_rejected_before_redis_7_2():
     [found] = redis.find_problems({"loglevel": "nothing"}, SCHEMA, "6.0")
     assert found.message == Message("VAR_INVALID_CHOICE", "debug, verbose, notice, warning", "'nothing'")
 
@@ -219,7 +219,7 @@ def test_repeatable_directive_renders_one_line_per_item(name, values):
     assert redis.format_config_lines({name: values}, SCHEMA) == [f"{name} {value}" for value in values]
 
 
-def test_schema_lists_file_only_directives():
+def test_schema_lists_the_directives_that_can_be_set_only_in_redis_conf():
     in_6, in_7 = (
         {name for name in SCHEMA if redis.get_entry(name, SCHEMA, series).get("file_only")} for series in ("6.2", "7.0")
     )

@@ -98,7 +98,7 @@ def usual():
     return want, have
 
 
-def test_sentinel_case_files_exist():
+def test_yaml_test_cases_for_sentinel_exist():
     assert len(CASES) >= 20
 
 
@@ -130,7 +130,7 @@ def test_sentinel_plan_has_the_expected_steps_or_refusals(path):
     assert (want, have) == untouched
 
 
-def test_announces_new_tls_port_only_after_restart():
+def test_sentinel_announces_a_new_tls_port_only_after_its_restart():
     want, have = usual()
     running = CONTENT.replace("\nport 26379", "\nport 0\ntls-port 26379")
     have["settings"] = conf.parse_config(running)["settings"]
@@ -196,7 +196,7 @@ def test_parses_sentinel_conf_after_config_rewrite():
     assert conf.parse_config("SENTINEL resolve-hostnames yes\n")["own"] == {"resolve-hostnames": "yes"}
 
 
-def test_editing_sentinel_conf_keeps_the_discovered_state():
+def test_editing_sentinel_conf_keeps_the_state_that_sentinel_discovered():
     hooks = {"notification-script": "/n", "client-reconfig-script": ""}
     text = conf.update_config(REWRITTEN, CONTENT, [CACHE], hooks)
     assert text.startswith(CONTENT)
@@ -261,7 +261,7 @@ def test_omits_sentinel_directives_that_redis_6_0_does_not_support():
         ("localhost 10.0.0.9 10.0.0.1", "6.0.16", "10.0.0.1 10.0.0.9 localhost"),
     ],
 )
-def test_binds_the_announced_address_first_before_redis_7(bind, version, written):
+def test_sentinel_binds_its_announced_address_first_before_redis_7(bind, version, written):
     text = conf.adapt_to_version(CONTENT.replace("127.0.0.1 10.0.0.1", bind), version)
     assert conf.parse_config(text)["settings"]["bind"] == written.split()
 
@@ -319,7 +319,7 @@ def test_initial_sentinel_conf_diff_includes_monitors():
     assert "sesame" not in found["after"] and "sentinel auth-pass cache (hidden)\n" in found["after"]
 
 
-def test_sentinel_diff_includes_written_and_removed_support_files():
+def test_sentinel_diff_includes_auxiliary_files_that_are_written_or_removed():
     want, have = usual()
     path = "/etc/x.d/cistern.conf"
     want["files"][0]["content"] = "new"
@@ -394,7 +394,7 @@ def test_parses_truncated_or_malformed_sentinel_conf_lines():
     assert conf.parse_config("user default on nopass\nrequirepass x\n")["passwords"] == []
 
 
-def test_editing_sentinel_conf_keeps_scripts_of_unmanaged_monitors():
+def test_editing_sentinel_conf_keeps_the_scripts_of_masters_not_in_the_inventory():
     text = (
         "sentinel monitor cache 10.0.0.2 6379 2\nsentinel monitor mine 10.0.0.3 6379 2\n"
         "sentinel notification-script mine /mine\nsentinel client-reconfig-script cache /old\n"

@@ -96,13 +96,13 @@ def test_modules_verify_ca_and_hostname_but_accept_expired_certificates(server, 
 
 
 @pytest.mark.parametrize("authority, hours, gets", [(OURS, 1, True), (OURS, -1, False), (PUBLIC, 1, False)])
-def test_jobs_send_the_password_only_to_a_server_with_a_trusted_certificate(server, authority, hours, gets):
+def test_background_jobs_send_the_password_only_to_a_server_with_a_trusted_certificate(server, authority, hours, gets):
     """While the server is down, any local user could listen on its port with a certificate from a public CA."""
     server.shows(authority, hours=hours)
     assert receives_job_password(server) == gets
 
 
-def test_running_job_presents_a_renewed_client_certificate(server, tmp_path):
+def test_running_background_job_uses_the_client_certificate_after_it_is_renewed(server, tmp_path):
     server.shows(OURS)
     for name in ("first", "second"):
         pair = OURS.certificate_for(tmp_path / name, name)

@@ -95,12 +95,12 @@ def test_setting_change_that_endangers_keys_is_refused_unless_confirmed(old, cha
     ],
     ids=str,
 )
-def test_refusal_of_a_setting_change_depends_on_the_server_state(old, change, observed, codes):
+def test_whether_a_risky_setting_change_is_refused_depends_on_the_server_state(old, change, observed, codes):
     assert find_refusals(old, change, **observed) == codes
 
 
 @pytest.mark.parametrize("previous", [4 << 30, 5_000_000_000])
-def test_maxmemory_refusal_uses_one_unit_and_its_suggestions_are_accepted(previous):
+def test_maxmemory_error_uses_one_size_unit_and_suggests_values_that_are_accepted(previous):
     old, used = {"maxmemory": str(previous)}, {"memory_bytes": 3 << 30}
     text = describe_refusals(old, limit(2048), **used)
     assert set(re.findall(r"\d(?: ?([KMG]i?B|mb)|\d{6})", text)) == {"mb"} and "3072mb" in text

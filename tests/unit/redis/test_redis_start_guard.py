@@ -65,7 +65,7 @@ CASES = {
 
 
 @pytest.mark.parametrize(("situation", "expected"), CASES.values(), ids=CASES)
-def test_start_guard_allows_delays_or_blocks_a_start_based_on_data_and_peers(situation, expected):
+def test_pre_start_check_allows_delays_or_blocks_redis_based_on_its_data_and_peers(situation, expected):
     decision = decide_start_action(situation)
     assert f"{decision.action.name} {decision.peer or ''}".strip() == expected
 
@@ -84,7 +84,7 @@ def test_start_guard_allows_delays_or_blocks_a_start_based_on_data_and_peers(sit
         (EMPTY, RDB, "b", True, ["REDIS_STOPPED_PRIMARIES"]),
     ],
 )
-def test_refuses_to_start_stopped_members_with_conflicting_data(first, second, primary_of_second, confirmed, codes):
+def test_refuses_to_start_stopped_instances_with_conflicting_data(first, second, primary_of_second, confirmed, codes):
     observed = {
         host: {"instance": {"stopped": {"primary": name, "data": data._asdict(), "unit": "u", "confirmed": confirmed}}}
         for host, name, data in (("a", "a", first), ("b", primary_of_second, second))
@@ -92,7 +92,7 @@ def test_refuses_to_start_stopped_members_with_conflicting_data(first, second, p
     assert extract_codes(find_refusals({"cache": {"nodes": [{"host": host} for host in "abc"]}}, observed)) == codes
 
 
-def test_start_guard_override_applies_once_and_expires(tmp_path, monkeypatch):
+def test_override_of_the_pre_start_data_check_applies_once_and_expires(tmp_path, monkeypatch):
     monkeypatch.setattr(state, "DIRECTORY", str(tmp_path))
     (tmp_path / "unit.override").touch()
     assert [state.take_request("unit") for _ in range(2)] == [state.OVERRIDE, None]
@@ -102,7 +102,7 @@ def test_start_guard_override_applies_once_and_expires(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("port", ["6379@16379", "0@16379,,tls-port=6379,shard-id=s"], ids=["7.0", "7.2 with TLS"])
-def test_cluster_primary_waits_for_the_replica_in_nodes_conf(tmp_path, monkeypatch, port):
+def test_cluster_primary_delays_its_start_for_the_replica_listed_in_nodes_conf(tmp_path, monkeypatch, port):
     (tmp_path / "nodes.conf").write_text(
         f"a 127.0.0.1:{port} myself,master - 0 0 1 connected 0-99\n"
         f"b 127.0.0.2:{port} slave a 0 0 1 connected\n"

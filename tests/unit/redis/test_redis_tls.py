@@ -56,18 +56,18 @@ def next_stages(*members, sentinel_hosts=None):
         ("required", [None, None], "required"),
     ],
 )
-def test_tls_rollout_advances_one_stage_per_run(target, found, reached):
+def test_migration_to_tls_advances_one_step_per_playbook_run(target, found, reached):
     members = [instance(f"redis{number}", tls=target, found=each) for number, each in enumerate(found)]
     assert next_stages(*members) == {"cache": reached}
 
 
 @pytest.mark.parametrize("target, found, reached", [("required", "both", "required"), ("off", "required", "linked")])
-def test_standalone_server_skips_the_replication_stage_when_enabling_tls(target, found, reached):
+def test_standalone_server_skips_the_replication_step_of_the_migration_to_tls(target, found, reached):
     """Without replication, the stages `linked` and `both` have the same settings."""
     assert next_stages(instance("redis1", tls=target, found=found, mode="standalone")) == {"cache": reached}
 
 
-def test_tls_rollout_pauses_until_all_replicas_are_connected():
+def test_migration_to_tls_pauses_until_all_replicas_are_connected():
     members = [instance("redis1", found="linked"), instance("redis2", found="linked", follows=False)]
     assert next_stages(*members) == {"cache": "linked"}
 
@@ -82,7 +82,7 @@ def test_tls_rollout_pauses_until_all_replicas_are_connected():
         ({}, "required"),
     ],
 )
-def test_tls_rollout_pauses_until_sentinel_monitors_over_tls(sentinel, reached):
+def test_migration_to_tls_pauses_until_sentinel_monitors_over_tls(sentinel, reached):
     one = instance("redis1", found="linked", sentinel=sentinel)
     assert next_stages(one, sentinel_hosts=[one]) == {"cache": reached}
 
@@ -93,7 +93,7 @@ def test_plaintext_port_stays_open_while_clients_use_it():
     assert next_stages.warnings == [Message("TLS_ROLLOUT_LINKED", "cache", "required", "192.0.2.7")]
 
 
-def test_deployments_that_share_a_sentinel_roll_out_tls_together():
+def test_deployments_that_share_a_sentinel_migrate_to_tls_together():
     def both(first, second, found):
         one = instance("redis1", tls=first, found=found[0])
         two = instance("redis2", "sessions", tls=second, found=found[1])
@@ -105,13 +105,13 @@ def test_deployments_that_share_a_sentinel_roll_out_tls_together():
     assert both("off", "both", ["linked", "linked"]) == {"cache": "both", "sessions": "both"}
 
 
-def test_tls_with_an_unmanaged_certificate_counts_as_off():
+def test_tls_is_detected_as_off_if_the_certificate_was_not_installed_by_the_role():
     settings = {"port": "0", "tls-port": "6380", "tls-replication": "yes", "tls-cert-file": "/etc/ssl/own.crt"}
     assert detect_level(settings) == "off"
     assert detect_level({**settings, "tls-cert-file": f"{trust.DIRECTORY}/cache/redis.crt"}) == "required"
 
 
-def test_loopback_endpoint_selects_the_ca_of_the_local_deployment(tmp_path, monkeypatch):
+def test_tls_connection_to_loopback_uses_the_ca_of_the_deployment_on_this_machine(tmp_path, monkeypatch):
     """The endpoints file is the same on all machines, and two deployments can use one port on different machines."""
     monkeypatch.setattr(trust, "DIRECTORY", str(tmp_path))
     for name, lines in {"cart": ["127.0.0.1 7379 192.0.2.3"], "queue": ["127.0.0.1 7379 127.0.0.1"]}.items():
@@ -163,7 +163,7 @@ def test_requires_client_certificates_only_when_every_machine_has_one(
     assert plan_client_authentication(members) == "no"
 
 
-def test_tls_stage_ignores_the_default_conf_file_of_the_package():
+def test_tls_state_detection_ignores_the_default_redis_conf_of_the_package():
     """Otherwise a new instance would count as plaintext and go through the staged rollout."""
     want, settings = {"conf": {"path": "redis.conf"}}, {"port": "6379"}
     for text, found in (("# Written by Cistern\nport 6379\n", settings), ("port 6379\n", None)):

@@ -40,7 +40,7 @@ def test_parses_the_sentinel_view_of_a_deployment(monkeypatch):
     assert state == {"answers": True, "primary": "10.0.0.2 6379", "replicas": ["10.0.0.2 6379"]}
 
 
-def test_sentinel_without_the_monitor_counts_as_reachable(monkeypatch):
+def test_sentinel_that_does_not_monitor_the_deployment_still_counts_as_reachable(monkeypatch):
     sentinel = Sentinel({"MASTER": redis_server.RedisError("No such master")})
     monkeypatch.setattr(redis_server, "connect_remote", lambda *_words, **_more: sentinel)
     state = topology.observe_sentinel(NODE, "cache", [])
@@ -84,7 +84,7 @@ def test_unreachable_instance_reports_the_connection_error(monkeypatch):
     assert topology.observe_node(NODE, []) == {"answers": False, "why": "No route to host"}
 
 
-def test_topology_uses_the_given_state_of_the_local_instance(monkeypatch):
+def test_topology_discovery_reuses_the_known_state_of_the_local_instance(monkeypatch):
     nodes = [{"host": "a", "address": "10.0.0.1", "port": 6379}]
     deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
     own = {"answers": True, "role": "primary"}
@@ -225,11 +225,11 @@ def decided(nodes, *reported, flags=()):
         ),
     ],
 )
-def test_sentinels_determine_the_primary(nodes, reported, decision):
+def test_current_primary_is_taken_from_the_sentinels(nodes, reported, decision):
     assert decided(nodes, *reported) == decision
 
 
-def test_primary_is_undetermined_during_a_failover():
+def test_current_primary_is_unknown_during_a_failover():
     found = decided({A: primary()}, A, flags=["failover_in_progress"])
     assert found == (None, False, Message("SENTINEL_FAILOVER_IN_PROGRESS", "cache"), None)
 
@@ -266,7 +266,7 @@ def test_primary_is_undetermined_during_a_failover():
         ({A: UNREACHABLE, B: primary(), C: primary()}, A, True, topology.NEW_DEPLOYMENT),
     ],
 )
-def test_replication_state_determines_the_primary_without_sentinels(nodes, endpoint, settled, reason):
+def test_current_primary_is_taken_from_the_replication_state_without_sentinels(nodes, endpoint, settled, reason):
     assert decided(nodes) == decided(nodes, None) == (endpoint, settled, reason, None)
 
 

@@ -9,7 +9,7 @@ from messages import Message
 USERS = [{"name": "cistern-a", "rules": "+ping +info", "path": "/nowhere"}]
 
 
-def test_users_with_the_cistern_prefix_are_managed():
+def test_acl_users_with_the_cistern_prefix_count_as_managed_by_the_role():
     assert redis_users.list_managed_users(["default", "app", "cistern-b"], USERS) == ["cistern-a", "cistern-b"]
 
 

@@ -28,7 +28,7 @@ def load():
     return TlsFallbackLoad()
 
 
-def test_load_client_fails_only_if_every_connection_method_fails(load):
+def test_load_generator_reports_an_error_only_if_every_connection_method_fails(load):
     load.ways = [FakeTransport(is_open=False), FakeTransport()]
     client = load.client()
     assert client.ping()
@@ -39,7 +39,7 @@ def test_load_client_fails_only_if_every_connection_method_fails(load):
     assert client.ping()
 
 
-def test_load_uses_one_persistent_client_and_one_that_reconnects_per_request(load):
+def test_load_generator_uses_one_persistent_client_and_one_that_reconnects_per_request(load):
     first = load.ways = [FakeTransport()]
     persistent, reconnecting = load.client(), load.client()
     for _request in range(3):

@@ -67,11 +67,11 @@ def test_load_test_writers_and_runs_do_not_share_keys():
     ],
     ids=["inside", "unordered", "at the beginning", "at the end", "nothing at all", "after the end"],
 )
-def test_longest_write_gap_includes_the_start_and_end_of_the_load_test(times, gap):
+def test_longest_write_downtime_includes_gaps_at_the_start_and_end_of_the_load_test(times, gap):
     assert write_ledger.find_longest_gap(times, 100.0, 105.0) == gap
 
 
-def test_write_gap_counts_only_time_when_all_writers_are_paused():
+def test_load_test_counts_write_downtime_only_while_all_writers_are_blocked():
     both = [write for write in written(50) if not 101.0 < write.at < 103.0]
     one = [write for write in written(50) if write.writer or not 101.0 < write.at < 103.0]
     paused, waited = gathered(both, ended=105.0), gathered(one, ended=105.0)

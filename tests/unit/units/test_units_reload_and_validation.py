@@ -85,7 +85,7 @@ def test_config_validator_error_masks_quoted_values():
         )
 
 
-def test_config_missing_validator_is_tolerated_only_in_check_mode():
+def test_missing_config_validator_is_tolerated_only_in_check_mode():
     missing = [{"command": ["no-such-program"], "files": ["/etc/p/"]}]
     units_checks.validate_candidate_files(missing, WANTED, True)
     with raises(Refused, "FILE_VALIDATOR_MISSING", "no-such-program"):
