@@ -25,7 +25,7 @@ def main():
             "names": [],
         }
         started = time.process_time()
-        observe.observe(resources)
+        observe.inspect_required_host_resources(resources)
         seconds = time.process_time() - started
     print(f"Preflight check: {seconds:.3f} s of CPU (limit: {CPU_LIMIT_SECONDS} s)")
     return int(seconds > CPU_LIMIT_SECONDS)

@@ -20,8 +20,8 @@ client = connection.connect_to_first_address(job["addresses"], job["port"], job[
 scan = Scan(client, job["rate"])
 started = time.perf_counter()
 statistics = Tally(job["policy"], Families(job["policy"]))
-for page in scan.iter_pages(client):
-    statistics.add(page)
+for page in scan.iter_key_batches(client):
+    statistics.add_scanned_keys(page)
     if select.select([sys.stdin], [], [], 0)[0] and sys.stdin.readline():
         break
 seconds = scan.seconds or time.perf_counter() - started

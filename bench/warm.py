@@ -32,7 +32,7 @@ def write_rows(path, count):
 
 def measure_warming(job, directory, label):
     started, cpu_started = time.monotonic(), time.process_time()
-    [report] = warm_job.run(job, directory)["reports"]
+    [report] = warm_job.warm_all_key_families(job, directory)["reports"]
     seconds, cpu_seconds = time.monotonic() - started, time.process_time() - cpu_started
     done = report["written"] + report["kept"]
     assert report["state"] == "done", report

@@ -64,7 +64,8 @@ def render_settings():
 def build_baseline_rows(module, clients):
     """Return the baseline as table rows, with one column for each of MACHINES."""
     columns = [
-        module.compute_baseline(machine, {"nodes": nodes, "clients": clients}) for machine, nodes in MACHINES.values()
+        module.compute_default_settings(machine, {"nodes": nodes, "clients": clients})
+        for machine, nodes in MACHINES.values()
     ]
     return [(f"`{name}`", *(format_code(column[name]) for column in columns)) for name in columns[0]]
 

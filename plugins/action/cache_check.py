@@ -60,7 +60,9 @@ class ActionModule(InventoryCheck):
         if not boolean(self._task.args.get("hash_tags", False)):
             return
         clusters = {
-            host.deployment for host in hosts if modes.get_mode(self.inventory[host.name]["redis_mode"]).has_slots
+            host.deployment
+            for host in hosts
+            if modes.get_mode_by_name(self.inventory[host.name]["redis_mode"]).has_slots
         }
         for name, policy in policies.items():
             text = hash_tags.describe_cross_slot_events(policy) if name in clusters else None

@@ -4,7 +4,7 @@ import json
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
@@ -61,7 +61,7 @@ def _get_scan_result(result):
     if result.get("unreachable"):
         return {"reason": "[HOST_UNREACHABLE] the host is unreachable over SSH"}
     if result.get("failed"):
-        return {"reason": add_default_code("[CACHE_SCAN_FAILED]", result.get("msg", "the module failed"))}
+        return {"reason": add_default_error_code("[CACHE_SCAN_FAILED]", result.get("msg", "the module failed"))}
     return result
 
 

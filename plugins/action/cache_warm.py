@@ -2,7 +2,7 @@
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import sources
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import read_first_keys
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import build_keys_for_first_rows
 from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
 
 
@@ -21,4 +21,4 @@ class ActionModule(PollingAction):
 
 def _sample_file(family, path):
     source = sources.File(path)
-    return {"rows": source.count()[0], "keys": [key.decode() for key in read_first_keys(source, family)]}
+    return {"rows": source.count_rows()[0], "keys": [key.decode() for key in build_keys_for_first_rows(source, family)]}

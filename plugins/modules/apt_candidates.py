@@ -9,7 +9,10 @@ import tempfile
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import open_url
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+)
 
 DOCUMENTATION = r"""
 module: apt_candidates
@@ -180,7 +183,11 @@ def main():
         options = read_lists(directory, sources, keys)
         install = [choose_version(options, package, sources) for package in module.params["packages"]]
     except Missing as error:
-        module.fail_json(msg=add_context("Nothing was changed", add_default_code("[APT_UPDATE_FAILED]", f"{error}.")))
+        module.fail_json(
+            msg=add_context_to_message(
+                "Nothing was changed", add_default_error_code("[APT_UPDATE_FAILED]", f"{error}.")
+            )
+        )
     finally:
         shutil.rmtree(directory)
     files = [{"path": source["key_path"], "content": keys[source["name"]], **KEY} for source in sources]

@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache import invalida
 from ansible_collections.cistern.core.plugins.module_utils.cache import node as cache_node
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import list_databases
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import mark_changed
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 
@@ -98,7 +98,7 @@ def run(module):
         steps = [f"[CACHE_FLUSH_DATABASE] FLUSHDB: delete all {keys} keys"] if keys else []
         dropped = {"*": keys} if keys else {}
         if keys and not module.check_mode:
-            mark_changed(module)
+            report_changed_on_failure(module)
             client.flushdb(asynchronous=True)
     targets = options["targets"]
     for database in list_databases(client) if targets else ():
@@ -107,7 +107,7 @@ def run(module):
             if module.check_mode:
                 number, examples = invalidate.count_keys(client, target, targets[:index])
             else:
-                mark_changed(module)
+                report_changed_on_failure(module)
                 number, examples = invalidate.delete_keys(client, target)
             if number:
                 dropped[target["family"]] = dropped.get(target["family"], 0) + number

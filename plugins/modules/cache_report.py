@@ -10,8 +10,8 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey 
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.election import (
     elect_instance_to_scan,
-    make_sync_probe,
-    observe_shard,
+    make_replica_sync_check,
+    query_shard_members,
     select_shard_nodes,
 )
 
@@ -87,19 +87,21 @@ def run(module):
 
     client = connect(0)
     started = time.monotonic()
-    before = facts.sample_info(client)
+    before = facts.read_info_with_timestamp(client)
     # Read it first, to exclude the scan's own commands.
     slow_log = facts.read_slow_log(client)
-    shard = observe_shard(client)
+    shard = query_shard_members(client)
     nodes = select_shard_nodes(options["nodes"], shard)
-    election = elect_instance_to_scan(before["info"], options["host"], nodes, make_sync_probe(options["password"]))
+    election = elect_instance_to_scan(
+        before["info"], options["host"], nodes, make_replica_sync_check(options["password"])
+    )
     found = {"shard": shard._asdict()} if shard else {}
     if election.mine:
         os.nice(10)
         divisor = PRIMARY_RATE_DIVISOR if election.role == "primary" else 1
         found["keyspace"] = scan_databases(connect, options["policy"], options["rate"] / divisor)
     time.sleep(max(0, started + options["sample_seconds"] - time.monotonic()))
-    statistics = facts.summarize_samples(before, facts.sample_info(client))
+    statistics = facts.compute_stats_from_info_samples(before, facts.read_info_with_timestamp(client))
     statistics["slow_log"] = slow_log
     statistics["latency"] = facts.measure_latency(client)
     statistics["snapshots"] = facts.read_setting(client, "save")

@@ -16,8 +16,11 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe i
 )
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
 from ansible_collections.cistern.core.plugins.module_utils.host import directories
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import mark_changed
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+)
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
 
 DOCUMENTATION = r"""
@@ -155,7 +158,7 @@ def exit_with_preview(module, job):
     # Access tmpdir only if needed, because Ansible warns when it creates the directory.
     directory = module.tmpdir if job["database"].get("ca") else ""
     found = warm_job.preview_warming(write_ca_file(job, directory), module.params["samples"])
-    broken = [add_context(each["family"], each["why"]) for each in found or [] if each["why"]]
+    broken = [add_context_to_message(each["family"], each["why"]) for each in found or [] if each["why"]]
     steps = describe_plan(job, found or [], module.params["files"])
     result = {
         "steps": steps,
@@ -195,7 +198,7 @@ def run(module, job, directory):
                 "steps": [],
                 "progress": {"message": "[CACHE_WARM_LOCKED] waiting for another warming run to finish", "follow": {}},
             }
-    mark_changed(module)
+    report_changed_on_failure(module)
     found = (
         _finish_timed_out_job(module, directory, name)
         if has_timed_out
@@ -204,7 +207,7 @@ def run(module, job, directory):
     if not found["ended"]:
         return {"steps": [], "progress": {"message": describe_progress(found["reports"]), "follow": {"follow": name}}}
     if found["why"]:
-        module.fail_json(msg=add_context("Warming stopped", f"{found['why']}."), steps=[])
+        module.fail_json(msg=add_context_to_message("Warming stopped", f"{found['why']}."), steps=[])
     reports = found["reports"]
     steps = [describe_result(report) for report in reports]
     notes = (
@@ -276,7 +279,7 @@ def main():
             exit_with_preview(module, job)
         module.exit_json(**{"changed": False, "primary": True, **run(module, job, directory)})
     except (redis_connection.ErrorReply, redis_connection.LibraryMissing, warm_worker.JobLost, OSError) as error:
-        module.fail_json(msg=add_default_code("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
+        module.fail_json(msg=add_default_error_code("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
 
 
 if __name__ == "__main__":

@@ -4,7 +4,10 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
@@ -59,9 +62,11 @@ def main():
     programs = BackupJobRunner(params["unit"], params["state"], "citus.yml")
     request = {"name": params["name"], "confirm": [target.strip() for target in params["confirm"]]}
     try:
-        found = programs.run(params["operation"], {key: value for key, value in request.items() if value})
+        found = programs.run_backup_operation(
+            params["operation"], {key: value for key, value in request.items() if value}
+        )
     except Refused as error:
-        problem = add_context("Backup failed", add_default_code("[BACKUP_FAILED]", error))
+        problem = add_context_to_message("Backup failed", add_default_error_code("[BACKUP_FAILED]", error))
         module.fail_json(msg=f"{problem}. See journalctl -u '{params['unit']}@*'", steps=[])
     if found.get("warning"):
         module.warn(found["warning"])

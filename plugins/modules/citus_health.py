@@ -4,9 +4,9 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_problems
+from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_cluster_health_problems
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
-from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_for_recovery
+from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_until_no_problems
 
 DOCUMENTATION = r"""
 module: citus_health
@@ -42,7 +42,7 @@ SPEC = {
 def main():
     os.umask(0o022)
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    problems = wait_for_recovery(lambda: find_problems(module.params), module.params["timeout"])
+    problems = wait_until_no_problems(lambda: find_cluster_health_problems(module.params), module.params["timeout"])
     module.exit_json(changed=False, health=problems, scope="Citus")
 
 

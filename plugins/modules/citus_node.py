@@ -10,22 +10,25 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint, format_refusal
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint, format_refusal_reasons
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import observe
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_with_guard
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import read_nodes_and_shard_balance
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_and_check_data_safety
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
-    collect_notes,
+    collect_node_warnings,
     describe_step,
     format_nodes,
-    make_empty_state,
-    map_host_names,
-    plan,
-    predict_nodes,
+    make_empty_cluster_state,
+    map_endpoints_to_hosts,
+    plan_node_changes,
+    predict_node_states_after_plan,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, strip_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message, strip_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
+    fail_unless_converged,
+    report_changed_on_failure,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 DOCUMENTATION = r"""
@@ -100,14 +103,14 @@ def apply(connection, step: Step, want: Want, until):
     """Apply one planned node change. Return the progress if shard moves are still running, otherwise None."""
     do, address = step["do"], citus_cluster.split_endpoint(step["endpoint"]) if "endpoint" in step else None
     if do == "coordinator":
-        citus_sql.run(connection, "SELECT pg_catalog.citus_set_coordinator_host(%s, %s)", address)
+        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_set_coordinator_host(%s, %s)", address)
         wait_for_sync(connection)
     elif do == "sync":
         wait_for_sync(connection)
     elif do == "add":
-        citus_sql.run(connection, "SELECT pg_catalog.citus_add_node(%s, %s)", address)
+        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_add_node(%s, %s)", address)
     elif do == "activate":
-        citus_sql.run(connection, "SELECT pg_catalog.citus_activate_node(%s, %s)", address)
+        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_activate_node(%s, %s)", address)
     elif do in ("take_shards", "drain"):
         citus_moves.set_should_have_shards(connection, step["endpoint"], do == "take_shards")
     elif do == "move":
@@ -116,15 +119,19 @@ def apply(connection, step: Step, want: Want, until):
         job = citus_cluster.find_rebalance_job(connection)
         pause = time.monotonic() + want["poll"]
         return (
-            citus_moves.wait_for_rebalance(connection, job["id"], until, pause, map_host_names(want)) if job else None
+            citus_moves.wait_for_rebalance(connection, job["id"], until, pause, map_endpoints_to_hosts(want))
+            if job
+            else None
         )
     elif do == "forget":
-        citus_sql.run(connection, "SELECT pg_catalog.citus_disable_node(%s, %s, synchronous := true)", address)
-        citus_sql.run(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
+        citus_sql.execute_statement(
+            connection, "SELECT pg_catalog.citus_disable_node(%s, %s, synchronous := true)", address
+        )
+        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
     elif do == "remove":
         # Shards that a move left on this node cannot be deleted after its removal.
-        citus_sql.run(connection, "CALL pg_catalog.citus_cleanup_orphaned_resources()")
-        citus_sql.run(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
+        citus_sql.execute_statement(connection, "CALL pg_catalog.citus_cleanup_orphaned_resources()")
+        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
     return None
 
 
@@ -156,18 +163,18 @@ def converge_nodes(module, connection, want: Want):
 
     Return {steps, notes, health, diff, moving}.
     """
-    hosts, until = map_host_names(want), time.monotonic() + want["timeout"]
+    hosts, until = map_endpoints_to_hosts(want), time.monotonic() + want["timeout"]
     result: dict = {"steps": []}
     for _round in range(ROUNDS):
-        have = observe(connection, want)
-        steps = plan_with_guard(want, have)
+        have = read_nodes_and_shard_balance(connection, want)
+        steps = plan_and_check_data_safety(want, have)
         result["diff"] = result.get("diff") or build_diff(want, have)
-        result.update(notes=collect_notes(want, have), health=citus_health.evaluate_health(have, hosts))
+        result.update(notes=collect_node_warnings(want, have), health=citus_health.evaluate_health(have, hosts))
         if module.check_mode:
             return {**result, "steps": [describe_step(step, hosts) for step in steps]}
         if not steps:
             return result
-        mark_changed(module)
+        report_changed_on_failure(module)
         for step in steps:
             text = describe_step(step, hosts)
             result["steps"] += [] if text in result["steps"] else [text]
@@ -178,12 +185,17 @@ def converge_nodes(module, connection, want: Want):
                 if step["do"] in ("drain", "move", "wait"):
                     cancel_drain(connection, want)
                     undone = " The moves were cancelled. Completed moves remain; rerun to continue."
-                problem = add_context(f"Failed to {strip_code(text)}", citus_sql.format_coded_error(error))
+                problem = add_context_to_message(
+                    f"Failed to {strip_error_code(text)}", citus_sql.format_error_with_code(error)
+                )
                 module.fail_json(msg=f"{problem}.{undone}", **result)
             if moving:
                 return {**result, "progress": moving}
     fail_unless_converged(
-        module, plan(want, observe(connection, want)), lambda step: describe_step(step, hosts), result
+        module,
+        plan_node_changes(want, read_nodes_and_shard_balance(connection, want)),
+        lambda step: describe_step(step, hosts),
+        result,
     )
     return result
 
@@ -195,7 +207,7 @@ def verify_connections(module, connection, want: Want, result):
     """
     if module.check_mode or "progress" in result or not (want["verify"] or result["steps"]):
         return
-    failed = citus_health.find_failed_connections(connection, map_host_names(want))
+    failed = citus_health.find_failed_connections(connection, map_endpoints_to_hosts(want))
     if failed:
         text = (
             "[CITUS_NODE_CONNECTION_REFUSED] The change was applied, but connections between nodes fail: "
@@ -207,7 +219,10 @@ def verify_connections(module, connection, want: Want, result):
 
 
 def build_diff(want: Want, have: Have):
-    before, after = (format_nodes(nodes, map_host_names(want)) for nodes in (have["nodes"], predict_nodes(want, have)))
+    before, after = (
+        format_nodes(nodes, map_endpoints_to_hosts(want))
+        for nodes in (have["nodes"], predict_node_states_after_plan(want, have))
+    )
     return [{"before_header": "nodes", "after_header": "nodes", "before": before, "after": after}]
 
 
@@ -216,22 +231,22 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want = typing.cast("Want", {**module.params, "check": module.check_mode})
     try:
-        with citus_sql.connect_with_lock(module) as connection:
+        with citus_sql.connect_with_advisory_lock(module) as connection:
             result = converge_nodes(module, connection, want)
             verify_connections(module, connection, want, result)
     except citus_sql.Absent as error:
         if not module.check_mode:
-            module.fail_json(msg=add_context("The cluster is not available", f"{error}."), steps=[])
-        have = make_empty_state(want)
+            module.fail_json(msg=add_context_to_message("The cluster is not available", f"{error}."), steps=[])
+        have = make_empty_cluster_state(want)
         result = {
-            "steps": [describe_step(step, map_host_names(want)) for step in plan(want, have)],
+            "steps": [describe_step(step, map_endpoints_to_hosts(want)) for step in plan_node_changes(want, have)],
             "diff": build_diff(want, have),
         }
-        result["notes"] = [f"[CITUS_NOT_PROVISIONED] the cluster does not exist yet: {strip_code(error)}"]
+        result["notes"] = [f"[CITUS_NOT_PROVISIONED] the cluster does not exist yet: {strip_error_code(error)}"]
     except Refused as error:
-        module.fail_json(msg=format_refusal(error), steps=[])
+        module.fail_json(msg=format_refusal_reasons(error), steps=[])
     except (citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.format_coded_error(error)}.", steps=[])
+        module.fail_json(msg=f"{citus_sql.format_error_with_code(error)}.", steps=[])
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

@@ -74,8 +74,10 @@ QUIET_SECONDS = 10
 def observe(module):
     """Finish the module run, reporting which of the application's two alternating PostgreSQL logins is in use."""
     params = module.params
-    have = citus_roles.observe(citus_sql.connect_to_local_server(params), params["roles"], params["password"])
-    state = citus_roles.determine_rotation_state(params["roles"], have)
+    have = citus_roles.read_role_login_state(
+        citus_sql.connect_to_local_server(params), params["roles"], params["password"]
+    )
+    state = citus_roles.determine_password_rotation_state(params["roles"], have)
     module.exit_json(changed=False, steps=[], role=state["name"] if state else "")
 
 
@@ -85,19 +87,19 @@ def converge_roles(module):
     roles, password = params["roles"], params["password"]
 
     def plan(have):
-        steps = citus_roles.plan(roles, have, params["role"], params["phase"] == "replace")
+        steps = citus_roles.plan_password_changes(roles, have, params["role"], params["phase"] == "replace")
         refuse_unconfirmed_risks(steps, citus_roles.STEP_HAZARDS, params, have)
         return steps
 
     try:
-        with citus_sql.connect_with_lock(module) as connection:
+        with citus_sql.connect_with_advisory_lock(module) as connection:
 
             def replan():
-                return plan(citus_roles.observe(connection, roles, password))
+                return plan(citus_roles.read_role_login_state(connection, roles, password))
 
             def apply_steps(steps):
                 for step in steps:
-                    citus_roles.apply(connection, step, roles, password)
+                    citus_roles.apply_role_change(connection, step, roles, password)
 
             steps = replan()
             result = {"steps": [citus_roles.describe_step(step) for step in steps]}
@@ -135,7 +137,7 @@ def main():
             module.params["phase"]
         ](module)
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.format_coded_error(error)}.")
+        module.fail_json(msg=f"{citus_sql.format_error_with_code(error)}.")
 
 
 if __name__ == "__main__":

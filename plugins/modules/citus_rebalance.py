@@ -8,18 +8,18 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_refusal
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_refusal_reasons
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION, TRANSFER_MODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import (
     STEP_HAZARDS,
-    describe_distribution,
+    describe_shard_distribution,
     describe_step,
-    map_host_names,
-    plan,
+    map_endpoints_to_hosts,
+    plan_shard_rebalance,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, strip_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import mark_changed
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message, strip_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
@@ -83,8 +83,13 @@ ROUNDS = 4
 
 
 def observe(connection, want: Want) -> Have:
-    have = citus_cluster.observe(connection, [])
-    can_plan = have["group"] == 0 and citus_cluster.is_intact(have) and not have["job"] and not want["stop"]
+    have = citus_cluster.read_cluster_state(connection, [])
+    can_plan = (
+        have["group"] == 0
+        and citus_cluster.are_all_nodes_up_with_their_shards(have)
+        and not have["job"]
+        and not want["stop"]
+    )
     return {
         **have,
         "moves": citus_cluster.read_rebalance_plan(connection, want["strategy"] or None) if can_plan else [],
@@ -101,32 +106,34 @@ def apply(connection, step: Step, want: Want, until):
         job = citus_cluster.find_rebalance_job(connection)
         pause = time.monotonic() + want["poll"]
         return (
-            citus_moves.wait_for_rebalance(connection, job["id"], until, pause, map_host_names(want)) if job else None
+            citus_moves.wait_for_rebalance(connection, job["id"], until, pause, map_endpoints_to_hosts(want))
+            if job
+            else None
         )
     return None
 
 
 def run_rebalance(module, connection, want: Want):
     """Start, monitor or cancel a shard rebalance. Return the module's result, {steps, notes, moves, moving}."""
-    hosts, until = map_host_names(want), time.monotonic() + want["timeout"]
+    hosts, until = map_endpoints_to_hosts(want), time.monotonic() + want["timeout"]
     result: dict = {"steps": [], "moves": []}
     for _round in range(ROUNDS):
         have = observe(connection, want)
-        steps = plan(want, have)
+        steps = plan_shard_rebalance(want, have)
         refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
         result["steps"] += [describe_step(step, hosts) for step in steps]
         result["moves"] += have["moves"]
-        result["notes"] = describe_distribution(have, hosts)
+        result["notes"] = describe_shard_distribution(have, hosts)
         if not steps or module.check_mode:
             break
-        mark_changed(module)
+        report_changed_on_failure(module)
         for step in steps:
             try:
                 moving = apply(connection, step, want, until)
             except (citus_sql.Error, Failed) as error:
                 citus_moves.cancel_rebalance(connection)
-                problem = add_context(
-                    f"Failed to {strip_code(describe_step(step, hosts))}", citus_sql.format_coded_error(error)
+                problem = add_context_to_message(
+                    f"Failed to {strip_error_code(describe_step(step, hosts))}", citus_sql.format_error_with_code(error)
                 )
                 module.fail_json(msg=f"{problem}. The moves were cancelled.", **result)
             if moving:
@@ -138,12 +145,12 @@ def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        with citus_sql.connect_with_lock(module) as connection:
+        with citus_sql.connect_with_advisory_lock(module) as connection:
             result = run_rebalance(module, connection, module.params)
     except Refused as error:
-        module.fail_json(msg=format_refusal(error), steps=[])
+        module.fail_json(msg=format_refusal_reasons(error), steps=[])
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.format_coded_error(error)}.", steps=[])
+        module.fail_json(msg=f"{citus_sql.format_error_with_code(error)}.", steps=[])
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

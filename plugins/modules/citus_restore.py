@@ -8,8 +8,11 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.apply import Restore
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES, describe_phase
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.disk import observe_disk
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.disk import read_free_space_and_mount_status
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 
@@ -89,9 +92,9 @@ def observe(params, programs):
     A repository error is returned in `repository_error`.
     """
     found = {"journal": journals.read_journal(params["state"]), "points": [], "backups": {}, "repository_error": ""}
-    found["disk"] = observe_disk(params["node"]["data_dir"])
+    found["disk"] = read_free_space_and_mount_status(params["node"]["data_dir"])
     try:
-        listed = programs.run("list", {"source": params["source"]})
+        listed = programs.run_backup_operation("list", {"source": params["source"]})
     except Refused as error:
         return {**found, "repository_error": str(error)}
     return {**found, "points": listed["points"], "backups": listed["backups"]}
@@ -110,7 +113,7 @@ def run_phase(params, programs):
         return ["[RESTORE_ROLL_BACK] roll back to the state before the restore"], [], ""
     steps = [describe_phase(phase, params["node"], params["plan"])]
     if phase == "verify":
-        return steps, [], "; ".join(restore.prove())
+        return steps, [], "; ".join(restore.verify_restored_cluster())
     given = {"fetch": ["source"], "finish": ["password"]}.get(phase, [])
     notes = getattr(restore, phase)(*[params[name] for name in given])
     return steps, notes or [], ""
@@ -131,9 +134,9 @@ def main():
         result["steps"], result["notes"], result["problem"] = run_phase(params, programs)
     except ERRORS as error:
         reason = citus_sql.format_error(error) if isinstance(error, citus_sql.Error) else error
-        result["problem"] = add_default_code("[RESTORE_FAILED]", reason)
+        result["problem"] = add_default_error_code("[RESTORE_FAILED]", reason)
         if params["phase"] == "observe":
-            module.fail_json(msg=add_context("Nothing was changed", result["problem"]), steps=[])
+            module.fail_json(msg=add_context_to_message("Nothing was changed", result["problem"]), steps=[])
         if params["phase"] == "finish":
             module.fail_json(
                 msg=f"{result['problem']}. [RESTORE_INCOMPLETE] Rerun the playbook to resume", changed=True, steps=[]

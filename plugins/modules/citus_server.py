@@ -5,7 +5,10 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import apply, get_replaced_data_prefix
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import (
+    apply_server_step,
+    get_old_data_directory_prefix,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Step
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
     FAILURES,
@@ -15,12 +18,16 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift im
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import get_config_dir
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, describe_step, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
+    collect_overridden_setting_warnings,
+    describe_step,
+    plan_server_changes,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
     fail_unless_converged,
     make_step_runner,
-    mark_changed,
+    report_changed_on_failure,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
@@ -131,8 +138,8 @@ def update_trust(module):
         steps.append({"do": "reload"})
     if not module.check_mode:
         for step in steps:
-            mark_changed(module)
-            apply(step, want, have)
+            report_changed_on_failure(module)
+            apply_server_step(step, want, have)
     module.exit_json(changed=bool(outdated), steps=[describe_step(step, want) for step in steps])
 
 
@@ -145,8 +152,8 @@ def revert_settings(module):
         and rollback.restore_previous_settings({**want, "files": []}, have)
     )
     if changed:
-        mark_changed(module)
-        apply({"do": "reload"}, want, have)
+        report_changed_on_failure(module)
+        apply_server_step({"do": "reload"}, want, have)
     module.exit_json(changed=changed, steps=["[CITUS_CONFIG_REVERT] restore the previous settings"] if changed else [])
 
 
@@ -155,13 +162,13 @@ def converge_server(module):
     if module.check_mode and want["tls"]["authority"] and not have["tls"]["trusts"]:
         # The trust phase has already reported these files.
         want["files"] = [file for file in want["files"] if file["path"] not in list_trust_files(want, have)]
-    steps = plan(want, have)
+    steps = plan_server_changes(want, have)
     if want["restart"]:
         steps = select_restart_steps(steps, module.check_mode)
     confirmed = [risk.loss for risk in refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)]
     if not have["exists"] and have["data"]["has_files"]:
         confirmed.append(
-            f"[CITUS_DATA_DIR_KEPT] The previous files are kept in {get_replaced_data_prefix(have)}<time>. "
+            f"[CITUS_DATA_DIR_KEPT] The previous files are kept in {get_old_data_directory_prefix(have)}<time>. "
             f"To use them again, stop the server and move that directory back to {want['data_dir']}."
         )
     actions = [step for step in steps if step["do"] != "report"]
@@ -173,16 +180,16 @@ def converge_server(module):
             for file in [want["conf"], *want["files"]]
             if file["path"] not in secret and any(step.get("path") == file["path"] for step in actions)
         ],
-        "notes": [*confirmed, *collect_notes(want, have)],
+        "notes": [*confirmed, *collect_overridden_setting_warnings(want, have)],
     }
     if actions and not module.check_mode:
-        mark_changed(module)
-        make_step_runner(lambda step: apply(step, want, have), lambda step: describe_step(step, want), FAILURES)(
-            actions
-        )
+        report_changed_on_failure(module)
+        make_step_runner(
+            lambda step: apply_server_step(step, want, have), lambda step: describe_step(step, want), FAILURES
+        )(actions)
         module.params["tls"]["rotate"] = False
         want, have = inspect_node(module.params)
-        steps = plan(want, have)
+        steps = plan_server_changes(want, have)
         remaining = [step for step in steps if step["do"] != "report"]
         fail_unless_converged(module, remaining, lambda step: describe_step(step, want), result)
         if not steps:

@@ -5,18 +5,21 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_refusal
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_refusal_reasons
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Step
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import observe
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import read_tables_on_coordinator
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import (
     STEP_HAZARDS,
-    collect_notes,
+    collect_table_warnings,
     describe_step,
-    plan,
+    plan_table_distribution,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, strip_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message, strip_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
+    fail_unless_converged,
+    report_changed_on_failure,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
@@ -68,11 +71,13 @@ SPEC = TABLES
 def apply(connection, step: Step):
     """Create one distributed or reference table, in a separate transaction."""
     for name, value in step["settings"].items():
-        citus_sql.run(connection, "SELECT pg_catalog.set_config(%s, %s, false)", (name, value))
+        citus_sql.execute_statement(connection, "SELECT pg_catalog.set_config(%s, %s, false)", (name, value))
     if step["do"] == "reference":
-        citus_sql.run(connection, "SELECT pg_catalog.create_reference_table(%s::oid::regclass)", (step["oid"],))
+        citus_sql.execute_statement(
+            connection, "SELECT pg_catalog.create_reference_table(%s::oid::regclass)", (step["oid"],)
+        )
         return
-    citus_sql.run(
+    citus_sql.execute_statement(
         connection,
         "SELECT pg_catalog.create_distributed_table(%s::oid::regclass, %s, colocate_with := %s, shard_count := %s)",
         (step["oid"], step["column"], step["with"], step["shards"]),
@@ -84,32 +89,32 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want, done = module.params["tables"], []
     try:
-        with citus_sql.connect_with_lock(module) as connection:
-            have = observe(connection)
-            steps = plan(want, have)
+        with citus_sql.connect_with_advisory_lock(module) as connection:
+            have = read_tables_on_coordinator(connection)
+            steps = plan_table_distribution(want, have)
             refuse_unconfirmed_risks(steps, STEP_HAZARDS, module.params, have)
             for step in steps if not module.check_mode else []:
-                mark_changed(module)
+                report_changed_on_failure(module)
                 done.append(describe_step(step))
                 apply(connection, step)
             if steps and not module.check_mode:
-                have = observe(connection)
-                fail_unless_converged(module, plan(want, have), describe_step, {"steps": done})
+                have = read_tables_on_coordinator(connection)
+                fail_unless_converged(module, plan_table_distribution(want, have), describe_step, {"steps": done})
     except citus_sql.Absent as error:
         if not module.check_mode:
-            module.fail_json(msg=add_context("The cluster is not available", f"{error}."), steps=[])
+            module.fail_json(msg=add_context_to_message("The cluster is not available", f"{error}."), steps=[])
         module.exit_json(
-            changed=False, steps=[], notes=[f"[CITUS_NOT_PROVISIONED] no tables exist yet: {strip_code(error)}"]
+            changed=False, steps=[], notes=[f"[CITUS_NOT_PROVISIONED] no tables exist yet: {strip_error_code(error)}"]
         )
     except Refused as error:
-        module.fail_json(msg=format_refusal(error), steps=done)
+        module.fail_json(msg=format_refusal_reasons(error), steps=done)
     except (citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
-        problem = f"{citus_sql.format_coded_error(error)}."
+        problem = f"{citus_sql.format_error_with_code(error)}."
         if done:
-            problem = add_context(f"Failed to {strip_code(done[-1])}", problem)
+            problem = add_context_to_message(f"Failed to {strip_error_code(done[-1])}", problem)
         module.fail_json(msg=problem, steps=done)
     module.exit_json(
-        changed=bool(steps), steps=[describe_step(step) for step in steps], notes=collect_notes(want, have)
+        changed=bool(steps), steps=[describe_step(step) for step in steps], notes=collect_table_warnings(want, have)
     )
 
 

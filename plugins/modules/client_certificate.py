@@ -56,7 +56,9 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = typing.cast("certificate.Certificate", module.params)
     if not module.params["content"]:
-        why = certificate.find_client_renewal_reason({**params, "client": params}, module.params["common_name"])
+        why = certificate.find_client_certificate_renewal_reason(
+            {**params, "client": params}, module.params["common_name"]
+        )
         module.exit_json(changed=False, renewal_reason=why)
     if not module.check_mode:
         certificate.install_certificate_and_key(

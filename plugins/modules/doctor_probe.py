@@ -129,15 +129,15 @@ def observe(params):
     """Collect diagnostics from the host's components concurrently, so that their timeouts do not add up."""
     begun = time.time()
     sockets = doctor_unit.list_listening_sockets()
-    parts = {"machine": lambda: doctor_machine.observe(params["directories"])}
+    parts = {"machine": lambda: doctor_machine.collect_machine_state(params["directories"])}
     if params["redis"]:
-        parts["redis"] = lambda: doctor_redis.observe(params["redis"], sockets)
+        parts["redis"] = lambda: doctor_redis.collect_instance_state(params["redis"], sockets)
     if params["sentinel"]:
-        parts["sentinel"] = lambda: doctor_sentinel.observe(params["sentinel"], sockets)
+        parts["sentinel"] = lambda: doctor_sentinel.collect_sentinel_state(params["sentinel"], sockets)
     if params["app"]:
-        parts["app"] = lambda: doctor_app.observe(params["app"])
+        parts["app"] = lambda: doctor_app.check_env_file_and_connections(params["app"])
     if params["citus"]:
-        parts["citus"] = lambda: doctor_citus.observe(params["citus"], sockets)
+        parts["citus"] = lambda: doctor_citus.collect_citus_node_state(params["citus"], sockets)
     with ThreadPoolExecutor(max_workers=len(parts)) as pool:
         futures = {name: pool.submit(part) for name, part in parts.items()}
         skipped = [name for name, future in futures.items() if isinstance(future.exception(), LibraryMissing)]

@@ -5,7 +5,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, libraries
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import mark_changed
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
 
 DOCUMENTATION = r"""
 module: managed_files
@@ -57,7 +57,7 @@ def main():
         {**file, "content": file["secret_content"] if file["path"] in secret else file["content"]}
         for file in module.params["files"]
     ]
-    have = files.observe([file["path"] for file in wanted])
+    have = files.read_file_states([file["path"] for file in wanted])
     changed = [file for file in wanted if files.list_differences(file, have[file["path"]])]
     inaccessible = [
         text for file in changed if (text := directories.explain_inaccessible_parent(file["path"], file["owner"]))
@@ -71,7 +71,7 @@ def main():
         )
     try:
         for file in changed if not module.check_mode else []:
-            mark_changed(module)
+            report_changed_on_failure(module)
             files.write_managed_file(file)
     except (OSError, KeyError) as error:
         module.fail_json(msg=f"[FILE_WRITE_FAILED] {file['path']} cannot be written: {error}")

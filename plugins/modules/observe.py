@@ -9,12 +9,16 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.options import 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
 from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import build_want as wanted_instance
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import (
+    build_desired_state as wanted_instance,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import build_want as wanted_sentinel
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import (
+    build_desired_state as wanted_sentinel,
+)
 from ansible_collections.cistern.core.plugins.module_utils.units.options import UNITS
 
 DOCUMENTATION = r"""
@@ -130,15 +134,15 @@ def observe_tables(params, _check):
 
 
 def observe_citus_health(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_problems
+    from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_cluster_health_problems
 
-    return {"health": find_problems({**params, "nodes": []}), "notes": []}
+    return {"health": find_cluster_health_problems({**params, "nodes": []}), "notes": []}
 
 
 def probe_deployment(params):
-    from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems
+    from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_availability_problems
 
-    return find_problems(params)
+    return find_availability_problems(params)
 
 
 def observe_units(params, _check):
@@ -174,12 +178,12 @@ def main():
     except LibraryMissing as error:
         module.fail_json(msg=str(error), needs_redis_py=True)
     except RuntimeError as error:
-        module.fail_json(msg=add_default_code("[HOST_OBSERVATION_FAILED]", error), needs_redis_py=False)
-    host_facts = facts.observe(params["packages"], params["files"], params["claims"])
+        module.fail_json(msg=add_default_error_code("[HOST_OBSERVATION_FAILED]", error), needs_redis_py=False)
+    host_facts = facts.gather_host_facts(params["packages"], params["files"], params["claims"])
     server = "redis-server" if params["instance"] else "redis-sentinel"
     if server not in host_facts["packages"] and (params["instance"] or params["sentinel"] or {}).get("certificate"):
         # The controller checks the version that apt would install for TLS vulnerabilities.
-        host_facts["closed"] = changelog.read_candidate_fixed_cves(server) if host_facts["offered"] else None
+        host_facts["closed"] = changelog.read_cves_fixed_by_apt_candidate(server) if host_facts["offered"] else None
     host_facts["paths"] = reports.get("instance", {}).pop("paths", {})
     host_facts["wrong"] = reports.get("instance", {}).pop("wrong", [])
     notes = [note for report in reports.values() for note in report["notes"]]

@@ -4,7 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import client_list
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
@@ -138,7 +138,7 @@ def main():
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:
-        module.fail_json(msg=add_default_code("[REDIS_AUDIT_FAILED]", error))
+        module.fail_json(msg=add_default_error_code("[REDIS_AUDIT_FAILED]", error))
 
 
 if __name__ == "__main__":

@@ -6,7 +6,10 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
 
@@ -67,7 +70,7 @@ def main():
     except RuntimeError as error:
         found = _read_result(path)
         text = found["text"] if found != before and "text" in found else str(error)
-        problem = add_context("Backup failed", add_default_code("[BACKUP_FAILED]", text))
+        problem = add_context_to_message("Backup failed", add_default_error_code("[BACKUP_FAILED]", text))
         module.fail_json(msg=f"{problem}. See journalctl -u {unit}", steps=[])
     found = _read_result(path)
     if found == before:

@@ -5,7 +5,10 @@ import os
 import shutil
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import MIN_FREE_BYTES, BackupJobRunner
 
@@ -47,7 +50,7 @@ SPEC = {
 
 def export_backup(params):
     request, dest = {"from": params["backup"], "moment": params["recovery_time"]}, params["dest"]
-    found = BackupJobRunner(params["unit"], params["state"]).run("fetch", request)
+    found = BackupJobRunner(params["unit"], params["state"]).run_backup_operation("fetch", request)
     try:
         path = os.path.join(found["folder"], "dump.rdb")
         free, needed = shutil.disk_usage(dest).free, os.path.getsize(path) + MIN_FREE_BYTES
@@ -70,7 +73,10 @@ def main():
     try:
         module.exit_json(changed=True, steps=[export_backup(module.params)])
     except (Refused, OSError) as error:
-        module.fail_json(msg=add_context("Nothing was restored", add_default_code("[RESTORE_FAILED]", error)), steps=[])
+        module.fail_json(
+            msg=add_context_to_message("Nothing was restored", add_default_error_code("[RESTORE_FAILED]", error)),
+            steps=[],
+        )
 
 
 if __name__ == "__main__":

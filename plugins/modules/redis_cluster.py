@@ -8,23 +8,26 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import lock, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import is_installed
+from ansible_collections.cistern.core.plugins.module_utils.redis.client import is_redis_installed
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, functions, gate, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import rebalance as redis_rebalance
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.apply import Run
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import (
     ERRORS,
     Nodes,
-    predict_configured_nodes,
-    predict_started_nodes,
+    predict_state_after_configuring_nodes,
+    predict_state_after_starting_nodes,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import plan_cluster_changes
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED, LibraryMissing
 
 DOCUMENTATION = r"""
@@ -139,16 +142,18 @@ class Convergence:
         if self.check_mode and not self.options["balance"]:
             # A removal changes no settings, so the running limits apply.
             expected = (
-                predict_started_nodes(have) if self.want["leaving"] else predict_configured_nodes(self.want, have)
+                predict_state_after_starting_nodes(have)
+                if self.want["leaving"]
+                else predict_state_after_configuring_nodes(self.want, have)
             )
-        steps = plan(self.want, expected)
+        steps = plan_cluster_changes(self.want, expected)
         if not steps and self.options["balance"]:
             weight = redis_rebalance.measure_slot_weights(self.nodes, have, self.options["balance"])
-            steps = functions.add_copy_steps(
-                redis_rebalance.plan_rebalance(redis_rebalance.map_served_slots(have), weight), have
+            steps = functions.add_library_copy_steps(
+                redis_rebalance.plan_rebalance(redis_rebalance.map_primaries_to_slots(have), weight), have
             )
         if count_moved_slots(steps):
-            self.nodes.add_migration_details(have)
+            self.nodes.add_acl_users_and_slot_key_counts(have)
         confirmed = hazards.refuse_unconfirmed_risks(steps, self.want, expected, self.options["confirm"])
         if not self.options["total"] and not self.result["steps"]:
             self.result["notes"] += [f"{risk.loss} Confirmed. {risk.alternative}" for risk in confirmed]
@@ -167,7 +172,7 @@ class Convergence:
             self.running.touch()
         has_reported_moves = bool(total)
         for attempt in range(MAX_ATTEMPTS):
-            have = self.nodes.observe()
+            have = self.nodes.query_all_nodes()
             steps = self.plan_steps(have)
             descriptions = [
                 describe_step(step, self.nodes.hosts)
@@ -202,16 +207,16 @@ class Convergence:
         if not self.check_mode:
             self.running.unlink(missing_ok=True)
         if self.options["balance"]:
-            self.result["notes"] += redis_rebalance.describe_usage(have, self.nodes.hosts)
+            self.result["notes"] += redis_rebalance.describe_load_per_primary(have, self.nodes.hosts)
 
     def run(self, have: Have, until) -> Run:
-        ids = {endpoint: view["id"] for endpoint, view in select_reachable(have).items()}
+        ids = {endpoint: view["id"] for endpoint, view in select_reachable_nodes(have).items()}
         # An interrupted rebalance does not have to be resumed.
         return Run(self.nodes, self.members, ids, until, self.result["notes"], marks=not self.options["balance"])
 
     def report_progress(self, total):
         """Add the slot migration progress to the result, so that the action plugin calls the module again."""
-        left = count_moved_slots(self.plan_steps(self.nodes.observe()))
+        left = count_moved_slots(self.plan_steps(self.nodes.query_all_nodes()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
         self.result["progress"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
@@ -220,8 +225,8 @@ class Convergence:
 
         Slots whose keys are already partly migrated keep their state.
         """
-        have = self.nodes.observe()
-        views = select_reachable(have)
+        have = self.nodes.query_all_nodes()
+        views = select_reachable_nodes(have)
         partial = {
             mark["slot"]
             for view in views.values()
@@ -230,7 +235,7 @@ class Convergence:
         }
         for endpoint, view in views.items():
             slots = redis_slots.convert_to_ranges({mark["slot"] for mark in view["open"]} - partial)
-            self.run(have, 0).close({"do": "close", "at": endpoint, "slots": slots})
+            self.run(have, 0).clear_slot_migration_state({"do": "close", "at": endpoint, "slots": slots})
         self.result["notes"].append(
             "[CLUSTER_MIGRATION_STOPPED] stopped by redis_rebalance_stop; slots that were already migrated stay on "
             "their new nodes"
@@ -263,14 +268,16 @@ def main():
                 convergence.apply_steps()
     except LibraryMissing as error:
         # In check mode, a new host does not have its packages yet.
-        if module.check_mode and not is_installed():
+        if module.check_mode and not is_redis_installed():
             module.exit_json(changed=True, steps=[], notes=[UNINSPECTED.format("the other cluster nodes")])
         module.fail_json(msg=str(error), **result)
     except Refused as error:
         suffix = "" if result["steps"] else "\nThe cluster topology was not changed."
         module.fail_json(msg=f"{error}{suffix}", changed=bool(result["steps"]), **result)
     except (Failed, TimeoutError, *ERRORS) as error:
-        message = add_context(module.params["cluster"]["name"], add_default_code("[CLUSTER_COMMAND_FAILED]", error))
+        message = add_context_to_message(
+            module.params["cluster"]["name"], add_default_error_code("[CLUSTER_COMMAND_FAILED]", error)
+        )
         module.fail_json(msg=f"{message}. Rerun to resume.", changed=True, **result)
     module.exit_json(changed=bool(result["steps"]), **result)
 

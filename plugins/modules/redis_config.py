@@ -6,11 +6,14 @@ import typing
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
+    fail_unless_converged,
+    report_changed_on_failure,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems
+from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_availability_problems
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
@@ -24,15 +27,15 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import (
     build_diffs,
     describe_step,
-    list_notices,
+    list_operator_warnings,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import (
     UNUSABLE,
-    observe_and_plan,
-    summarize_role,
+    read_state_and_plan_changes,
+    summarize_replication_role,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, build_want
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import read_instance_state
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, build_desired_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import select_restart_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
@@ -165,21 +168,21 @@ def make_safety_copy_and_warn(module, have, link):
 def run_phase(module, want: Want):
     """Apply the Redis instance changes that belong to the requested `phase`, and fail if any remain afterwards."""
     link = redis_server.Link()
-    have, steps = observe_and_plan(want, link)
+    have, steps = read_state_and_plan_changes(want, link)
     if want["restart"]:
         # In check mode, the change phase has already reported the file without writing it.
         steps = select_restart_steps(steps, want, with_file=not module.check_mode)
     actions = [step for step in steps if step["do"] != "report"]
     result: dict = {
         "diff": build_diffs(actions, want, have),
-        "notes": list_notices(want, have),
+        "notes": list_operator_warnings(want, have),
         "steps": [describe_step(step) for step in actions],
     }
     if actions and persistence.needs_safety_copy(have):
         result["steps"] = [*make_safety_copy_and_warn(module, have, link), *result["steps"]]
     if actions and not module.check_mode:
-        mark_changed(module)
-        apply_steps(actions, want, have, observe_and_plan, link)
+        report_changed_on_failure(module)
+        apply_steps(actions, want, have, read_state_and_plan_changes, link)
         if any(step["do"] == "start" for step in actions):
             result["notes"] = [
                 *result["notes"],
@@ -187,10 +190,10 @@ def run_phase(module, want: Want):
             ]
         done = {
             "force_restart": False,
-            "certificate": certificate.restrict_rotation_to_phase(want["certificate"], False),
+            "certificate": certificate.disable_rotation_unless_allowed(want["certificate"], False),
             "default_returns": want["default_user"] and not have["default_on"],
         }
-        have, steps = observe_and_plan(typing.cast("Want", {**want, **done}), link)
+        have, steps = read_state_and_plan_changes(typing.cast("Want", {**want, **done}), link)
         # A forced restart uses redis.conf as it is, so differences may remain.
         fail_unless_converged(
             module,
@@ -202,13 +205,16 @@ def run_phase(module, want: Want):
     if link.client and not want["deployment"] and not module.check_mode:
         # A standalone instance has no peers to wait for. Verify it now to save a module call.
         try:
-            redis_prove.verify_connections(redis_prove.list_instance_connections(want, have, []))
+            redis_prove.verify_connections(redis_prove.list_instance_connections_to_test(want, have, []))
         except Refused as error:
             module.fail_json(msg=str(error), **result)
         result["health"] = redis_health.check_instance(want, have)
-        result["available"] = not result["pending"] and not find_problems(module.params)
+        result["available"] = not result["pending"] and not find_availability_problems(module.params)
     module.exit_json(
-        changed=bool(actions), version=have["running_version"] or have["version"], **summarize_role(have), **result
+        changed=bool(actions),
+        version=have["running_version"] or have["version"],
+        **summarize_replication_role(have),
+        **result,
     )
 
 
@@ -218,12 +224,14 @@ def wait_for_replication(module, want: Want):
     If the option `phase` is "verify", also test new connections to the deployment's other servers.
     """
     link = redis_server.Link()
-    have = observe(want, link)
+    have = read_instance_state(want, link)
     if link.client and not module.check_mode:
         wait_for_replica_link(link.client)
         if want["phase"] == "verify":
-            redis_prove.verify_connections(redis_prove.list_instance_connections(want, have, want["hosts_in_play"]))
-            have = observe(want, link)
+            redis_prove.verify_connections(
+                redis_prove.list_instance_connections_to_test(want, have, want["hosts_in_play"])
+            )
+            have = read_instance_state(want, link)
     module.exit_json(changed=False, health=redis_health.check_instance(want, have))
 
 
@@ -233,11 +241,11 @@ def revert(module, want: Want):
     # Do not query the other members, because the primary may be down. As for a forced restart, compare the server with
     # the redis.conf on disk instead of the inventory.
     want = typing.cast("Want", {**want, "deployment": {}, "force_restart": True})
-    have = observe(want, link)
-    previous = rollback.prepare_restart(want, have, link.client) if link.client else {}
-    paths = rollback.list_changed(previous)
+    have = read_instance_state(want, link)
+    previous = rollback.build_rollback_files_for_restart(want, have, link.client) if link.client else {}
+    paths = rollback.list_changed_files(previous)
     if paths and not module.check_mode:
-        rollback.revert(previous, paths)
+        rollback.revert_config_files(previous, paths)
     steps = [
         f"[REDIS_CONFIG_REVERT] restore {path}, because another Redis instance of the deployment did not start"
         for path in paths
@@ -250,7 +258,7 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     if module.params["template_errors"]:
         module.fail_json(msg="\n".join(module.params["template_errors"]))
-    want = build_want(module.params, module.params["phase"])
+    want = build_desired_state(module.params, module.params["phase"])
     try:
         if want["phase"] in ("join", "verify"):
             wait_for_replication(module, want)
@@ -272,7 +280,7 @@ def main():
         )
     except FAILURES as error:
         module.fail_json(
-            msg=add_default_code("[REDIS_CONFIGURATION_FAILED]", error),
+            msg=add_default_error_code("[REDIS_CONFIGURATION_FAILED]", error),
             start_failed=isinstance(error, rollback.StartFailed),
         )
 

@@ -7,12 +7,15 @@ import signal
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context,
-    add_default_code,
-    extract_code,
-    strip_code,
+    add_context_to_message,
+    add_default_error_code,
+    extract_error_code,
+    strip_error_code,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import fail_unless_converged, mark_changed
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
+    fail_unless_converged,
+    report_changed_on_failure,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -24,7 +27,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import Failed, apply_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import ERRORS, Servers
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe_step, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe_step, plan_switchover
 
 DOCUMENTATION = r"""
 module: redis_failover
@@ -120,15 +123,18 @@ def run(module):
             f"{', '.join(endpoints)}"
         )
     servers = Servers(deployment, [module.params["password"]], module.params["sentinel_password"])
-    have, steps = servers.wait_for_plan(endpoints.get(to))
+    have, steps = servers.wait_until_ready_and_plan_switchover(endpoints.get(to))
     messages = [describe_step(step, hosts) for step in steps]
     primary = have["primary"] or ""
     if steps and not module.check_mode:
-        mark_changed(module)
+        report_changed_on_failure(module)
         messages = []
         try:
             primary = apply_steps(servers, steps, have, messages.append)
-            remaining = plan({"deployment": deployment, "target": endpoints.get(to, primary)}, servers.observe())
+            remaining = plan_switchover(
+                {"deployment": deployment, "target": endpoints.get(to, primary)},
+                servers.query_state_after_pending_failover(),
+            )
         except (Failed, Refused) as error:
             module.fail_json(msg=format_error(error), steps=messages)
         fail_unless_converged(module, remaining, lambda step: describe_step(step, hosts), {"steps": messages})
@@ -140,14 +146,14 @@ def run_shard(module):
     nodes = Nodes(module.params["deployment"]["nodes"], [module.params["password"]])
     to = module.params["to"]
     endpoint = next(endpoint for endpoint, host in nodes.hosts.items() if host == to)
-    have = nodes.observe()
+    have = nodes.query_all_nodes()
     primary = redis_shard.find_primary(have, endpoint, nodes.hosts)
     takeover = redis_shard.plan_takeover(have, endpoint, primary)
     want = {"name": module.params["deployment"]["name"], "hosts": nodes.hosts, "confirm": module.params["confirm"]}
     is_forced = bool(safety.refuse_unconfirmed_risks(takeover, redis_shard.STEP_HAZARDS, want, have))
     steps = [describe_shard({"do": "fail over", "at": endpoint, "of": primary}, nodes.hosts)] if primary else []
     if steps and not module.check_mode:
-        mark_changed(module)
+        report_changed_on_failure(module)
         try:
             redis_shard.promote_replica(nodes, endpoint, primary, takeover[0]["how"])
         except Failed as error:
@@ -155,7 +161,9 @@ def run_shard(module):
         if not is_forced:
             redis_gate.wait_until_healthy(nodes)
     notes = (
-        redis_shard.check_colocation(have, module.params["deployment"]["nodes"], endpoint, primary) if primary else []
+        redis_shard.warn_if_primaries_share_machine(have, module.params["deployment"]["nodes"], endpoint, primary)
+        if primary
+        else []
     )
     if is_forced:
         notes.append(
@@ -166,9 +174,9 @@ def run_shard(module):
 
 
 def format_error(error):
-    message = add_default_code("[SWITCHOVER_FAILED]", error)
-    text = strip_code(message)
-    return f"[{extract_code(message)}] {text[:1].upper()}{text[1:]}."
+    message = add_default_error_code("[SWITCHOVER_FAILED]", error)
+    text = strip_error_code(message)
+    return f"[{extract_error_code(message)}] {text[:1].upper()}{text[1:]}."
 
 
 def main():
@@ -183,7 +191,9 @@ def main():
     except LosesData as error:
         module.fail_json(msg=str(error), steps=[])
     except (Refused, Failed) as error:
-        module.fail_json(msg=format_error(add_context("Cannot switch over (nothing was changed)", error)), steps=[])
+        module.fail_json(
+            msg=format_error(add_context_to_message("Cannot switch over (nothing was changed)", error)), steps=[]
+        )
     except (TimeoutError, *ERRORS) as error:
         module.fail_json(msg=format_error(error), steps=[])
 

@@ -5,8 +5,11 @@ import os
 import time
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_for_recovery
-from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems, is_synchronizing
+from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_until_no_problems
+from ansible_collections.cistern.core.plugins.module_utils.redis.availability import (
+    find_availability_problems,
+    is_synchronizing,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 
 DOCUMENTATION = r"""
@@ -62,10 +65,10 @@ def check_deployment(params):
     replica_deadline = time.monotonic() + (REPLICA_TIMEOUT_SECONDS if params["wait_for_replicas"] else 0)
 
     def is_unsettled():
-        problems[:] = find_problems(params, states)
+        problems[:] = find_availability_problems(params, states)
         return problems or (time.monotonic() < replica_deadline and any(map(is_synchronizing, states.values())))
 
-    wait_for_recovery(is_unsettled, params["timeout"])
+    wait_until_no_problems(is_unsettled, params["timeout"])
     return problems, states
 
 

@@ -6,7 +6,7 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import files, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -95,8 +95,11 @@ FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, Runtim
 
 def connect_with_either_password(params, text):
     """Connect to Redis with the old or the new password, whichever works. `text` is the content of redis.conf."""
-    ports = [int(redis_conf.get_value(text, name, 0)) for name in ("port", "tls-port")]
-    passwords = [redis_conf.get_value(text, "requirepass", ""), redis_conf.get_value(text, "masterauth", "")]
+    ports = [int(redis_conf.get_directive_value(text, name, 0)) for name in ("port", "tls-port")]
+    passwords = [
+        redis_conf.get_directive_value(text, "requirepass", ""),
+        redis_conf.get_directive_value(text, "masterauth", ""),
+    ]
     return redis_server.connect_to_server(
         params["addresses"][:1], [port for port in [*ports, params["port"]] if port], [params["password"], *passwords]
     )
@@ -105,7 +108,7 @@ def connect_with_either_password(params, text):
 def list_inventory_users(params):
     """Return the ACL users whose passwords come from the inventory, not the generated users of local services."""
     default = {"name": redis_users.DEFAULT, "rules": "", "digests": [redis_acl_file.hash_password(params["password"])]}
-    users = redis_users.adapt_to_version(params["users"], redis_server.read_installed_version())
+    users = redis_users.remove_unsupported_acl_rules(params["users"], redis_server.read_installed_version())
     return [*([default] if params["default_user"] else []), *(user for user in users if not user["path"])]
 
 
@@ -207,7 +210,7 @@ def wait_for_clients(module, client):
 def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    found = files.observe([module.params["conf"]])[module.params["conf"]]
+    found = files.read_file_states([module.params["conf"]])[module.params["conf"]]
     if not found or redis_conf.HEADER_MARKER not in found["text"]:
         # An instance that is not configured yet will only get the new passwords.
         module.exit_json(changed=False, steps=[], users_with_old_password=[], phases=[], old_connections=[])
@@ -217,7 +220,7 @@ def main():
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except FAILURES as error:
-        module.fail_json(msg=add_default_code("[REDIS_ROTATION_FAILED]", error))
+        module.fail_json(msg=add_default_error_code("[REDIS_ROTATION_FAILED]", error))
 
 
 if __name__ == "__main__":

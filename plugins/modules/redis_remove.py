@@ -6,16 +6,19 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.apply import apply
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.apply import apply_removal_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import observe, wait_until_stoppable
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe_step, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import (
+    read_state_before_removal,
+    wait_for_aof_rewrite_before_stop,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe_step, plan_server_removal
 
 DOCUMENTATION = r"""
 module: redis_remove
@@ -83,29 +86,29 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want: Want = module.params
     try:
-        have = observe(want)
+        have = read_state_before_removal(want)
         if module.check_mode:
             # A real run would have migrated the slots by now.
             have["serves"] = []
-        steps = plan(want, have)
+        steps = plan_server_removal(want, have)
         safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
         if module.params["validate_only"]:
             module.exit_json(changed=False, steps=[], notes=[])
         if steps and not module.check_mode:
-            wait_until_stoppable(want)
+            wait_for_aof_rewrite_before_stop(want)
         local_only: Want = {**want, "deployment": {}}
         apply_and_verify_steps(
             module,
             steps,
-            make_step_runner(functools.partial(apply, want), describe_step),
-            lambda: plan(local_only, observe(local_only)),
+            make_step_runner(functools.partial(apply_removal_step, want), describe_step),
+            lambda: plan_server_removal(local_only, read_state_before_removal(local_only)),
             describe_step,
             {"steps": []},
         )
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except (Refused, redis_server.RedisError, OSError, RuntimeError) as error:
-        module.fail_json(msg=add_default_code("[REDIS_REMOVAL_FAILED]", error))
+        module.fail_json(msg=add_default_error_code("[REDIS_REMOVAL_FAILED]", error))
     actions = {step["what"]: step["do"] for step in steps}
     kept = [path + ".removed" if path in actions else path for path in have["data"] if actions.get(path) != "delete"]
     kept = [path for path in kept if module.check_mode or os.path.exists(path)]

@@ -10,7 +10,10 @@ from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
 from ansible_collections.cistern.core.plugins.module_utils.backup.timestamps import parse_timestamp
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
@@ -20,11 +23,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.apply import ERRORS, Restore
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import observe
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import read_state_before_restore
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
     describe_step,
     is_restore_target,
-    plan,
+    plan_restore,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import apply as shards_apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import observe as shards_observe
@@ -128,12 +131,12 @@ def run(module):
     programs = BackupJobRunner(params["unit"], params["state"])
     source = {**params["source"], "series": params["source_deployment"]} if params["source"] else None
     if not params["backup"]:
-        found = programs.run("list", {"source": source})
+        found = programs.run_backup_operation("list", {"source": source})
         module.exit_json(changed=False, steps=[], performed=True, snapshots=found["snapshots"], rollback_backup="")
     if modes.get_deployment_mode(params["deployment"]).has_slots:
         restore_cluster(module, programs, source, started)
     servers = Servers(params["deployment"], [params["password"]], params["sentinel_password"])
-    have = observe(servers, params["deployment"]["me"], params["state"])
+    have = read_state_before_restore(servers, params["deployment"]["me"], params["state"])
     if not is_restore_target(params["deployment"]["me"], have):
         hosts = redis_topology.map_endpoints_to_hosts(params["deployment"])
         why = (
@@ -145,7 +148,9 @@ def run(module):
     # An interrupted restore resumes with the same backup, which may no longer be the latest.
     resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
     if params["listings"] is None:
-        snapshot = programs.run("list", {"from": resumed_id or params["backup"], "source": source})["snapshot"]
+        snapshot = programs.run_backup_operation("list", {"from": resumed_id or params["backup"], "source": source})[
+            "snapshot"
+        ]
     else:
         snapshot = select_across_members(params, resumed_id or params["backup"], servers.hosts)
     if "parts" in snapshot:
@@ -161,7 +166,7 @@ def run(module):
         "source": source,
         "confirm": params["confirm"],
     }
-    steps = plan(want, have)
+    steps = plan_restore(want, have)
     messages = [describe_step(step, want, servers.hosts, servers.sentinels) for step in steps]
 
     def make_restore(report):
@@ -172,7 +177,7 @@ def run(module):
             f"[RESTORE_NOT_TRANSFERRED] backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this "
             "host, which may just have become the primary; run playbooks/redis_restore.yml again"
         )
-    apply_and_exit(module, steps, messages, snapshot, started, make_restore, make_key_check(plan, want, have))
+    apply_and_exit(module, steps, messages, snapshot, started, make_restore, make_key_check(plan_restore, want, have))
 
 
 def select_across_members(params, selector, hosts):
@@ -211,8 +216,8 @@ def restore_cluster(module, programs, source, started):
     """Restore a backup into a Redis Cluster, if this host is the one that coordinates the restore."""
     params, deployment = module.params, module.params["deployment"]
     nodes = Nodes(deployment["nodes"], [params["password"]])
-    have = shards_observe.observe(nodes, deployment["me"], programs.state)
-    why = shards_plan.get_skip_reason(deployment["me"], have, nodes.hosts)
+    have = shards_observe.read_cluster_state_before_restore(nodes, deployment["me"], programs.state)
+    why = shards_plan.explain_why_host_skips_restore(deployment["me"], have, nodes.hosts)
     if why:
         module.exit_json(changed=False, steps=[], performed=False, reason=why, rollback_backup="")
     resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
@@ -220,20 +225,28 @@ def restore_cluster(module, programs, source, started):
         "name": deployment["name"],
         "me": deployment["me"],
         "hosts": nodes.hosts,
-        "snapshot": programs.run("list", {"from": resumed_id or params["backup"], "source": source})["snapshot"],
+        "snapshot": programs.run_backup_operation("list", {"from": resumed_id or params["backup"], "source": source})[
+            "snapshot"
+        ],
         "include_patterns": params["include_patterns"],
         "exclude_patterns": params["exclude_patterns"],
         "source": source,
         "confirm": params["confirm"],
     }
-    steps = shards_plan.plan(want, have)
+    steps = shards_plan.plan_cluster_restore(want, have)
     messages = [shards_plan.describe_step(step, want) for step in steps]
 
     def make_restore(report):
         return shards_apply.Restore(nodes, programs, want, have, report)
 
     apply_and_exit(
-        module, steps, messages, want["snapshot"], started, make_restore, make_key_check(shards_plan.plan, want, have)
+        module,
+        steps,
+        messages,
+        want["snapshot"],
+        started,
+        make_restore,
+        make_key_check(shards_plan.plan_cluster_restore, want, have),
     )
 
 
@@ -250,7 +263,7 @@ def apply_and_exit(module, steps, messages, snapshot, started, make_restore, che
         messages = []
         restore = make_restore(messages.append)
         try:
-            restore.take(steps, check_keys)
+            restore.apply_steps(steps, check_keys)
         except Failed as error:
             module.fail_json(msg=f"{error}", steps=messages, changed=bool(messages))
     module.exit_json(
@@ -276,11 +289,13 @@ def main():
     except LosesData as error:
         module.fail_json(msg=str(error), steps=[])
     except (Refused, Failed, BackupFailed) as error:
-        problem = add_default_code("[RESTORE_FAILED]", error)
-        module.fail_json(msg=add_context("Nothing was restored, and nothing was changed", f"{problem}."), steps=[])
+        problem = add_default_error_code("[RESTORE_FAILED]", error)
+        module.fail_json(
+            msg=add_context_to_message("Nothing was restored, and nothing was changed", f"{problem}."), steps=[]
+        )
     except ERRORS as error:
-        problem = add_default_code("[RESTORE_FAILED]", error)
-        module.fail_json(msg=add_context("Nothing was restored", f"{problem}."), steps=[])
+        problem = add_default_error_code("[RESTORE_FAILED]", error)
+        module.fail_json(msg=add_context_to_message("Nothing was restored", f"{problem}."), steps=[])
 
 
 if __name__ == "__main__":

@@ -6,33 +6,36 @@ import typing
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
     fail_unless_converged,
     make_step_runner,
-    mark_changed,
+    report_changed_on_failure,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.apply import apply
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.apply import apply_sentinel_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
     build_diffs,
     describe_pending_restart,
     describe_step,
-    list_notices,
-    revokes_password,
+    do_steps_revoke_password,
+    list_operator_warnings,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import (
     FAILURES,
     detect_sentinel_drift,
-    key_by_deployment,
-    observe_and_plan,
+    read_state_and_plan_changes,
+    rekey_by_deployment_name,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL, build_want
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import PHASES, has_failed_member
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL, build_desired_state
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
+    PHASES,
+    has_failed_instance_or_sentinel,
+)
 
 DOCUMENTATION = r"""
 module: redis_sentinel
@@ -153,22 +156,24 @@ def run_phase(module, want: Want):
     """Apply the Sentinel changes that belong to the requested `phase`, and fail if any remain afterwards."""
     phase = want["phase"]
     link = redis_server.Link()
-    have, steps = observe_and_plan(want, link)
+    have, steps = read_state_and_plan_changes(want, link)
     actions = select_phase_steps(steps, phase)
     result = {
         "diff": build_diffs(actions, want, have),
-        "notes": list_notices(want, have) + have["uninspected"],
+        "notes": list_operator_warnings(want, have) + have["uninspected"],
         "steps": [describe_step(step) for step in actions],
     }
     if actions and not module.check_mode:
-        mark_changed(module)
-        make_step_runner(lambda step: apply(step, want, have, link), describe_step, STEP_FAILURES)(actions)
-        done = {"certificate": certificate.restrict_rotation_to_phase(want["certificate"], False)}
-        have, steps = observe_and_plan(typing.cast("Want", {**want, **done}), link)
+        report_changed_on_failure(module)
+        make_step_runner(lambda step: apply_sentinel_step(step, want, have, link), describe_step, STEP_FAILURES)(
+            actions
+        )
+        done = {"certificate": certificate.disable_rotation_unless_allowed(want["certificate"], False)}
+        have, steps = read_state_and_plan_changes(typing.cast("Want", {**want, **done}), link)
         fail_unless_converged(module, select_phase_steps(steps, phase), describe_step, result)
     later = [step for step in steps if PHASES.index(step["phase"]) > PHASES.index(phase)]
     result["phases"] = [each for each in PHASES if any(step["phase"] == each for step in later)]
-    result["has_old_password"] = revokes_password(later)
+    result["has_old_password"] = do_steps_revoke_password(later)
     result["pending"] = [describe_pending_restart(step) for step in later if step["phase"] == "restart"]
     unmonitored = [text for name, text in have["unknown"].items() if name not in have["monitors"]]
     problems = [*have["blocked"].values(), *unmonitored]
@@ -178,13 +183,13 @@ def run_phase(module, want: Want):
 
 
 def verify_health(module, want: Want):
-    if has_failed_member(want):
+    if has_failed_instance_or_sentinel(want):
         # Deferred changes would fail the verification.
         module.exit_json(changed=False, health=detect_sentinel_drift(want).get("health", {}))
-    health, problems = redis_prove.verify_sentinel(
-        want, lambda: redis_sentinel_state.observe(want, redis_server.Link())
+    health, problems = redis_prove.verify_sentinel_connections_and_health(
+        want, lambda: redis_sentinel_state.read_sentinel_state(want, redis_server.Link())
     )
-    health = key_by_deployment(want, health)
+    health = rekey_by_deployment_name(want, health)
     if problems:
         module.fail_json(
             msg=f"[SENTINEL_DEPLOYMENT_DEGRADED] A deployment is still degraded after the run. {'; '.join(problems)}",
@@ -196,7 +201,7 @@ def verify_health(module, want: Want):
 def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    want = build_want(module.params, module.params["phase"], module.check_mode)
+    want = build_desired_state(module.params, module.params["phase"], module.check_mode)
     try:
         if want["phase"] == "verify":
             verify_health(module, want)
@@ -212,7 +217,7 @@ def main():
             )
         )
     except FAILURES as error:
-        module.fail_json(msg=add_default_code("[SENTINEL_CONFIGURATION_FAILED]", error))
+        module.fail_json(msg=add_default_error_code("[SENTINEL_CONFIGURATION_FAILED]", error))
 
 
 if __name__ == "__main__":

@@ -8,19 +8,22 @@ from ansible_collections.cistern.core.plugins.module_utils.host import facts as 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, lock, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, insert_after_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    insert_after_error_code,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.units import health as units_health
 from ansible_collections.cistern.core.plugins.module_utils.units import validate as units_checks
-from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply
+from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply_unit_step
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.units.observe import observe
+from ansible_collections.cistern.core.plugins.module_utils.units.observe import read_units_files_and_users
 from ansible_collections.cistern.core.plugins.module_utils.units.options import UNITS, parse_desired_state
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import (
     STEP_HAZARDS,
     describe_step,
-    plan,
+    plan_unit_changes,
     summarize_steps,
 )
 
@@ -112,24 +115,26 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want, secret = parse_desired_state(module.params)
     missing = machine.find_missing_packages(want["packages"])
-    apt = {"missing": missing, "versions_unknown_reason": machine.explain_unknown_versions(missing)}
-    refused = conflicts.find_conflicts(want["claims"], claims.observe(want["claims"]))
+    apt = {"missing": missing, "versions_unknown_reason": machine.explain_unknown_package_versions(missing)}
+    refused = conflicts.find_host_resource_conflicts(
+        want["claims"], claims.inspect_required_host_resources(want["claims"])
+    )
     if (
         refused
         or (want["only_if_exists"] and not os.path.exists(want["only_if_exists"]))
         or (want["requires_packages"] and missing)
     ):
         module.exit_json(changed=False, steps=[], refused=refused, **apt)
-    have = observe(want)
-    if module.check_mode or not plan(want, have):
+    have = read_units_files_and_users(want)
+    if module.check_mode or not plan_unit_changes(want, have):
         apply_and_exit(module, want, have, secret, apt)
     with lock.hold_machine_lock("units"):
-        apply_and_exit(module, want, observe(want), secret, apt)
+        apply_and_exit(module, want, read_units_files_and_users(want), secret, apt)
 
 
 def apply_and_exit(module, want: Want, have, secret, apt):
     """Bring the systemd units, their files and their users to the desired state, then exit the module."""
-    steps = plan(want, have)
+    steps = plan_unit_changes(want, have)
     safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     result = {
         "health": units_health.describe_failed_units(want),
@@ -143,9 +148,13 @@ def apply_and_exit(module, want: Want, have, secret, apt):
         "refused": [],
     }
     try:
-        units_checks.validate_candidate_files(units_checks.select_checks(want, steps), want["files"], module.check_mode)
+        units_checks.validate_files_before_install(
+            units_checks.select_validation_commands(want, steps), want["files"], module.check_mode
+        )
     except Refused as error:
-        module.fail_json(msg=add_context("Nothing was replaced", error), **{**result, "steps": [], "diff": []})
+        module.fail_json(
+            msg=add_context_to_message("Nothing was replaced", error), **{**result, "steps": [], "diff": []}
+        )
     # Skip each `check_command` during verification: newly loaded state may still await confirmation.
     loaded = want.copy()
     loaded["units"] = [{**unit, "check_command": []} for unit in want["units"]]
@@ -153,13 +162,13 @@ def apply_and_exit(module, want: Want, have, secret, apt):
         apply_and_verify_steps(
             module,
             steps,
-            make_step_runner(apply, describe_step),
-            lambda: plan(loaded, observe(loaded)),
+            make_step_runner(apply_unit_step, describe_step),
+            lambda: plan_unit_changes(loaded, read_units_files_and_users(loaded)),
             describe_step,
             result,
         )
     except RuntimeError as error:
-        module.fail_json(msg=insert_after_code("Failed to", error), steps=result["steps"], **apt)
+        module.fail_json(msg=insert_after_error_code("Failed to", error), steps=result["steps"], **apt)
     module.exit_json(changed=bool(steps), **result)
 
 

@@ -16,7 +16,7 @@ import subprocess
 
 import pytest
 import server_probe
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from config_generator import SPECIAL_STRINGS, Generator
@@ -64,7 +64,7 @@ FOR_TESTS = {"key-load-delay", "rdb-key-save-delay", "use-exit-on-panic", "watch
 def format_signature(problem, version):
     """Return "CODE type min=N": the code of a problem, and the type and lower bound of its directive."""
     spec = redis.get_entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else {}
-    return f"{extract_code(problem.message)} {spec.get('type')} min={spec.get('min')}"
+    return f"{extract_error_code(problem.message)} {spec.get('type')} min={spec.get('min')}"
 
 
 def run_probe(host: str, request: dict) -> object:

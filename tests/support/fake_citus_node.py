@@ -64,8 +64,8 @@ class Node:
         account, connection = pwd.getpwuid(os.getuid()), types.SimpleNamespace(close=lambda: None)
         for target, name, replacement in (
             (apply.systemd, "run_systemctl", self.steps.each(self.stop)),
-            (apply.systemd, "observe", lambda _unit: {"active": "active" if self.active else "inactive"}),
-            (apply.unit_start, "run", self.steps.each(self.start)),
+            (apply.systemd, "read_service_state", lambda _unit: {"active": "active" if self.active else "inactive"}),
+            (apply.unit_start, "start_or_restart_unit", self.steps.each(self.start)),
             (apply.files, "write_managed_file", self.steps.each(self.write_hba)),
             (apply.citus_roles, "set_password", self.steps.each(self.give)),
             (apply.os, "rename", self.steps.each(rename)),
@@ -73,8 +73,8 @@ class Node:
             (apply.pwd, "getpwnam", lambda _name: account),
             (client, "connect_to_local_server", lambda _where: connection),
             (client, "fetch_value", lambda *_words: False),
-            (client, "run", lambda *_words: None),
-            (apply, "_format_now", self.stamp),
+            (client, "execute_statement", lambda *_words: None),
+            (apply, "_format_current_timestamp", self.stamp),
         ):
             monkeypatch.setattr(target, name, replacement)
 
@@ -100,7 +100,7 @@ class Node:
             raise self.fails["start"]
         self.active = True
 
-    def run(self, operation, request):
+    def run_backup_operation(self, operation, request):
         """Record a backup job and simulate its result."""
         self.steps.take()
         self.requests.append((operation, request))
@@ -118,7 +118,7 @@ class Node:
         """Return the application's current role, or "" during a restore, when the data may name an older one."""
         return (
             (self.data / "login").read_text("utf-8")
-            if journal.is_admitting_clients(journal.read_journal(self.state))
+            if journal.are_client_connections_allowed(journal.read_journal(self.state))
             else ""
         )
 

@@ -16,7 +16,7 @@ from unittest import mock
 import local_role
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import detect_instance_drift
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, build_want
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, build_desired_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import options as sentinel_options
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
@@ -100,7 +100,7 @@ class ManagedInstance(_Managed):
         """Return the drift and health that the role's first task finds, without gathering the machine's facts."""
         parameters = ArgumentSpecValidator(INSTANCE).validate(self.arguments()).validated_parameters
         with self.host.activated():
-            return detect_instance_drift(build_want(parameters, "observe"))
+            return detect_instance_drift(build_desired_state(parameters, "observe"))
 
 
 class ManagedSentinel(_Managed, Sentinel):
@@ -117,7 +117,7 @@ class ManagedSentinel(_Managed, Sentinel):
     def observe(self):
         parameters = ArgumentSpecValidator(sentinel_options.SENTINEL).validate(self.arguments()).validated_parameters
         with self.host.activated():
-            return sentinel_drift.detect_sentinel_drift(sentinel_options.build_want(parameters, "observe"))
+            return sentinel_drift.detect_sentinel_drift(sentinel_options.build_desired_state(parameters, "observe"))
 
 
 class Deployment:

@@ -14,9 +14,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks,
 from doctor_run import RELAXED_THRESHOLDS, DoctorReport
 
 OVERRIDES = {
-    "module_utils.doctor.machine.observe": doctor_evidence.make_machine_state,
+    "module_utils.doctor.machine.collect_machine_state": doctor_evidence.make_machine_state,
     "module_utils.doctor.redis.SAMPLE_SECONDS": 0,
-    "module_utils.doctor.service.describe_package": lambda _name: {"version": "", "offered": ""},
+    "module_utils.doctor.service.read_package_versions_and_fixed_cves": lambda _name: {"version": "", "offered": ""},
 }
 # CPU usage is meaningless without a sampling interval.
 THRESHOLDS = {**doctor_evidence.LIMITS, **RELAXED_THRESHOLDS, "cpu_ratio": float("inf")}

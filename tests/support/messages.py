@@ -4,7 +4,7 @@ import contextlib
 import re
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, extract_code, strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, extract_error_code, strip_error_code
 
 
 class Message:
@@ -19,8 +19,8 @@ class Message:
         self.code, self.values = code, values
 
     def __eq__(self, other):
-        text = " ".join(strip_code(other).split())
-        return extract_code(other) == self.code and all(
+        text = " ".join(strip_error_code(other).split())
+        return extract_error_code(other) == self.code and all(
             re.search(_build_value_pattern(value), text) for value in self.values
         )
 

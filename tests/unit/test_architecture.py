@@ -175,7 +175,8 @@ def test_every_plan_function_has_typed_input_and_output(path):
     fields = {node.target.id for node in ast.walk(shapes) if isinstance(node, ast.AnnAssign)}
     assert {"Have", "Step"} <= named and not fields & {"client", "connection", "link", "servers"}
     functions = {node.name: node for node in ast.parse(path.read_text(encoding="utf-8")).body if hasattr(node, "args")}
-    plan, describe = functions["plan"], functions.get("describe_step")
+    plan = next(node for name, node in functions.items() if name.startswith("plan_"))
+    describe = functions.get("describe_step")
     assert [ast.unparse(each.annotation) for each in plan.args.args] == ["Want", "Have"]
     assert ast.unparse(plan.returns) == "list[Step]"
     assert not describe or ast.unparse(describe.args.args[0].annotation) == "Step"

@@ -16,7 +16,7 @@ import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.callback.steps import CallbackModule
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore as citus_restore
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -107,7 +107,7 @@ def printed(**result):
 
 def steps(**have):
     want, found = make_converged_instance()
-    return [describe_step(step) for step in plan(want, deep_merge(found, have))]
+    return [describe_step(step) for step in plan_instance_changes(want, deep_merge(found, have))]
 
 
 def settings_changed_by_hand():

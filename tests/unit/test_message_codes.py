@@ -6,7 +6,11 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, add_context, add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    CODE,
+    add_context_to_message,
+    add_default_error_code,
+)
 from generator.codes import find_code_sources
 from messages import Message, extract_messages
 
@@ -59,9 +63,9 @@ def test_tests_that_assert_a_message_code_is_absent_use_existing_codes():
 
 
 def test_adding_context_to_a_message_keeps_its_error_code_at_the_start():
-    assert add_context("cache1", "[VAR_MISSING] text") == "[VAR_MISSING] cache1: text"
-    assert add_default_code("[HOST_ERROR]", OSError("text")) == "[HOST_ERROR] text"
-    assert add_default_code("[HOST_ERROR]", OSError("[VAR_MISSING] text")) == "[VAR_MISSING] text"
+    assert add_context_to_message("cache1", "[VAR_MISSING] text") == "[VAR_MISSING] cache1: text"
+    assert add_default_error_code("[HOST_ERROR]", OSError("text")) == "[HOST_ERROR] text"
+    assert add_default_error_code("[HOST_ERROR]", OSError("[VAR_MISSING] text")) == "[VAR_MISSING] text"
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -140,7 +140,7 @@ def test_data_loss_check_reports_every_risk_that_the_operator_has_not_confirmed(
     steps = [{"do": "read"}, {"do": "erase", "on": "db1"}, {"do": "erase", "on": "db2"}]
     with pytest.raises(LosesData) as raised:
         safety.refuse_unconfirmed_risks(steps, HAZARDS, {"confirm": confirm}, {})
-    found = [(extract_code(message), message.split()[-1]) for message in raised.value.args]
+    found = [(extract_error_code(message), message.split()[-1]) for message in raised.value.args]
     assert found == [("TEST_LOSS", f"cistern_confirm={target}") for target in refused]
 
 

@@ -36,9 +36,9 @@ def main():
         known = " or ".join(f"{server} {'|'.join(operations)}" for server, operations in OPERATIONS.items())
         sys.exit(f"usage: python3 -m cistern.backup {known}")
     package = f"{__package__}.{server}"
-    from .job import run_operation
+    from .job import run_operation_and_write_result
 
-    run_operation(
+    run_operation_and_write_result(
         operation,
         importlib.import_module(f"{package}.{OPERATIONS[server][operation]}").main,
         importlib.import_module(f"{package}.job").Job,

@@ -12,7 +12,7 @@ import sys
 import time
 
 from ..host import atomic
-from ..host.codes import add_context, add_default_code
+from ..host.codes import add_context_to_message, add_default_error_code
 from .errors import BackupFailed, NotReachable
 
 # How long to wait for another job of the same instance, such as a verification.
@@ -107,20 +107,20 @@ def read_text(path):
         return file.read()
 
 
-def run_operation(operation, main, kind):
+def run_operation_and_write_result(operation, main, kind):
     """Run a backup operation and write its result file. On failure, exit with status 1 and a one-line message."""
     job = load_job(kind)
     job.operation = operation
     try:
         found = main(job)
     except (BackupFailed, OSError) as error:
-        text = add_default_code("[BACKUP_FAILED]", error)
+        text = add_default_error_code("[BACKUP_FAILED]", error)
         job.result(operation, ok=False, text=text, unreachable=isinstance(error, NotReachable))
-        sys.exit(add_context(f"{job.deployment}: {operation}", text))
+        sys.exit(add_context_to_message(f"{job.deployment}: {operation}", text))
     finally:
         _wait_for_child_processes()
     job.result(operation, ok=True, **found)
-    print(add_context(job.deployment, found["text"]), flush=True)
+    print(add_context_to_message(job.deployment, found["text"]), flush=True)
     if found.get("warning"):
         print(found["warning"], flush=True)
 

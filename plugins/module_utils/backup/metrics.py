@@ -35,7 +35,7 @@ def log_write_errors(path):
         sys.stderr.write(f"[BACKUP_METRICS_NOT_WRITTEN] Cannot update {path}: {error}\n")
 
 
-def compute_longest_interval(calendar):
+def compute_longest_schedule_interval(calendar):
     """Return the longest interval of an OnCalendar schedule in seconds, or None if it does not repeat."""
     moments = _list_scheduled_times(calendar, TZ="UTC")
     return max((later - each for each, later in zip(moments, moments[1:])), default=None)
@@ -46,7 +46,7 @@ def find_last_scheduled_time(calendar, now):
 
     All hosts get the same result.
     """
-    since, last = now - (compute_longest_interval(calendar) or 366 * 86400) - 1, None
+    since, last = now - (compute_longest_schedule_interval(calendar) or 366 * 86400) - 1, None
     while True:
         moments = _list_scheduled_times(calendar, f"--base-time=@{int(since)}")
         elapsed = [each for each in moments if each <= now]

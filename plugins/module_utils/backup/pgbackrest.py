@@ -110,7 +110,7 @@ def classify_error(text, command, code=0):
     # Cut off binary data, which an undecryptable repository produces.
     detail = re.sub(r"^ERROR: ", "", re.sub(r"[^\x20-\x7e]+.*", "...", first))[:300]
     # Ignore quoted host names and paths, and the HTTP headers after "***". They could match any pattern.
-    searchable = re.sub(r"'[^'\n]*'", _strip_quoted_name, text.split("\n*** ")[0])
+    searchable = re.sub(r"'[^'\n]*'", _redact_quoted_name, text.split("\n*** ")[0])
     if command == "restore" and "No space left" in searchable:
         return BackupFailed(f"[RESTORE_DISK_FULL] this node's disk is full (pgbackrest {command}: {detail})")
     for pattern, kind, meaning in KNOWN_ERRORS:
@@ -123,5 +123,5 @@ def classify_error(text, command, code=0):
     return found
 
 
-def _strip_quoted_name(found):
+def _redact_quoted_name(found):
     return found[0] if found[0] == "'sftp'" else "''"

@@ -126,7 +126,7 @@ class Restic:
             return False
         return True
 
-    def make(self):
+    def create_repository(self):
         """Create the repository. Return False if it already exists."""
         try:
             self.call("init", seconds=QUERY_TIMEOUT_SECONDS)

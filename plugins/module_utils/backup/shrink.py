@@ -54,6 +54,6 @@ def describe_size_drop(drop):
     return f"{drop['after']} {drop['measure']}, down from {drop['before']} in {drop['from']}"
 
 
-def compute_remaining_ratio(drop):
+def compute_remaining_data_ratio(drop):
     """Return the fraction of the data that remains after a drop in size, or 1 if there was no drop."""
     return drop["after"] / drop["before"] if drop else 1

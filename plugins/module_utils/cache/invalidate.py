@@ -17,7 +17,7 @@ def find_keys(client, target):
     A pattern that identifies a single key is looked up directly, without SCAN.
     """
     pattern = Pattern(target["pattern"])
-    if not pattern.matches_many(target["values"]):
+    if not pattern.can_match_multiple_keys(target["values"]):
         key = pattern.substitute(target["values"]).encode()
         if client.exists(key):
             yield [key]

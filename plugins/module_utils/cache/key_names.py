@@ -21,6 +21,6 @@ def _escape_character(character):
     return f"\\x{number:02x}" if number < 0x100 else f"\\u{number:04x}" if number < 0x10000 else f"\\U{number:08x}"
 
 
-def derive_pattern(key):
+def replace_ids_with_placeholders(key):
     """Derive a pattern from a key by replacing numbers with <n>, UUIDs with <uuid> and long hex strings with <hex>."""
     return format_key(_NUMBERS.sub(lambda found: b"<%s>" % str(found.lastgroup).encode(), key[: MAX_LENGTH * 4]))

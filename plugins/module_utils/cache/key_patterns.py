@@ -25,7 +25,7 @@ class Pattern:
             if found.start() > index:
                 self.parts.append(("text", text[index : found.start()]))
             tag = TAG.fullmatch(found[0])
-            self.parts += [("text", "{"), ("name", tag[1]), ("text", "}")] if tag else [_parse_token(found[0])]
+            self.parts += [("text", "{"), ("name", tag[1]), ("text", "}")] if tag else [_parse_pattern_token(found[0])]
             index = found.end()
         if text[index:]:
             self.parts.append(("text", text[index:]))
@@ -33,8 +33,8 @@ class Pattern:
         for one, other in zip(self.parts, self.parts[1:]):
             if "text" not in (one[0], other[0]):
                 raise ValueError(
-                    f"[CACHE_PATTERN_SEPARATOR_MISSING] has no separator between {_format_part(one)} "
-                    f"and {_format_part(other)}; add a colon between them"
+                    f"[CACHE_PATTERN_SEPARATOR_MISSING] has no separator between {_format_pattern_part(one)} "
+                    f"and {_format_pattern_part(other)}; add a colon between them"
                 )
 
     def build_regex(self):
@@ -68,12 +68,12 @@ class Pattern:
         begin = self.parts.index(("text", "{")) if ("text", "{") in self.parts else None
         return self.parts if begin is None else self.parts[begin + 1 : self.parts.index(("text", "}"))]
 
-    def matches_many(self, values):
+    def can_match_multiple_keys(self, values):
         """Return whether the key pattern can match more than one key once its placeholders are replaced by `values`."""
         return any(kind == "any" or (kind == "name" and value not in values) for kind, value in self.parts)
 
 
-def _parse_token(found):
+def _parse_pattern_token(found):
     if found == "*":
         return "any", "*"
     name = PLACEHOLDER.fullmatch(found)
@@ -84,22 +84,22 @@ def _parse_token(found):
     return "name", name[1]
 
 
-def _format_part(part):
+def _format_pattern_part(part):
     return f"{{{part[1]}}}" if part[0] == "name" else part[1]
 
 
-def find_common_key(one, other):
+def find_key_matching_both_patterns(one, other):
     """Return a key that both patterns match, or None.
 
     Runs a breadth-first search over the product of the patterns' automata.
     """
-    steps = [_build_automaton(one), _build_automaton(other)]
+    steps = [_build_pattern_automaton(one), _build_pattern_automaton(other)]
     seen, queue = {(0, 0)}, deque([((0, 0), "")])
     while queue:
         (left, right), text = queue.popleft()
         if left == len(steps[0]) and right == len(steps[1]):
             return text
-        for letter, successors in _find_joint_transitions(steps, left, right):
+        for letter, successors in _find_transitions_shared_by_automata(steps, left, right):
             for state in successors:
                 if state not in seen:
                     seen.add(state)
@@ -107,7 +107,7 @@ def find_common_key(one, other):
     return None
 
 
-def _build_automaton(pattern):
+def _build_pattern_automaton(pattern):
     """Convert a key pattern into the states of a finite automaton that matches its keys.
 
     A state is (character or None for any, accepts a colon, repeats).
@@ -122,7 +122,7 @@ def _build_automaton(pattern):
     return letters
 
 
-def _find_joint_transitions(steps, left, right):
+def _find_transitions_shared_by_automata(steps, left, right):
     if left >= len(steps[0]) or right >= len(steps[1]):
         return
     (one, one_colon, one_repeats), (other, other_colon, other_repeats) = steps[0][left], steps[1][right]
@@ -145,7 +145,7 @@ class Families:
         joined = b"|".join(b"(%s)" % regex for regex in patterns)
         self._match = re.compile(joined, re.DOTALL).fullmatch if patterns else lambda _key: None
 
-    def find_family(self, key):
+    def find_family_matching_key(self, key):
         """Return the name of the cache key family whose pattern matches a key (bytes), or None."""
         found = self._match(key)
         return self.names[(found.lastindex or 1) - 1] if found else None

@@ -5,7 +5,7 @@ import os
 import pwd
 import time
 
-from ..host.codes import add_default_code
+from ..host.codes import add_default_error_code
 
 try:
     import psycopg2
@@ -30,7 +30,7 @@ class Busy(Exception):
 
 
 @contextlib.contextmanager
-def switch_user(name):
+def switch_os_user(name):
     """Temporarily switch the effective UID to an OS user, for peer authentication."""
     before = os.geteuid()
     try:
@@ -79,7 +79,7 @@ def connect_to_local_server(params):
             f"[CITUS_SERVER_NOT_RUNNING] no server is listening on port {params['port']}: {socket} does not exist"
         )
     try:
-        with switch_user(params["user"]):
+        with switch_os_user(params["user"]):
             connection = psycopg2.connect(
                 host=params["socket_dir"],
                 port=params["port"],
@@ -102,12 +102,12 @@ def connect_to_local_server(params):
 
 
 @contextlib.contextmanager
-def connect_with_lock(module):
+def connect_with_advisory_lock(module):
     """Yield a PostgreSQL connection with an advisory lock that excludes other playbook runs (no lock in check mode)."""
     connection = connect_to_local_server({**module.params, **LOCK_TIMEOUT})
     try:
         if not module.check_mode:
-            take_lock(connection)
+            acquire_advisory_lock(connection)
         yield connection
     finally:
         connection.close()
@@ -126,7 +126,7 @@ def fetch_value(connection, query, parameters=None):
     return next(iter(found[0].values())) if found else None
 
 
-def run(connection, statement, parameters=None):
+def execute_statement(connection, statement, parameters=None):
     """Execute a statement and discard its result."""
     with connection.cursor() as cursor:
         cursor.execute(statement, parameters)
@@ -142,7 +142,7 @@ def hash_password(connection, role, password):
     return psycopg2.extensions.encrypt_password(password, role, scope=connection, algorithm="scram-sha-256")
 
 
-def take_lock(connection, seconds=60):
+def acquire_advisory_lock(connection, seconds=60):
     """Hold the advisory lock until the connection closes. Raise Busy if it is not available within `seconds`."""
     until = time.monotonic() + seconds
     while not fetch_value(connection, f"SELECT pg_catalog.pg_try_advisory_lock({LOCK})"):
@@ -158,9 +158,9 @@ def take_lock(connection, seconds=60):
         time.sleep(1)
 
 
-def format_coded_error(error):
+def format_error_with_code(error):
     """Format an exception as one line that starts with an error code, such as [CITUS_SQL_ERROR]."""
-    return add_default_code(
+    return add_default_error_code(
         "[CITUS_SQL_ERROR]" if isinstance(error, Error) else "[CITUS_OPERATION_FAILED]", format_error(error)
     )
 

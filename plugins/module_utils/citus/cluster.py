@@ -19,7 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.contract import
     Server,
     Shards,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 
@@ -36,10 +36,10 @@ _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d
     AND d.objid = p.logicalrelid AND d.refclassid = 'pg_extension'::regclass AND d.deptype = 'e')"""
 
 
-def format_refusal(error):
+def format_refusal_reasons(error):
     """Combine the reasons why a change was refused into one error message that states that nothing was changed."""
     if len(error.args) == 1:
-        return add_context("Nothing was changed", f"{error}.")
+        return add_context_to_message("Nothing was changed", f"{error}.")
     return "\n".join(
         ["[CITUS_CHANGE_REFUSED] Nothing was changed, for these reasons:", *[f"- {text}." for text in error.args]]
     )
@@ -56,7 +56,7 @@ def split_endpoint(endpoint):
     return address, int(port)
 
 
-def identify_server(connection) -> Server:
+def read_citus_version_group_and_port(connection) -> Server:
     """Return the server's Citus version, node group and port. Raise Absent if the extension is missing."""
     version = citus_sql.fetch_value(
         connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'"
@@ -73,20 +73,24 @@ def identify_server(connection) -> Server:
     }
 
 
-def observe(connection, endpoints) -> Cluster:
+def read_cluster_state(connection, endpoints) -> Cluster:
     """Return the Citus cluster's nodes, shards and rebalance job. Also probe the unregistered nodes in `endpoints`."""
-    server, known = identify_server(connection), read_nodes(connection)
+    server, known = read_citus_version_group_and_port(connection), read_nodes(connection)
     answered = probe_nodes(connection, [*known, *endpoints])
-    metadata = collect_metadata(connection, known, answered)
+    metadata = read_metadata_of_all_nodes(connection, known, answered)
     return {
         **server,
         "metadata": metadata,
         "nodes": known,
         "job": find_rebalance_job(connection),
         "answers": answered,
-        "shards": count_shards(connection, known, _is_all_reachable(known, answered) and not find_damage(metadata, {})),
-        "bare": find_tables_without_identity(connection),
-        "local": _probe_local_hostname(connection),
+        "shards": count_shards(
+            connection,
+            known,
+            _are_all_nodes_reachable(known, answered) and not find_nodes_with_lost_or_foreign_data(metadata, {}),
+        ),
+        "bare": find_tables_without_replica_identity(connection),
+        "local": _test_connection_to_local_hostname(connection),
     }
 
 
@@ -96,20 +100,22 @@ def read_metadata(connection) -> Metadata:
     return citus_sql.fetch_value(connection, membership.METADATA_QUERY) if has_citus else membership.EMPTY
 
 
-def collect_metadata(connection, known: dict[str, NodeState], answered: dict[str, Answer]) -> dict[str, Metadata]:
+def read_metadata_of_all_nodes(
+    connection, known: dict[str, NodeState], answered: dict[str, Answer]
+) -> dict[str, Metadata]:
     """Read the Citus metadata of every reachable node, through a connection to any one node.
 
     The result is Cluster["metadata"].
     """
-    metadata = _collect_metadata_once(connection, known, answered)
-    if not find_damage(metadata, {}):
+    metadata = _try_read_metadata_of_all_nodes(connection, known, answered)
+    if not find_nodes_with_lost_or_foreign_data(metadata, {}):
         return metadata
     # The nodes share no snapshot, so a table that is being created or dropped can appear to lack shards.
     time.sleep(0.5)
-    return _collect_metadata_once(connection, known, answered)
+    return _try_read_metadata_of_all_nodes(connection, known, answered)
 
 
-def _collect_metadata_once(connection, known, answered) -> dict[str, Metadata]:
+def _try_read_metadata_of_all_nodes(connection, known, answered) -> dict[str, Metadata]:
     local = read_metadata(connection)
     found = {endpoint: membership.EMPTY for endpoint, answer in answered.items() if answer["ok"]}
     coordinator = next((endpoint for endpoint, node in known.items() if node["group"] == 0), "")
@@ -125,7 +131,7 @@ def _collect_metadata_once(connection, known, answered) -> dict[str, Metadata]:
     return found
 
 
-def find_damage(metadata: dict[str, Metadata], hosts) -> list[Risk]:
+def find_nodes_with_lost_or_foreign_data(metadata: dict[str, Metadata], hosts) -> list[Risk]:
     """Find the Citus nodes that have lost shards or hold another node's data, and return a data loss risk for each.
 
     `metadata` is Cluster["metadata"]. The operator cannot override these risks with cistern_confirm.
@@ -137,16 +143,20 @@ def find_damage(metadata: dict[str, Metadata], hosts) -> list[Risk]:
     workers = [
         membership.Member(hosts.get(key, key), key, each) for key, each in metadata.items() if key != COORDINATOR
     ]
-    damage = membership.find_damage(membership.Member(host, endpoint, metadata[COORDINATOR]), workers)
+    damage = membership.find_nodes_with_lost_or_foreign_data(
+        membership.Member(host, endpoint, metadata[COORDINATOR]), workers
+    )
     return [risk._replace(target=None) for risk in damage.values()]
 
 
-def is_intact(have: Cluster) -> bool:
+def are_all_nodes_up_with_their_shards(have: Cluster) -> bool:
     """Whether every node in pg_dist_node is reachable and has all the shards that the Citus metadata assigns to it."""
-    return _is_all_reachable(have["nodes"], have["answers"]) and not find_damage(have["metadata"], {})
+    return _are_all_nodes_reachable(have["nodes"], have["answers"]) and not find_nodes_with_lost_or_foreign_data(
+        have["metadata"], {}
+    )
 
 
-def _is_all_reachable(known, answered) -> bool:
+def _are_all_nodes_reachable(known, answered) -> bool:
     return all(answered[endpoint]["ok"] for endpoint in known)
 
 
@@ -173,7 +183,10 @@ def probe_nodes(connection, endpoints) -> dict[str, Answer]:
 
     Return {endpoint: {ok, message, extension, wal_level, read_only}}.
     """
-    return {endpoint: _parse_probe(*row) for endpoint, row in _query_nodes(connection, endpoints, _PROBE_QUERY).items()}
+    return {
+        endpoint: _parse_node_probe_result(*row)
+        for endpoint, row in _query_nodes(connection, endpoints, _PROBE_QUERY).items()
+    }
 
 
 def _query_nodes(connection, endpoints, query) -> dict[str, tuple[bool, str]]:
@@ -193,7 +206,7 @@ def _query_nodes(connection, endpoints, query) -> dict[str, tuple[bool, str]]:
     return {f"{row['node_name']} {row['node_port']}": (row["success"], row["result"]) for row in found}
 
 
-def _parse_probe(success, result) -> Answer:
+def _parse_node_probe_result(success, result) -> Answer:
     if not success:
         return {"ok": success, "message": " ".join(result.split()), "extension": None, "wal_level": None}
     found = json.loads(result)
@@ -230,7 +243,7 @@ def count_shards(connection, known, sizes) -> dict[str, Shards]:
     return {endpoint: {"count": counts.get(endpoint, 0), "bytes": total[endpoint]} for endpoint in known}
 
 
-def find_tables_without_identity(connection) -> list[str]:
+def find_tables_without_replica_identity(connection) -> list[str]:
     """Return the distributed and reference tables that lack the replica identity needed for logical replication."""
     found = citus_sql.fetch_rows(
         connection,
@@ -286,7 +299,7 @@ def read_rebalance_plan(connection, strategy=None) -> list[Move]:
     return list(moves.values())
 
 
-def _probe_local_hostname(connection) -> Local:
+def _test_connection_to_local_hostname(connection) -> Local:
     """Test whether this server can connect to itself at citus.local_hostname, as its background workers must."""
     name = citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('citus.local_hostname')")
     port = citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('port')")
@@ -294,7 +307,7 @@ def _probe_local_hostname(connection) -> Local:
     return {"name": name, **probe_nodes(connection, [endpoint])[endpoint]}
 
 
-def find_move_blockers(have: Cluster, mode, hosts) -> list[str]:
+def find_shard_move_blockers(have: Cluster, mode, hosts) -> list[str]:
     """Return the problems that would make every shard move fail. Citus would retry each move for half an hour."""
     problems = []
     if not have["local"]["ok"]:

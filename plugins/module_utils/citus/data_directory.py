@@ -16,7 +16,7 @@ class DataDirectory(typing.TypedDict):
     has_databases: bool
 
 
-def observe(path) -> DataDirectory:
+def inspect_data_directory(path) -> DataDirectory:
     oids = [
         int(name)
         for name in [*_list_directory(f"{path}/base"), *_list_directory(f"{path}/pg_tblspc")]

@@ -6,7 +6,7 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Cluster
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 
 
@@ -15,7 +15,7 @@ def evaluate_health(have: Cluster, hosts) -> list[str]:
 
     `hosts` is {endpoint: inventory host}.
     """
-    found = [str(risk) for risk in citus_cluster.find_damage(have["metadata"], hosts)]
+    found = [str(risk) for risk in citus_cluster.find_nodes_with_lost_or_foreign_data(have["metadata"], hosts)]
     for endpoint, node in have["nodes"].items():
         name, answer = hosts.get(endpoint, endpoint), have["answers"][endpoint]
         if not answer["ok"]:
@@ -31,7 +31,7 @@ def evaluate_health(have: Cluster, hosts) -> list[str]:
     return found
 
 
-def find_problems(params) -> list[str]:
+def find_cluster_health_problems(params) -> list[str]:
     """Connect to the local node and return the cluster's problems. `params` are the options of citus_health."""
     hosts = {citus_cluster.format_endpoint(node): node["host"] for node in params["nodes"]}
     try:
@@ -40,11 +40,13 @@ def find_problems(params) -> list[str]:
         ) as connection:
             nodes = citus_cluster.read_nodes(connection)
             answers = citus_cluster.probe_nodes(connection, nodes)
-            metadata = citus_cluster.collect_metadata(connection, nodes, answers)
+            metadata = citus_cluster.read_metadata_of_all_nodes(connection, nodes, answers)
     except Failed as error:
         return [str(error)]
     except (citus_sql.Absent, citus_sql.Error) as error:
-        return [f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {strip_code(citus_sql.format_error(error))}"]
+        return [
+            f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {strip_error_code(citus_sql.format_error(error))}"
+        ]
     return evaluate_health(typing.cast("Cluster", {"nodes": nodes, "answers": answers, "metadata": metadata}), hosts)
 
 

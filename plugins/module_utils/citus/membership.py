@@ -1,6 +1,6 @@
 """Detect Citus nodes that were wiped or swapped, by comparing their metadata and shard tables with the coordinator's.
 
-Validation, planning, the health check and doctor.yml all use find_damage(), so they report the same problems.
+Validation, planning, the health check and doctor.yml all use find_nodes_with_lost_or_foreign_data(), so they report the same problems.
 """
 
 from __future__ import annotations
@@ -47,77 +47,85 @@ class Member(typing.NamedTuple):
     metadata: Metadata
 
 
-def is_empty(metadata: Metadata) -> bool:
+def has_never_joined_cluster(metadata: Metadata) -> bool:
     """Whether a node has never been part of a cluster."""
     return metadata["group"] == 0 and not metadata["nodes"]
 
 
-def count_sole_copies(metadata: Metadata, group) -> int:
+def count_shards_only_on_group(metadata: Metadata, group) -> int:
     """Return the number of shards whose only placement is in a node group."""
     return metadata["sole_copies"].get(str(group), 0)
 
 
-def find_damage(coordinator: Member, workers: list[Member]) -> dict[str, Risk]:
+def find_nodes_with_lost_or_foreign_data(coordinator: Member, workers: list[Member]) -> dict[str, Risk]:
     """Find the Citus nodes that have lost their data or hold another node's data. Return {host: Risk}.
 
     The operator can override the risk with `cistern_confirm` only if the node is empty.
     """
     if coordinator.metadata["group"] != 0:
-        return {coordinator.host: _describe_group_mismatch(coordinator, 0)}
-    joined = [worker.host for worker in workers if not is_empty(worker.metadata)]
-    if is_empty(coordinator.metadata) and joined:
+        return {coordinator.host: _describe_node_group_id_mismatch(coordinator, 0)}
+    joined = [worker.host for worker in workers if not has_never_joined_cluster(worker.metadata)]
+    if has_never_joined_cluster(coordinator.metadata) and joined:
         loss = (
             f"[CITUS_COORDINATOR_DATA_LOST] The coordinator {coordinator.host} has no cluster metadata, but there is "
             f"an existing cluster on {', '.join(joined)}. An empty coordinator would erase its shard map."
         )
         return {coordinator.host: Risk(loss, REBUILD, coordinator.host)}
-    found = {coordinator.host: _check_shards(coordinator, coordinator.metadata)}
-    found.update({worker.host: _check_worker(worker, coordinator.metadata) for worker in workers})
+    found = {coordinator.host: _check_for_missing_shards(coordinator, coordinator.metadata)}
+    found.update({worker.host: _check_worker_identity_and_shards(worker, coordinator.metadata) for worker in workers})
     return {host: risk for host, risk in found.items() if risk}
 
 
-def _index_nodes(metadata: Metadata) -> dict[str, dict]:
+def _index_nodes_by_endpoint(metadata: Metadata) -> dict[str, dict]:
     return {f"{node['address']} {node['port']}": node for node in metadata["nodes"]}
 
 
-def _find_endpoint(metadata: Metadata, group) -> str | None:
-    return next((endpoint for endpoint, node in _index_nodes(metadata).items() if node["group"] == group), None)
+def _find_endpoint_of_node_group(metadata: Metadata, group) -> str | None:
+    return next(
+        (endpoint for endpoint, node in _index_nodes_by_endpoint(metadata).items() if node["group"] == group), None
+    )
 
 
-def _check_worker(worker: Member, cluster: Metadata) -> Risk | None:
-    entry = _index_nodes(cluster).get(worker.endpoint)
-    if is_empty(worker.metadata):
-        lost = count_sole_copies(cluster, entry["group"]) if entry else 0
+def _check_worker_identity_and_shards(worker: Member, cluster: Metadata) -> Risk | None:
+    entry = _index_nodes_by_endpoint(cluster).get(worker.endpoint)
+    if has_never_joined_cluster(worker.metadata):
+        lost = count_shards_only_on_group(cluster, entry["group"]) if entry else 0
         loss = (
             f"[CITUS_NODE_DATA_LOST] The worker {worker.host} has no data, but should hold the only copy of {lost} "
             "shards."
         )
         return Risk(loss, REBUILD, worker.host) if lost else None
     if entry and entry["group"] != worker.metadata["group"]:
-        return _describe_group_mismatch(worker, entry["group"])
+        return _describe_node_group_id_mismatch(worker, entry["group"])
     # Group and shard IDs repeat across clusters. An unsynced worker may still list the coordinator's previous address.
-    if _find_endpoint(worker.metadata, 0) != _find_endpoint(cluster, 0) and (not entry or entry["synced"]):
-        return _describe_foreign_cluster(worker)
-    return _check_shards(worker, cluster) if entry else _check_unregistered(worker, cluster)
+    if _find_endpoint_of_node_group(worker.metadata, 0) != _find_endpoint_of_node_group(cluster, 0) and (
+        not entry or entry["synced"]
+    ):
+        return _describe_worker_of_other_cluster(worker)
+    return _check_for_missing_shards(worker, cluster) if entry else _check_unregistered_worker(worker, cluster)
 
 
-def _check_unregistered(worker: Member, cluster: Metadata) -> Risk | None:
+def _check_unregistered_worker(worker: Member, cluster: Metadata) -> Risk | None:
     group = worker.metadata["group"]
-    registered = _find_endpoint(cluster, group)
+    registered = _find_endpoint_of_node_group(cluster, group)
     if registered and group != 0:
         address, port = worker.endpoint.split()
         return Risk(
             f"[CITUS_NODE_ADDRESS_CHANGED] {worker.host} ({worker.endpoint}) holds the data of the node registered "
             f"at {registered}. Adding it as a new node would detach its shards.",
             "Correct citus_address and citus_port or, if the node has moved, run "
-            f"SELECT citus_update_node({_index_nodes(cluster)[registered]['id']}, '{address}', {port}) "
+            f"SELECT citus_update_node({_index_nodes_by_endpoint(cluster)[registered]['id']}, '{address}', {port}) "
             "on the coordinator first.",
         )
     # A worker that was drained and removed keeps its metadata, and may join again.
-    return _describe_foreign_cluster(worker) if group == 0 or count_sole_copies(worker.metadata, group) else None
+    return (
+        _describe_worker_of_other_cluster(worker)
+        if group == 0 or count_shards_only_on_group(worker.metadata, group)
+        else None
+    )
 
 
-def _check_shards(member: Member, cluster: Metadata) -> Risk | None:
+def _check_for_missing_shards(member: Member, cluster: Metadata) -> Risk | None:
     expected = cluster["placements"].get(str(member.metadata["group"]), "").split()
     missing = sorted(set(expected) - set(member.metadata["shard_tables"].split()), key=int)
     if not missing:
@@ -129,7 +137,7 @@ def _check_shards(member: Member, cluster: Metadata) -> Risk | None:
     )
 
 
-def _describe_group_mismatch(member: Member, group) -> Risk:
+def _describe_node_group_id_mismatch(member: Member, group) -> Risk:
     return Risk(
         f"[CITUS_NODE_IDENTITY_MISMATCH] {member.host} ({member.endpoint}) holds the data of node group "
         f"{member.metadata['group']} instead of group {group}.",
@@ -137,10 +145,10 @@ def _describe_group_mismatch(member: Member, group) -> Risk:
     )
 
 
-def _describe_foreign_cluster(worker: Member) -> Risk:
+def _describe_worker_of_other_cluster(worker: Member) -> Risk:
     return Risk(
         f"[CITUS_NODE_FOREIGN] {worker.host} belongs to a cluster that does not match this coordinator's metadata. "
-        f"It holds {count_sole_copies(worker.metadata, worker.metadata['group'])} shards for a coordinator at "
-        f"{_find_endpoint(worker.metadata, 0)}.",
+        f"It holds {count_shards_only_on_group(worker.metadata, worker.metadata['group'])} shards for a coordinator at "
+        f"{_find_endpoint_of_node_group(worker.metadata, 0)}.",
         "Correct the inventory, or delete the worker's data if it is obsolete; see docs/citus-recovery.md.",
     )

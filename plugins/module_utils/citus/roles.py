@@ -51,7 +51,7 @@ def derive_role_names(role: str) -> list[str]:
     return [role, f"{role[: MAX_NAME_LENGTH - 2]}_b"]
 
 
-def observe(connection, roles: list[str], password: str) -> dict[str, Role]:
+def read_role_login_state(connection, roles: list[str], password: str) -> dict[str, Role]:
     """Return whether each of the application's PostgreSQL roles can log in, has a password, and has the given one.
 
     The result is {name: {login, has, fits}}.
@@ -66,13 +66,13 @@ def observe(connection, roles: list[str], password: str) -> dict[str, Role]:
         row["name"]: {
             "login": row["login"],
             "has": row["hash"] is not None,
-            "fits": is_password_match(password, row["hash"]),
+            "fits": password_matches_scram_hash(password, row["hash"]),
         }
         for row in found
     }
 
 
-def determine_rotation_state(roles: list[str], have: dict[str, Role]) -> State | None:
+def determine_password_rotation_state(roles: list[str], have: dict[str, Role]) -> State | None:
     """Determine which of the two login roles is active, and which one the next password rotation uses.
 
     Return None if the first role does not exist.
@@ -82,10 +82,14 @@ def determine_rotation_state(roles: list[str], have: dict[str, Role]) -> State |
     matching, with_password = ([name for name in roles if name in have and have[name][key]] for key in ("fits", "has"))
     name = [*matching, *with_password, *roles][0]
     free = [each for each in roles if each not in with_password]
-    return {"name": name, "next": [*matching, *free, ""][0], "whole": plan(roles, have, name, True) == []}
+    return {
+        "name": name,
+        "next": [*matching, *free, ""][0],
+        "whole": plan_password_changes(roles, have, name, True) == [],
+    }
 
 
-def plan(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> list[Step]:
+def plan_password_changes(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> list[Step]:
     """Return the steps that create the PostgreSQL role `role` if necessary and set its password.
 
     The application alternates between two login roles. If `alone` is true, the other role's password is removed.
@@ -106,10 +110,10 @@ def set_password(connection, roles: list[str], role: str, password: str) -> None
 
     An empty `role` means the active role.
     """
-    have = observe(connection, roles, password)
-    in_use = determine_rotation_state(roles, have)
-    for step in plan(roles, have, role or (in_use["name"] if in_use else roles[0]), alone=True):
-        apply(connection, step, roles, password)
+    have = read_role_login_state(connection, roles, password)
+    in_use = determine_password_rotation_state(roles, have)
+    for step in plan_password_changes(roles, have, role or (in_use["name"] if in_use else roles[0]), alone=True):
+        apply_role_change(connection, step, roles, password)
 
 
 def describe_step(step: Step) -> str:
@@ -123,19 +127,21 @@ def describe_step(step: Step) -> str:
     return messages[step["do"]].format(**step)
 
 
-def apply(connection, step: Step, roles: list[str], password: str) -> None:
+def apply_role_change(connection, step: Step, roles: list[str], password: str) -> None:
     """Run the SQL for one role or password change. Statements contain only the password's hash."""
     role, first = (citus_sql.quote_identifier(connection, name) for name in (step["role"], roles[0]))
     if step["do"] == "make":
-        citus_sql.run(connection, f"CREATE ROLE {role} LOGIN" + ("" if role == first else f" IN ROLE {first}"))
+        citus_sql.execute_statement(
+            connection, f"CREATE ROLE {role} LOGIN" + ("" if role == first else f" IN ROLE {first}")
+        )
     elif step["do"] == "allow login":
-        citus_sql.run(connection, f"ALTER ROLE {role} LOGIN")
+        citus_sql.execute_statement(connection, f"ALTER ROLE {role} LOGIN")
     elif step["do"] == "take":
-        citus_sql.run(connection, f"ALTER ROLE {role} PASSWORD NULL")
+        citus_sql.execute_statement(connection, f"ALTER ROLE {role} PASSWORD NULL")
     else:
         if role != first:
             _make_role_act_as_owner(connection, role, first, _read_role_settings(connection, roles[0]))
-        citus_sql.run(
+        citus_sql.execute_statement(
             connection, f"ALTER ROLE {role} PASSWORD %s", [citus_sql.hash_password(connection, step["role"], password)]
         )
 
@@ -154,14 +160,16 @@ def _read_role_settings(connection, role):
 
 def _make_role_act_as_owner(connection, role, first, settings):
     """Make sessions of `role` run as the database owner (SET role), and copy the owner's role settings to it."""
-    citus_sql.run(connection, "BEGIN")
-    citus_sql.run(connection, f"ALTER ROLE {role} RESET ALL")
+    citus_sql.execute_statement(connection, "BEGIN")
+    citus_sql.execute_statement(connection, f"ALTER ROLE {role} RESET ALL")
     for each in settings:
         # FROM CURRENT lets the server quote list values such as search_path.
-        citus_sql.run(connection, "SELECT pg_catalog.set_config(%s, %s, true)", [each["name"], each["value"]])
-        citus_sql.run(connection, f"ALTER ROLE {role}{each['place']} SET {each['name']} FROM CURRENT")
-    citus_sql.run(connection, f"ALTER ROLE {role} SET role = {first}")
-    citus_sql.run(connection, "COMMIT")
+        citus_sql.execute_statement(
+            connection, "SELECT pg_catalog.set_config(%s, %s, true)", [each["name"], each["value"]]
+        )
+        citus_sql.execute_statement(connection, f"ALTER ROLE {role}{each['place']} SET {each['name']} FROM CURRENT")
+    citus_sql.execute_statement(connection, f"ALTER ROLE {role} SET role = {first}")
+    citus_sql.execute_statement(connection, "COMMIT")
 
 
 def list_client_sessions(connection, roles: list[str], nodes: list[str]) -> list[str]:
@@ -181,7 +189,7 @@ def list_client_sessions(connection, roles: list[str], nodes: list[str]) -> list
     return [row["text"].strip() for row in found]
 
 
-def is_password_match(password, verifier):
+def password_matches_scram_hash(password, verifier):
     """Whether a password matches a hash of the form SCRAM-SHA-256$<iterations>:<salt>$<stored>:<server> (RFC 5803)."""
     found = re.fullmatch(r"SCRAM-SHA-256\$(\d+):([^$]+)\$([^:]+):(.+)", verifier or "")
     if not found:

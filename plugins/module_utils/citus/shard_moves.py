@@ -8,7 +8,7 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
 
@@ -27,7 +27,7 @@ def start_rebalance(connection, mode, strategy=None, drain_only=False):
     )
 
 
-def read_progress(connection, job, hosts):
+def read_rebalance_progress(connection, job, hosts):
     """Return the progress of a Citus rebalance job, as {job, state, done, total, message, failed}."""
     state = citus_sql.fetch_value(
         connection, "SELECT state::text FROM pg_catalog.pg_dist_background_job WHERE job_id = %s", (job,)
@@ -83,7 +83,7 @@ def wait_for_rebalance(connection, job, until, pause, hosts):
     Raises Failed if the job is cancelled, a move fails repeatedly, or the monotonic time `until` is reached.
     """
     while True:
-        now = read_progress(connection, job, hosts)
+        now = read_rebalance_progress(connection, job, hosts)
         if now["state"] == "finished":
             return None
         if now["failed"]:
@@ -93,7 +93,7 @@ def wait_for_rebalance(connection, job, until, pause, hosts):
                 f"[CITUS_MOVE_CANCELLED] the shard moves were stopped outside this run (job {job} is {now['state']})"
             )
         if time.monotonic() >= until:
-            raise Failed(f"[CITUS_MOVE_TIMEOUT] timed out waiting for shard moves: {strip_code(now['message'])}")
+            raise Failed(f"[CITUS_MOVE_TIMEOUT] timed out waiting for shard moves: {strip_error_code(now['message'])}")
         if time.monotonic() >= pause:
             return now
         time.sleep(min(1, max(0.05, min(until, pause) - time.monotonic())))
@@ -104,9 +104,9 @@ def cancel_rebalance(connection, seconds=60):
     active_job = citus_cluster.find_rebalance_job(connection)
     if not active_job:
         return
-    citus_sql.run(connection, "SELECT pg_catalog.citus_job_cancel(%s)", (active_job["id"],))
+    citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_job_cancel(%s)", (active_job["id"],))
     until = time.monotonic() + seconds
-    while read_progress(connection, active_job["id"], {})["state"] not in ENDED:
+    while read_rebalance_progress(connection, active_job["id"], {})["state"] not in ENDED:
         if time.monotonic() > until:
             raise Failed(f"[CITUS_MOVE_CANCEL_TIMEOUT] job {active_job['id']} did not stop within {seconds} s")
         time.sleep(0.2)
@@ -114,7 +114,7 @@ def cancel_rebalance(connection, seconds=60):
 
 def set_should_have_shards(connection, endpoint, takes):
     """Set a node's shouldhaveshards property. This does not move any shards."""
-    citus_sql.run(
+    citus_sql.execute_statement(
         connection,
         "SELECT pg_catalog.citus_set_node_property(%s, %s, 'shouldhaveshards', %s)",
         (*citus_cluster.split_endpoint(endpoint), takes),

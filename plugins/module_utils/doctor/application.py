@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 SHOWN = ("REDIS_SENTINELS", "REDIS_SENTINEL_MASTER", "REDIS_REPLICAS", "REDIS_CLUSTER_NODES")
 
 
-def observe(want):
+def check_env_file_and_connections(want):
     """Check an application's .env file against the expected values in `want`, and test its connections.
 
     The result has the file's state, the differences and the connection results, and no secrets.
@@ -29,7 +29,7 @@ def observe(want):
     except (OSError, UnicodeDecodeError) as error:
         return {"exists": False, "why": getattr(error, "strerror", None) or "the file is not valid UTF-8"}
     result = {"exists": True, "mode": f"{state.st_mode & 0o7777:04o}"}
-    if not doctor_dotenv.is_available():
+    if not doctor_dotenv.is_dotenv_installed():
         return {**result, "missing_package": "python3-dotenv"}
     values, invalid_lines = doctor_dotenv.parse_env_file(text)
     expected = {**want["values"], **want["secrets"]}
@@ -37,7 +37,9 @@ def observe(want):
         "wrong_lines": invalid_lines,
         "missing": sorted(set(expected) - set(values)),
         "differs": sorted(
-            name for name in expected if name in values and not _is_expected_value(name, values[name], expected[name])
+            name
+            for name in expected
+            if name in values and not _has_expected_env_value(name, values[name], expected[name])
         ),
         "shown": {name: values[name] for name in SHOWN if name in values},
         "url": _strip_credentials(values.get("REDIS_URL", "")),
@@ -46,7 +48,7 @@ def observe(want):
         "replicas": {},
     }
     if "DATABASE_URL" in values:
-        result["database"] = doctor_postgres.observe(values["DATABASE_URL"])
+        result["database"] = doctor_postgres.probe_postgres_url(values["DATABASE_URL"])
     try:
         result.update(_probe_redis(values))
     except LibraryMissing:
@@ -57,7 +59,7 @@ def observe(want):
     return result
 
 
-def _is_expected_value(name, value, expected):
+def _has_expected_env_value(name, value, expected):
     """Whether a .env variable has its expected value.
 
     DATABASE_URL may name either database role, because password rotation alternates between them.
@@ -90,7 +92,8 @@ def _probe_redis(values):
             primary_names = dict.fromkeys(each["names"] for each in states if each.get("names"))
             primaries = list(
                 pool.map(
-                    lambda end: _probe_server(end.rsplit(" ", 1), password, user, client_certificate), primary_names
+                    lambda end: _probe_redis_server(end.rsplit(" ", 1), password, user, client_certificate),
+                    primary_names,
                 )
             )
             return {
@@ -100,7 +103,7 @@ def _probe_redis(values):
             }
         nodes = [_parse_endpoint(end) for end in values.get("REDIS_CLUSTER_NODES", "").split(",") if end]
         if nodes:
-            states = list(pool.map(lambda end: _probe_server(end, password, user, client_certificate), nodes))
+            states = list(pool.map(lambda end: _probe_redis_server(end, password, user, client_certificate), nodes))
             # A cluster client can start at any node, so a replica is not an error.
             servers = {f"{end[0]} {end[1]}": {**state, "role": ""} for end, state in zip(nodes, states)}
             return {"kind": "nodes", "redis": servers}
@@ -110,11 +113,12 @@ def _probe_redis(values):
         replica_endpoints = [end for end in values.get("REDIS_REPLICAS", "").split(",") if end]
         replicas = list(
             pool.map(
-                lambda end: _probe_server(_parse_endpoint(end), secret, user, client_certificate), replica_endpoints
+                lambda end: _probe_redis_server(_parse_endpoint(end), secret, user, client_certificate),
+                replica_endpoints,
             )
         )
         server_endpoint = f"{parts.hostname} {parts.port or 6379}"
-        server = _probe_server((parts.hostname, parts.port or 6379), secret, user, client_certificate)
+        server = _probe_redis_server((parts.hostname, parts.port or 6379), secret, user, client_certificate)
         return {
             "kind": "server",
             "redis": {server_endpoint: server},
@@ -133,14 +137,14 @@ def _probe_sentinel(end, password, name, shown):
             login, words = redis_queries.try_login(connection, password)
             found = {"connects": True, "login": login, "words": words, "ms": round(connection.connect_ms, 2)}
             if login in ("accepted", "not needed"):
-                answer = connection.query("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)
+                answer = connection.call_or_none("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)
                 found["names"] = " ".join(answer) if answer else ""
             return found
     except (OSError, redis_queries.ErrorReply) as error:
         return {"connects": False, "why": redis_queries.describe_error(error)}
 
 
-def _probe_server(end, password, user, shown):
+def _probe_redis_server(end, password, user, shown):
     try:
         with redis_queries.Connection(end[0], end[1], shown=shown) as connection:
             login, words = redis_queries.try_login(connection, password, [user])
@@ -157,5 +161,5 @@ def _probe_server(end, password, user, shown):
 
 def _query_role(connection):
     """Return "master" or "slave", or "" if the user may run neither ROLE nor INFO."""
-    role = connection.query("ROLE")
-    return role[0] if role else redis_queries.parse_info(connection.query("INFO", "replication")).get("role", "")
+    role = connection.call_or_none("ROLE")
+    return role[0] if role else redis_queries.parse_info(connection.call_or_none("INFO", "replication")).get("role", "")

@@ -18,21 +18,21 @@ FROM (SELECT array_agg(nodename) AS names, array_agg(nodeport) AS ports,
 WHERE nodename = node_name AND nodeport = node_port"""
 
 
-def observe(want, sockets):
+def collect_citus_node_state(want, sockets):
     """Return the state of the local Citus node: data directory, metadata, unit, sockets, packages and certificates.
 
     Its TCP port is not probed, because the server would log that.
     """
     listeners = [each for each in sockets if each["port"] == want["port"]]
     bound = {each["address"] for each in listeners}
-    data = data_directory.observe(want["data_dir"])
+    data = data_directory.inspect_data_directory(want["data_dir"])
     metadata = _read_metadata(want, data)
     is_coordinator = metadata and metadata["group"] == 0 and metadata["nodes"]
     return {
         "data": data,
         "metadata": metadata,
         "nodes": run_json_query(want, NODES_QUERY) if is_coordinator else {},
-        "unit": doctor_unit.observe(want["unit"], want["log"]),
+        "unit": doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"]),
         "sockets": listeners,
         "endpoints": {
             f"{address} {want['port']}": {"connects": bool(bound & {"*", "0.0.0.0", "::", *_resolve_address(address)})}
@@ -59,7 +59,9 @@ def run_json_query(want, statement):
     psql = ["psql", "-XAtqw", f"--port={want['port']}", f"--dbname={want['database']}", f"--command={statement}"]
     options = f"PGOPTIONS=-c search_path=pg_catalog -c statement_timeout={logs.SECONDS}s"
     options += f" -c citus.node_connection_timeout={CONNECT_TIMEOUT_MS}"
-    return json.loads(logs.run("runuser", "-u", "postgres", "--", "env", options, *psql).strip() or "null")
+    return json.loads(
+        logs.read_command_output("runuser", "-u", "postgres", "--", "env", options, *psql).strip() or "null"
+    )
 
 
 def _resolve_address(address):

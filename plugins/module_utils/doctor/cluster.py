@@ -9,13 +9,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 CHUNK = 1024
 
 
-def observe(connection: redis_queries.Connection):
+def collect_cluster_node_state(connection: redis_queries.Connection):
     """Return a node's view of the Redis Cluster, its unanswered pings, and its keys in slots that it does not own.
 
     The result is a NodeView (redis/cluster/contract.py), or {} if cluster mode is off. It adds `unanswered`, which is
     {node ID: seconds since an unanswered cluster bus ping}, and `stray`, the slot ranges with such keys.
     """
-    text = connection.query("CLUSTER", "NODES")
+    text = connection.call_or_none("CLUSTER", "NODES")
     if not text:
         return {}
     lines = text.splitlines()
@@ -26,7 +26,7 @@ def observe(connection: redis_queries.Connection):
         "ok": state["cluster_state"] == "ok",
         "epoch": int(state["cluster_current_epoch"]),
         "knows": knows,
-        "unanswered": _parse_pending_pings(lines, int(connection.call("TIME")[0])),
+        "unanswered": _parse_unanswered_ping_ages(lines, int(connection.call("TIME")[0])),
         "open": marks,
         "keys": connection.call("DBSIZE"),
         "stray": [],
@@ -40,7 +40,7 @@ def observe(connection: redis_queries.Connection):
     return view
 
 
-def _parse_pending_pings(lines, now):
+def _parse_unanswered_ping_ages(lines, now):
     """Return {node ID: seconds} for pending pings. The fifth column of CLUSTER NODES is the send time in ms, or 0."""
     sent = {name: int(ping) for name, _where, _flags, _of, ping, *_more in map(str.split, lines)}
     return {name: now - ping // 1000 for name, ping in sent.items() if ping}

@@ -9,7 +9,7 @@ except ImportError:
     dotenv = None  # type: ignore[assignment]
 
 
-def is_available():
+def is_dotenv_installed():
     return dotenv is not None
 
 

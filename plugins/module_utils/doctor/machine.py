@@ -7,7 +7,7 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
 from ansible_collections.cistern.core.plugins.module_utils.host import kernel
-from ansible_collections.cistern.core.plugins.module_utils.host.logs import run
+from ansible_collections.cistern.core.plugins.module_utils.host.logs import read_command_output
 
 KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
 NTP_SERVICES = ("chrony", "chronyd", "systemd-timesyncd", "ntpsec", "ntp")
@@ -16,22 +16,22 @@ STA_UNSYNC = 0x40
 OOM_KILL_PATTERN = r"oom-kill|Out of memory: Killed|killed by the OOM killer"
 
 
-def observe(directories):
+def collect_machine_state(directories):
     """Return the machine's state, including the file system usage of each directory in `directories`."""
     return {
         "container": kernel.is_container(),
         "cores": len(os.sched_getaffinity(0)),
         "load": round(os.getloadavg()[0], 2),
-        "memory": read_memory(),
-        "kernel": kernel.observe(KERNEL_SETTINGS),
+        "memory": read_memory_and_swap(),
+        "kernel": kernel.read_kernel_settings(KERNEL_SETTINGS),
         "killed": list_oom_kills(),
-        "clock": read_clock(),
+        "clock": read_clock_sync_status(),
         "guarded": list_firewalled_ports(),
         "disks": {directory: read_disk_usage(directory) for directory in directories},
     }
 
 
-def read_memory():
+def read_memory_and_swap():
     """Return total and available memory, and swap, in bytes."""
     with open("/proc/meminfo", encoding="utf-8") as file:
         meminfo = {name: int(size) * 1024 for name, size in re.findall(r"^(\w+):\s+(\d+)", file.read(), re.MULTILINE)}
@@ -45,24 +45,26 @@ def read_memory():
 
 def list_oom_kills():
     """Return the last five journal entries about OOM kills in the past 24 hours."""
-    output = run(
+    output = read_command_output(
         "journalctl", "--no-pager", "--output=short-iso", "--since=-24h", "--lines=5", f"--grep={OOM_KILL_PATTERN}"
     )
     return [line[:200] for line in output.splitlines() if not line.startswith("-- ")]
 
 
-def read_clock():
+def read_clock_sync_status():
     """Return the system time, whether the clock is synchronized, and the active NTP services.
 
     The result is {synchronized, service, now}. `synchronized` is None if unknown.
 
     This queries the kernel directly, because timedatectl would start a service to do the same.
     """
-    services = [each for each in NTP_SERVICES if run("systemctl", "is-active", each).strip() == "active"]
-    return {"synchronized": _is_synchronized(), "service": ", ".join(services), "now": time.time()}
+    services = [
+        each for each in NTP_SERVICES if read_command_output("systemctl", "is-active", each).strip() == "active"
+    ]
+    return {"synchronized": _is_clock_synchronized(), "service": ", ".join(services), "now": time.time()}
 
 
-def _is_synchronized():
+def _is_clock_synchronized():
     try:
         # struct timex starts with modes, offset, freq, maxerror, esterror, status. With modes = 0, the call only reads.
         timex = (ctypes.c_long * 64)()
@@ -75,7 +77,7 @@ def _is_synchronized():
 
 def list_firewalled_ports():
     """Return the ports that Cistern's loaded nftables rules restrict to the allowed peers."""
-    rules = run("nft", "--stateless", "list", "table", "inet", "cistern")
+    rules = read_command_output("nft", "--stateless", "list", "table", "inet", "cistern")
     return [int(port) for port in re.findall(r"tcp dport (\d+) counter reject", rules)]
 
 

@@ -21,7 +21,7 @@ TLS_ERRORS = r"SSL error(?!: unexpected eof)|root certificate file|server certif
 INVALID_URL = "[DOCTOR_DATABASE_URL_INVALID] DATABASE_URL is not a valid PostgreSQL connection URI"
 
 
-def observe(url):
+def probe_postgres_url(url):
     """Test the TCP connection, TLS certificate and login of a PostgreSQL URL, and return the results.
 
     The result is {endpoint, connects, ms, tls, login, ends}, with `why` after a failure. No password is included.

@@ -65,20 +65,20 @@ _NOT_DRIFT = {
 }
 
 
-def observe(want, sockets):
+def collect_instance_state(want, sockets):
     """Return the state of a local Redis instance, without secrets. `sockets` lists the listening TCP sockets."""
-    unit = doctor_unit.observe(want["unit"], want["log"])
+    unit = doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"])
     file = doctor_unit.read_config_file(want["conf"])
     text = file.pop("text")
-    meaning = _evaluate_config(text, file)
-    file["password"] = redis_conf.get_value(text, "requirepass", "") == want["password"]
+    meaning = _parse_config_with_temporary_server(text, file)
+    file["password"] = redis_conf.get_directive_value(text, "requirepass", "") == want["password"]
     found = {
         "unit": unit,
         "file": file,
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
         "installed": redis_server.read_installed_version(),
-        "package": doctor_unit.describe_package("redis-server"),
+        "package": doctor_unit.read_package_versions_and_fixed_cves("redis-server"),
         "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
         "may_write": doctor_machine.is_writable_by(want["directory"], redis_server.USER),
         "swapped": doctor_machine.read_swap_usage(unit["pid"]),
@@ -87,14 +87,14 @@ def observe(want, sockets):
         "why": "",
     }
     if unit["active"] != "active":
-        found["blocked"] = startup.find_blocked_start(want["unit"])
-        found["corruption"] = startup.find_corruption(want, meaning, unit.get("journal", []))
-    passwords = list(dict.fromkeys([want["password"], redis_conf.get_value(text, "requirepass", "")]))
-    read = functools.partial(_read_state, meaning=meaning)
+        found["blocked"] = startup.find_why_start_was_blocked(want["unit"])
+        found["corruption"] = startup.find_corrupt_data_file_in_log(want, meaning, unit.get("journal", []))
+    passwords = list(dict.fromkeys([want["password"], redis_conf.get_directive_value(text, "requirepass", "")]))
+    read = functools.partial(_query_running_server_state, meaning=meaning)
     for address in want["addresses"]:
         endpoint = f"{address} {want['port']}"
         found["endpoints"][endpoint] = redis_queries.probe_endpoint(found, address, want["port"], passwords, read)
-    configured_port = redis_conf.get_value(text, "port", str(want["port"]))
+    configured_port = redis_conf.get_directive_value(text, "port", str(want["port"]))
     if not found["answers"] and found["login"] != "refused" and unit["active"] == "active":
         # The server may be listening on a different address or port than the inventory declares.
         for address, port in dict.fromkeys([("127.0.0.1", want["port"]), ("127.0.0.1", configured_port)]):
@@ -102,10 +102,10 @@ def observe(want, sockets):
     return found
 
 
-def _evaluate_config(text, file):
+def _parse_config_with_temporary_server(text, file):
     """Parse redis.conf with a temporary server and return the settings. Errors are stored in file["problem"]."""
     file["problem"] = ""
-    if not text or not redis_server.is_installed():
+    if not text or not redis_server.is_redis_installed():
         return {}
     try:
         return redis_shadow.parse_settings(text)
@@ -114,7 +114,7 @@ def _evaluate_config(text, file):
     return {}
 
 
-def _read_state(connection: redis_queries.Connection, meaning):
+def _query_running_server_state(connection: redis_queries.Connection, meaning):
     """Return a running server's INFO, settings, latency, slow log, cluster view and drift from redis.conf.
 
     `info` and `later` are INFO samples taken SAMPLE_SECONDS apart.
@@ -122,17 +122,17 @@ def _read_state(connection: redis_queries.Connection, meaning):
     pings = []
     for _number in range(5):
         started = time.monotonic()
-        connection.query("PING")
+        connection.call_or_none("PING")
         pings.append((time.monotonic() - started) * 1000)
     first, started = _read_info(connection), time.monotonic()
-    settings = redis_queries.parse_pairs(connection.query("CONFIG", "GET", "*"))
+    settings = redis_queries.parse_pairs(connection.call_or_none("CONFIG", "GET", "*"))
     state = {
         "info": first,
         "config": {name: settings[name] for name in CONFIG if name in settings},
         "ping_ms": round(min(pings), 3),
         "slow": _read_slowlog(connection),
         "latency": _read_latency_events(connection),
-        "node": doctor_cluster.observe(connection),
+        "node": doctor_cluster.collect_cluster_node_state(connection),
         "drift": sorted(
             name
             for name, value in meaning.items()
@@ -140,7 +140,7 @@ def _read_state(connection: redis_queries.Connection, meaning):
         ),
     }
     time.sleep(max(0, SAMPLE_SECONDS - (time.monotonic() - started)))
-    connection.extend()
+    connection.reset_deadline()
     state.update(later=_read_info(connection), seconds=round(time.monotonic() - started, 2))
     return state
 
@@ -162,8 +162,8 @@ def _parse_number(text):
 
 def _read_slowlog(connection: redis_queries.Connection):
     """Return the slow commands of the last hour, without their arguments."""
-    [now, _micro] = connection.query("TIME") or [0, 0]
-    entries = connection.query("SLOWLOG", "GET", "25") or []
+    [now, _micro] = connection.call_or_none("TIME") or [0, 0]
+    entries = connection.call_or_none("SLOWLOG", "GET", "25") or []
     return [
         {"ms": entry[2] / 1000, "seconds_ago": int(now) - entry[1], "command": str(entry[3][0])[:40]}
         for entry in entries
@@ -173,8 +173,8 @@ def _read_slowlog(connection: redis_queries.Connection):
 
 def _read_latency_events(connection: redis_queries.Connection):
     """Return the events of the latency monitor of the last hour."""
-    [now, _micro] = connection.query("TIME") or [0, 0]
-    events = connection.query("LATENCY", "LATEST") or []
+    [now, _micro] = connection.call_or_none("TIME") or [0, 0]
+    events = connection.call_or_none("LATENCY", "LATEST") or []
     return {
         event[0]: {"max_ms": event[3], "latest_ms": event[2], "seconds_ago": int(now) - event[1]}
         for event in events

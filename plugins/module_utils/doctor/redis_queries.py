@@ -39,7 +39,7 @@ class Connection(redis_connection.Connection):
     def __init__(self, address, port, seconds=TIMEOUT_SECONDS, shown=()):
         self.client_certificate = shown
         super().__init__(address, port, seconds=seconds)
-        self.extend(seconds - self.connect_ms / 1000)
+        self.reset_deadline(seconds - self.connect_ms / 1000)
 
     def _open_socket(self):
         started = time.monotonic()
@@ -47,7 +47,7 @@ class Connection(redis_connection.Connection):
         self.connect_ms = (time.monotonic() - started) * 1000
         return _DeadlineSocket(sock)
 
-    def extend(self, seconds=TIMEOUT_SECONDS):
+    def reset_deadline(self, seconds=TIMEOUT_SECONDS):
         """Set the deadline to `seconds` from now."""
         self._socket.deadline = time.monotonic() + seconds
 
@@ -55,7 +55,7 @@ class Connection(redis_connection.Connection):
         """Run a command and return its reply: a string, an integer, a list or None. Raises ErrorReply or OSError."""
         return redis_connection.decode_reply(super().call(*words))
 
-    def query(self, *words):
+    def call_or_none(self, *words):
         """Run a command and return its reply, or None for an error reply, as from a renamed or unknown command."""
         try:
             return self.call(*words)
@@ -109,7 +109,7 @@ def probe_endpoint(state, address, port, passwords, read):
     the first successful login, the result of `read(connection)` is added to it. `passwords` contains the inventory's
     password, then the one in the server's configuration file if it differs.
     """
-    connects, users = False, redis_connection.list_login_users(port)
+    connects, users = False, redis_connection.list_usernames_to_try(port)
     try:
         with Connection(address, port) as connection:
             connects = True

@@ -7,9 +7,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 
 
-def observe(want, sockets):
+def collect_sentinel_state(want, sockets):
     """Return the state of a Sentinel, without secrets. `sockets` lists the machine's listening TCP sockets."""
-    unit = doctor_unit.observe(want["unit"], want["log"])
+    unit = doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"])
     file = doctor_unit.read_config_file(want["conf"])
     text = file.pop("text")
     file["problem"] = ""
@@ -21,21 +21,21 @@ def observe(want, sockets):
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
         "installed": redis_sentinel_state.read_installed_version(),
-        "package": doctor_unit.describe_package("redis-sentinel"),
+        "package": doctor_unit.read_package_versions_and_fixed_cves("redis-sentinel"),
         "login": "",
         "answers": False,
         "why": "",
         "monitors": {},
     }
-    passwords = list(dict.fromkeys([want["password"], redis_conf.get_value(text, "requirepass", "")]))
+    passwords = list(dict.fromkeys([want["password"], redis_conf.get_directive_value(text, "requirepass", "")]))
     for address in want["addresses"]:
         found["endpoints"][f"{address} {want['port']}"] = redis_queries.probe_endpoint(
-            found, address, want["port"], passwords, _read_state
+            found, address, want["port"], passwords, _query_running_sentinel_state
         )
     return found
 
 
-def _read_state(connection: redis_queries.Connection):
+def _query_running_sentinel_state(connection: redis_queries.Connection):
     read = redis_queries.parse_info(connection.call("INFO"))
     monitors = {}
     for entry in connection.call("SENTINEL", "MASTERS"):
@@ -51,13 +51,13 @@ def _read_state(connection: redis_queries.Connection):
             "quorum": int(master["quorum"]),
             "ckquorum": quorum[0],
             "ckquorum_says": quorum[1],
-            "replicas": _parse_member_flags(connection.call("SENTINEL", "REPLICAS", name)),
-            "sentinels": _parse_member_flags(connection.call("SENTINEL", "SENTINELS", name)),
+            "replicas": _parse_flags_by_endpoint(connection.call("SENTINEL", "REPLICAS", name)),
+            "sentinels": _parse_flags_by_endpoint(connection.call("SENTINEL", "SENTINELS", name)),
         }
     return {"version": read.get("redis_version", ""), "tilt": read.get("sentinel_tilt") == "1", "monitors": monitors}
 
 
-def _parse_member_flags(entries):
+def _parse_flags_by_endpoint(entries):
     """Return {endpoint: flags} for a reply to SENTINEL REPLICAS or SENTINEL SENTINELS."""
     known = map(redis_queries.parse_pairs, entries)
     return {normalize_endpoint(each["ip"], each["port"]): each["flags"].split(",") for each in known}

@@ -10,13 +10,13 @@ from ansible_collections.cistern.core.plugins.module_utils.host import changelog
 UNIT_PROPERTIES = ("SubState", "Result", "NRestarts", "ExecMainStatus")
 
 
-def observe(unit, log=""):
+def collect_unit_state_and_logs(unit, log=""):
     """Return a unit's state. If it is not active or was restarted, include the end of its journal and log file."""
     try:
-        state: dict = {**systemd.observe(unit)}
+        state: dict = {**systemd.read_service_state(unit)}
     except OSError:
         return {"load": "unknown", "active": "unknown", "pid": 0, "replaced": "", "why": "systemd is not available"}
-    output = logs.run("systemctl", "show", unit, "--property", ",".join(UNIT_PROPERTIES))
+    output = logs.read_command_output("systemctl", "show", unit, "--property", ",".join(UNIT_PROPERTIES))
     properties = {key: text for key, _sep, text in (line.partition("=") for line in output.splitlines())}
     state.update(
         sub=properties.get("SubState", ""),
@@ -28,13 +28,15 @@ def observe(unit, log=""):
     )
     if state["active"] != "active" or state["restarts"]:
         state["journal"] = logs.extract_last_lines(
-            logs.run("journalctl", "--no-pager", "--output=cat", f"--lines={logs.LINES}", f"--unit={unit}")
+            logs.read_command_output(
+                "journalctl", "--no-pager", "--output=cat", f"--lines={logs.LINES}", f"--unit={unit}"
+            )
         )
         state["log"] = logs.extract_last_lines(logs.read_file_tail(log))
     return state
 
 
-def describe_package(name):
+def read_package_versions_and_fixed_cves(name):
     """Return a package's installed and available versions, and the CVE IDs that its installed changelog lists.
 
     The result is {version, offered, security, closed}. `closed` has the CVE IDs.
@@ -45,7 +47,9 @@ def describe_package(name):
 def list_listening_sockets():
     """Return the machine's listening TCP sockets, each as {address, port, pid, program}."""
     sockets = []
-    for line in logs.run("ss", "--no-header", "--listening", "--tcp", "--numeric", "--processes").splitlines():
+    for line in logs.read_command_output(
+        "ss", "--no-header", "--listening", "--tcp", "--numeric", "--processes"
+    ).splitlines():
         columns = line.split()
         if len(columns) < 4:
             continue
@@ -83,7 +87,7 @@ def read_certificate_expiry(path):
     """
     if not os.path.exists(path):
         return {"exists": False, "ends": None}
-    output = logs.run("openssl", "x509", "-noout", "-enddate", "-in", path).strip().partition("=")[2]
+    output = logs.read_command_output("openssl", "x509", "-noout", "-enddate", "-in", path).strip().partition("=")[2]
     try:
         return {"exists": True, "ends": calendar.timegm(time.strptime(output, "%b %d %H:%M:%S %Y GMT"))}
     except ValueError:

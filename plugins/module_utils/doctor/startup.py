@@ -15,7 +15,7 @@ RDB_ERRORS = r"Short read or OOM loading DB|Internal error in RDB reading|Wrong 
 STARTED = "eady to accept connections"
 
 
-def find_blocked_start(unit):
+def find_why_start_was_blocked(unit):
     """Return why the pre-start check, which protects newer data on other instances, kept Redis from starting, or None.
 
     The result is {message, waits_for: [host]}.
@@ -23,7 +23,7 @@ def find_blocked_start(unit):
     return json.loads(start_guard.read_state_file(unit, "blocked") or "null")
 
 
-def find_corruption(want, settings, journal):
+def find_corrupt_data_file_in_log(want, settings, journal):
     """Search the Redis log for a corrupt RDB or AOF file since the last successful start; return details or None.
 
     The result is {error, format, file, entries, has_guard}.

@@ -57,7 +57,7 @@ class CertificateState(typing.TypedDict):
     why: str
 
 
-def observe(tls: Certificate) -> CertificateState:
+def check_certificate_and_ca_bundle(tls: Certificate) -> CertificateState:
     """Return whether the CA bundle is up to date (`trusts`) and the reason to replace the certificate (`why`)."""
     return {"trusts": _read_text_or_none(tls["ca"]) == tls["ca_content"], "why": find_renewal_reason(tls)}
 
@@ -74,16 +74,16 @@ def find_renewal_reason(tls: Certificate) -> str:
 
 def _find_renewal_reason(tls):
     if tls.get("issued"):
-        if not _is_matching_pair(tls["certificate"], tls["key"], _stat_certificate_and_key(tls)):
+        if not _key_matches_certificate(tls["certificate"], tls["key"], _stat_certificate_and_key(tls)):
             return KEY_MISMATCH
         if _read_text_or_none(tls["certificate"]) == tls["certificate_content"]:
             return ""
         has_same_ca = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
         return REISSUED if has_same_ca else OTHER_CA
-    return _find_pair_renewal_reason(tls, tls, tls["names"])
+    return _find_key_pair_renewal_reason(tls, tls, tls["names"])
 
 
-def find_client_renewal_reason(tls: Certificate, common_name="") -> str:
+def find_client_certificate_renewal_reason(tls: Certificate, common_name="") -> str:
     """Return a message that explains why the mTLS client certificate must be replaced, or "" if it need not be.
 
     Also "" without mTLS.
@@ -94,16 +94,16 @@ def find_client_renewal_reason(tls: Certificate, common_name="") -> str:
         return ""
     if not _has_certificate_and_key(pair):
         return CERTIFICATE_MISSING
-    return _find_pair_renewal_reason(pair, tls, (), common_name)
+    return _find_key_pair_renewal_reason(pair, tls, (), common_name)
 
 
-def find_urgent_client_renewal_reason(tls: Certificate | None) -> str:
+def find_reason_to_renew_client_certificate_now(tls: Certificate | None) -> str:
     """Return why the mTLS client certificate must be replaced now, or "". A change of CA alone does not count."""
-    reason = find_client_renewal_reason(tls) if tls else ""
+    reason = find_client_certificate_renewal_reason(tls) if tls else ""
     return "" if reason == OTHER_CA else reason
 
 
-def find_client_ca_change(tls: Certificate | None) -> str:
+def detect_client_certificate_from_old_ca(tls: Certificate | None) -> str:
     """Return a renewal reason if the client certificate is from an old CA and this host already trusts the new CA.
 
     Otherwise return "". Renewing earlier would lock Cistern out of servers that do not trust the new CA yet.
@@ -111,13 +111,13 @@ def find_client_ca_change(tls: Certificate | None) -> str:
     return (
         OTHER_CA
         if tls
-        and find_client_renewal_reason(tls) == OTHER_CA
+        and find_client_certificate_renewal_reason(tls) == OTHER_CA
         and tls["authority"] in (_read_text_or_none(tls["ca"]) or "")
         else ""
     )
 
 
-def observe_offline(tls: Certificate | None) -> dict:
+def check_certificate_files_for_renewal(tls: Certificate | None) -> dict:
     """Check from the files alone whether the certificates need renewal and the CA bundle is up to date.
 
     Return {certificate, client_certificate, trusts}, or {} without TLS.
@@ -128,7 +128,7 @@ def observe_offline(tls: Certificate | None) -> dict:
     trusts = _read_text_or_none(tls["ca"]) == tls["ca_content"]
     return {
         "certificate": find_renewal_reason(tls),
-        "client_certificate": find_client_renewal_reason(tls),
+        "client_certificate": find_client_certificate_renewal_reason(tls),
         "trusts": trusts,
     }
 
@@ -142,7 +142,7 @@ def _stat_certificate_and_key(pair):
     return tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (pair["certificate"], pair["key"])))
 
 
-def _find_pair_renewal_reason(pair, tls, names, common_name=""):
+def _find_key_pair_renewal_reason(pair, tls, names, common_name=""):
     identity = pair["certificate"], pair["key"], _stat_certificate_and_key(pair)
     reason = _check_certificate(*identity, tls["authority"], tls["days_left"], tuple(names), common_name)
     return reason or (ROTATION_REQUESTED if tls.get("rotate") else "")
@@ -151,7 +151,7 @@ def _find_pair_renewal_reason(pair, tls, names, common_name=""):
 @functools.lru_cache(maxsize=8)
 def _check_certificate(certificate, key, stamps, authority, days_left, names, common_name):
     """Check a certificate's key, CA, expiry and names. Return the reason to replace it, or "" if it is valid."""
-    if not _is_matching_pair(certificate, key, stamps):
+    if not _key_matches_certificate(certificate, key, stamps):
         # A run was killed between writing the key and writing the certificate.
         return KEY_MISMATCH
     # Imported late, because it takes 20 ms.
@@ -159,15 +159,15 @@ def _check_certificate(certificate, key, stamps, authority, days_left, names, co
 
     try:
         # Verify against the signing CA only. Other trusted CAs are being phased out.
-        decoded = _verify_and_decode(certificate, key, authority)
+        decoded = _verify_and_decode_certificate(certificate, key, authority)
     except ssl.SSLCertVerificationError as error:
         return EXPIRED if error.verify_code == HAS_EXPIRED else OTHER_CA
     if ssl.cert_time_to_seconds(decoded["notAfter"]) < time.time() + days_left * DAY:
         return f"[TLS_CERT_EXPIRING] the certificate expires within {days_left} days"
     if common_name and decoded["subject"] != ((("commonName", common_name),),):
         return f"[TLS_CERT_WRONG_COMMON_NAME] the certificate's common name is not {common_name}"
-    named = {_normalize_name(name) for _kind, name in decoded.get("subjectAltName", ())}
-    missing = [name for name in names if _normalize_name(name) not in named]
+    named = {_normalize_host_name_or_ip(name) for _kind, name in decoded.get("subjectAltName", ())}
+    missing = [name for name in names if _normalize_host_name_or_ip(name) not in named]
     return f"[TLS_CERT_NAME_MISMATCH] the certificate is not valid for {missing[0]}" if missing else ""
 
 
@@ -176,7 +176,7 @@ def _is_trusted(certificate, key, authorities):
     import ssl
 
     try:
-        _verify_and_decode(certificate, key, authorities)
+        _verify_and_decode_certificate(certificate, key, authorities)
     except ssl.SSLCertVerificationError as error:
         return error.verify_code == HAS_EXPIRED
     except ssl.SSLError:
@@ -185,7 +185,7 @@ def _is_trusted(certificate, key, authorities):
 
 
 @functools.lru_cache(maxsize=8)
-def _is_matching_pair(certificate, key, _cache_key):
+def _key_matches_certificate(certificate, key, _cache_key):
     import ssl
 
     try:
@@ -195,7 +195,7 @@ def _is_matching_pair(certificate, key, _cache_key):
     return True
 
 
-def _verify_and_decode(certificate, key, authority):
+def _verify_and_decode_certificate(certificate, key, authority):
     """Verify a certificate against a CA and return it as `getpeercert` does. Raises ssl.SSLError.
 
     Uses an in-memory TLS handshake, because each call of the openssl command takes 50 ms.
@@ -219,7 +219,7 @@ def _verify_and_decode(certificate, key, authority):
     return accepting.getpeercert()
 
 
-def _normalize_name(name):
+def _normalize_host_name_or_ip(name):
     """Return the canonical form of a host name or IP address."""
     try:
         return str(ipaddress.ip_address(name.strip()))
@@ -227,12 +227,12 @@ def _normalize_name(name):
         return name.lower()
 
 
-def restrict_rotation_to_phase(tls, may_rotate):
+def disable_rotation_unless_allowed(tls, may_rotate):
     """Return a copy of the TLS options in which certificate rotation is turned off unless `may_rotate` is true."""
     return {**tls, "rotate": tls["rotate"] and may_rotate} if tls else None
 
 
-def has_unloaded_changes(tls: Certificate | None, since: float) -> bool:
+def have_tls_files_changed_since(tls: Certificate | None, since: float) -> bool:
     """Return whether the certificate, key or CA bundle changed after the server loaded them at Unix time `since`.
 
     This happens if a run was killed before the reload, or if two instances share a CA bundle.

@@ -24,7 +24,7 @@ def read_fixed_cves(names, root=""):
     return None
 
 
-def read_candidate_fixed_cves(name):
+def read_cves_fixed_by_apt_candidate(name):
     """Download the apt candidate of a package temporarily and return its CVE IDs, or None on failure."""
     with tempfile.TemporaryDirectory() as directory:
         options = [f"Acquire::http::Timeout={TIMEOUT}", f"Acquire::https::Timeout={TIMEOUT}", "Acquire::Retries=0"]

@@ -9,29 +9,29 @@ import re
 CODE = re.compile(r"\[([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\] ?")
 
 
-def extract_code(message):
+def extract_error_code(message):
     """Return the error code, such as UNIT_FAILED, at the start of a message or exception, or None."""
     match = CODE.match(str(message))
     return match[1] if match else None
 
 
-def strip_code(message):
+def strip_error_code(message):
     """Return the text of a message or exception without its leading error code."""
     match = CODE.match(str(message))
     return str(message)[match.end() if match else 0 :]
 
 
-def add_context(context, message):
+def add_context_to_message(context, message):
     """Insert a host, variable or location after a message's error code: "[CODE] context: text"."""
-    return insert_after_code(f"{context}:", message)
+    return insert_after_error_code(f"{context}:", message)
 
 
-def insert_after_code(words, message):
+def insert_after_error_code(words, message):
     """Insert words between a message's error code and its text: "[CODE] words text"."""
-    code = extract_code(message)
-    return f"[{code}] {words} {strip_code(message)}" if code else f"{words} {message}"
+    code = extract_error_code(message)
+    return f"[{code}] {words} {strip_error_code(message)}" if code else f"{words} {message}"
 
 
-def add_default_code(prefix, error):
+def add_default_error_code(prefix, error):
     """Return an exception's message, adding the default error code `prefix` (in brackets) if it has no code."""
-    return str(error) if extract_code(error) else f"{prefix} {error}"
+    return str(error) if extract_error_code(error) else f"{prefix} {error}"

@@ -2,10 +2,14 @@
 
 import functools
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code, strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+    strip_error_code,
+)
 
 
-def mark_changed(module):
+def report_changed_on_failure(module):
     """Make any later fail_json() of the module report `changed`, because a failed step may have changed the host."""
     if not module.check_mode:
         module.fail_json = functools.partial(module.fail_json, changed=True)
@@ -14,15 +18,15 @@ def mark_changed(module):
 def make_step_runner(apply, describe, failures=(OSError, RuntimeError)):
     """Return a function that applies a list of steps in order and raises RuntimeError naming the step that failed."""
 
-    def apply_all(steps):
+    def apply_all_steps(steps):
         for step in steps:
             try:
                 apply(step)
             except failures as error:
-                cause = add_default_code("[HOST_STEP_FAILED]", error)
-                raise RuntimeError(add_context(strip_code(describe(step)), cause)) from error
+                cause = add_default_error_code("[HOST_STEP_FAILED]", error)
+                raise RuntimeError(add_context_to_message(strip_error_code(describe(step)), cause)) from error
 
-    return apply_all
+    return apply_all_steps
 
 
 def apply_and_verify_steps(module, steps, apply_all, replan, describe, result):
@@ -31,7 +35,7 @@ def apply_and_verify_steps(module, steps, apply_all, replan, describe, result):
     `apply_all(steps)` applies them, `replan()` returns the remaining steps, and `describe(step)` returns a message.
     """
     if steps and not module.check_mode:
-        mark_changed(module)
+        report_changed_on_failure(module)
         apply_all(steps)
         fail_unless_converged(module, replan(), describe, result)
 

@@ -37,7 +37,7 @@ class Endpoint(typing.NamedTuple):
     port: int
     tls: bool = False
 
-    def key(self):
+    def format_for_comparison(self):
         """Return "address port" with the address in canonical form, for comparison."""
         try:
             address = str(ipaddress.ip_address(self.address))

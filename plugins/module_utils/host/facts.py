@@ -24,7 +24,7 @@ PROGRAMS = (
 )
 
 
-def observe(names, paths, claims=None):
+def gather_host_facts(names, paths, claims=None):
     """Gather this host's OS release, hardware, and the state of the packages `names` and the files `paths`.
 
     * distribution, release, memory_mb, cores, container: the system.
@@ -46,11 +46,13 @@ def observe(names, paths, claims=None):
         "cores": len(os.sched_getaffinity(0)),
         "container": kernel.is_container(),
         "packages": installed,
-        "files": {path: files.compute_fingerprint(found) for path, found in files.observe(paths).items() if found},
+        "files": {
+            path: files.compute_fingerprint(found) for path, found in files.read_file_states(paths).items() if found
+        },
         "programs": [path for pattern in PROGRAMS for path in glob.glob(pattern)],
         "closed": changelog.read_fixed_cves([name for name in installed if name.startswith("redis-")]),
-        **_query_candidates(missing),
-        "host": host_claims.observe(claims),
+        **_query_apt_candidates(missing),
+        "host": host_claims.inspect_required_host_resources(claims),
     }
 
 
@@ -76,12 +78,12 @@ def find_missing_packages(names):
     return [name for name in names if name not in installed]
 
 
-def explain_unknown_versions(names):
+def explain_unknown_package_versions(names):
     """Return the reason why check mode cannot determine the versions of these packages, or "".
 
     A new machine may have no package lists, and Ansible's apt module cannot run in check mode without python3-apt.
     """
-    return _query_candidates(names)["versions_unknown_reason"]
+    return _query_apt_candidates(names)["versions_unknown_reason"]
 
 
 def query_package_versions(names):
@@ -103,10 +105,10 @@ def query_package_versions(names):
     return found
 
 
-def _query_candidates(names):
+def _query_apt_candidates(names):
     """Query apt for the candidate versions of packages that are not installed.
 
-    Return {offered, versions_unknown_reason}, as described in observe().
+    Return {offered, versions_unknown_reason}, as described in gather_host_facts().
     """
     if not names:
         return {"offered": "", "versions_unknown_reason": ""}

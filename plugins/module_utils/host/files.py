@@ -48,16 +48,16 @@ def merge_secret_content(wanted):
     return merged, secret
 
 
-def observe(paths):
+def read_file_states(paths):
     """Read the content, owner, group, mode and mtime of each path.
 
     Return {path: {kind, text, owner, group, mode, mtime}, or None if missing}. Invalid UTF-8 is kept as surrogate
     escapes.
     """
-    return {path: _observe_path(path) for path in paths}
+    return {path: _read_file_state(path) for path in paths}
 
 
-def _observe_path(path):
+def _read_file_state(path):
     try:
         stat = os.stat(path)
     except FileNotFoundError:
@@ -70,8 +70,8 @@ def _observe_path(path):
     return {
         "kind": kind,
         "text": text,
-        "owner": _lookup_name(pwd.getpwuid, stat.st_uid),
-        "group": _lookup_name(grp.getgrgid, stat.st_gid),
+        "owner": _look_up_user_or_group_name(pwd.getpwuid, stat.st_uid),
+        "group": _look_up_user_or_group_name(grp.getgrgid, stat.st_gid),
         "mode": f"{stat.st_mode & 0o7777:04o}",
         "mtime": stat.st_mtime,
     }
@@ -83,7 +83,7 @@ def is_any_modified_after(paths, than):
     return any(than < each <= time.time() for each in mtimes)
 
 
-def _lookup_name(lookup, number):
+def _look_up_user_or_group_name(lookup, number):
     try:
         return lookup(number)[0]
     except KeyError:
@@ -150,17 +150,17 @@ def write_managed_file(want, modified=None):
     atomic.write_atomically(path, want["content"], errors="surrogateescape", **attributes)
 
 
-def write_once(want, modified=None):
+def write_shared_file_if_changed(want, modified=None):
     """Write a file shared by several instances on a host, under a lock and only if it differs from the desired state.
 
     Rewriting an unchanged file would update its mtime, which makes it look changed.
     """
     with lock.hold_machine_lock("files"):
-        if list_differences(want, _observe_path(want["path"])):
+        if list_differences(want, _read_file_state(want["path"])):
             write_managed_file(want, modified)
 
 
-def is_package_default(path, text):
+def is_unmodified_package_conffile(path, text):
     """Return whether `text` is the unmodified conffile that a package installed at `path`."""
     conffiles = subprocess.run(
         ["dpkg-query", "--show", "--showformat", "${Conffiles}\n"], capture_output=True, text=True, check=False

@@ -10,7 +10,7 @@ def _get_setting_path(name):
     return _THP_PATH if name == _THP else "/proc/sys/" + name.replace(".", "/")
 
 
-def observe(names):
+def read_kernel_settings(names):
     """Return the current value of each sysctl or transparent huge page setting that this kernel has."""
     found = {}
     for name in names:
@@ -29,7 +29,7 @@ def is_container():
     return os.path.exists("/run/systemd/container") or os.path.exists("/run/.containerenv")
 
 
-def is_sufficient(name, have, want):
+def is_kernel_setting_sufficient(name, have, want):
     """Return whether a kernel setting's current value is acceptable.
 
     Besides the wanted value, a higher somaxconn is acceptable, and so is `never` for transparent huge pages.
@@ -41,7 +41,7 @@ def is_sufficient(name, have, want):
     return have == str(want)
 
 
-def apply(name, value):
+def set_kernel_setting(name, value):
     """Change a setting of the running kernel."""
     with open(_get_setting_path(name), "w", encoding="utf-8") as setting:
         setting.write(str(value))

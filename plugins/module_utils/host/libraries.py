@@ -8,7 +8,7 @@ import sys
 PACKAGED, SYSTEM = "/usr/lib/python3/dist-packages", "/usr/bin/python3"
 
 
-def check_libraries(names, packages):
+def check_python_libraries(names, packages):
     """Return an error if Python libraries are missing and this interpreter cannot use their apt packages.
 
     The result is [message] or [].

@@ -9,7 +9,7 @@ SECONDS = 5
 LINES = 8
 
 
-def run(*words, seconds=SECONDS):
+def read_command_output(*words, seconds=SECONDS):
     """Return a command's standard output, or "" if it cannot be started or times out."""
     try:
         done = subprocess.run(

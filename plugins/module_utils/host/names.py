@@ -19,11 +19,13 @@ def resolve_host_names(names, seconds=SECONDS):
     """
     answers = {}
 
-    def resolve_one(name):
+    def resolve_and_store_address(name):
         answers[name] = _resolve_host_name(name)
 
     # Unlike a thread pool, daemon threads do not block the exit of the process if they hang.
-    threads = [threading.Thread(target=resolve_one, args=(name,), daemon=True) for name in dict.fromkeys(names)]
+    threads = [
+        threading.Thread(target=resolve_and_store_address, args=(name,), daemon=True) for name in dict.fromkeys(names)
+    ]
     for thread in threads:
         thread.start()
     deadline = time.monotonic() + seconds

@@ -25,16 +25,16 @@ class BackupJobRunner:
     def __init__(self, unit, state, playbook="redis_backup.yml"):
         self._unit, self.state, self._playbook = unit, state, playbook
 
-    def run(self, operation, request=None):
+    def run_backup_operation(self, operation, request=None):
         """Run a backup operation in its systemd unit and return the JSON result. Raises Refused if the job fails."""
         if not os.path.isdir(self.state):
             raise Refused(f"[BACKUP_NOT_INSTALLED] {self.state} does not exist; run playbooks/{self._playbook} first")
         while True:
-            is_own_result, result = self._run_once(operation, request)
+            is_own_result, result = self._start_backup_unit_once(operation, request)
             if is_own_result:
                 return result
 
-    def _run_once(self, operation, request):
+    def _start_backup_unit_once(self, operation, request):
         """Start the backup unit once. Return (whether the result is for this request, the result).
 
         The unit may still be working on an earlier request from an Ansible module that was killed.
@@ -51,7 +51,7 @@ class BackupJobRunner:
         finally:
             # The request may contain secrets, and remains if the job did not start.
             self._remove_state_file("request.json")
-        result = self._read_result(operation)
+        result = self._read_job_result_file(operation)
         result_id = result.get("asked", request_id) if result and request else request_id
         # A job that failed before it read the request reports no request ID.
         if result_id != request_id and (result_id or result["ok"]):
@@ -65,10 +65,10 @@ class BackupJobRunner:
     def _wait_until_stopped(self, unit):
         """Wait while the unit is stopping, because it cannot be started until then."""
         deadline = time.monotonic() + STOP_TIMEOUT_SECONDS
-        while systemd.observe(unit)["active"] == "deactivating" and time.monotonic() < deadline:
+        while systemd.read_service_state(unit)["active"] == "deactivating" and time.monotonic() < deadline:
             time.sleep(0.2)
 
-    def _read_result(self, operation):
+    def _read_job_result_file(self, operation):
         path = os.path.join(self.state, f"{operation}.json")
         if not os.path.exists(path):
             return None
@@ -81,17 +81,17 @@ class BackupJobRunner:
 
     def write_file(self, name, content):
         """Write bytes to a file in the state directory that only the job's user can read."""
-        with self._open_for_job(name) as file:
+        with self._open_file_owned_by_job_user(name) as file:
             file.write(content)
 
-    def copy(self, path, name):
+    def copy_into_state_directory(self, path, name):
         """Copy a file into the backup job's state directory. Raises Refused if there is not enough disk space."""
         if shutil.disk_usage(self.state).free < os.path.getsize(path) + MIN_FREE_BYTES:
             raise Refused(f"[BACKUP_NO_SPACE] {self.state} does not have enough free space for a copy of {path}")
-        with open(path, "rb") as source, self._open_for_job(name) as file:
+        with open(path, "rb") as source, self._open_file_owned_by_job_user(name) as file:
             shutil.copyfileobj(source, file)
 
-    def _open_for_job(self, name):
+    def _open_file_owned_by_job_user(self, name):
         path, owner = os.path.join(self.state, name), os.stat(self.state)
         if not os.path.isdir(os.path.dirname(path)):
             os.makedirs(os.path.dirname(path), mode=0o700)

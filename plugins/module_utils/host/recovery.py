@@ -3,7 +3,7 @@
 import time
 
 
-def wait_for_recovery(find_problems, seconds):
+def wait_until_no_problems(find_problems, seconds):
     """Poll until `find_problems()` returns nothing or the time is up. Return its last result."""
     deadline = time.monotonic() + seconds
     while (problems := find_problems()) and time.monotonic() < deadline:

@@ -36,23 +36,26 @@ def _call_systemctl(*words, seconds=QUERY_TIMEOUT_SECONDS):
         ) from error
 
 
-def observe(unit) -> UnitState:
+def read_service_state(unit) -> UnitState:
     """Return the state of a service."""
-    return observe_all([unit])[unit]
+    return read_service_states([unit])[unit]
 
 
-def observe_all(units) -> dict[str, UnitState]:
+def read_service_states(units) -> dict[str, UnitState]:
     """Return the state of several systemd services by name, with one call of systemctl."""
     boot = time.time() - time.clock_gettime(time.CLOCK_MONOTONIC)
-    return {unit: _parse_state(properties, boot) for unit, properties in _query_properties_after_reload(units).items()}
+    return {
+        unit: _parse_unit_state(properties, boot)
+        for unit, properties in _query_properties_after_daemon_reload(units).items()
+    }
 
 
-def observe_units(names) -> dict[str, UnitOfAnyKind]:
+def read_unit_states(names) -> dict[str, UnitOfAnyKind]:
     """Return the state of systemd units of any type by name. `since` is the Unix time of activation, or 0."""
     boot = time.time() - time.clock_gettime(time.CLOCK_MONOTONIC)
     found: dict[str, UnitOfAnyKind] = {}
-    for name, properties in _query_properties_after_reload(names).items():
-        state, since = _parse_state(properties, boot), int(properties.get("ActiveEnterTimestampMonotonic") or 0)
+    for name, properties in _query_properties_after_daemon_reload(names).items():
+        state, since = _parse_unit_state(properties, boot), int(properties.get("ActiveEnterTimestampMonotonic") or 0)
         found[name] = {
             "load": state["load"],
             "active": state["active"],
@@ -64,7 +67,7 @@ def observe_units(names) -> dict[str, UnitOfAnyKind]:
     return found
 
 
-def _query_properties_after_reload(units):
+def _query_properties_after_daemon_reload(units):
     """Read each unit's properties with `systemctl show`, waiting briefly for a pending daemon-reload.
 
     Return {unit: {property: text}}.
@@ -90,7 +93,7 @@ def _query_properties(units):
     return {unit: {key: text for key, _sep, text in each} for unit, each in zip(units, lines)}
 
 
-def _parse_state(properties, boot) -> UnitState:
+def _parse_unit_state(properties, boot) -> UnitState:
     started = int(properties.get("ExecMainStartTimestampMonotonic") or 0)
     pid = int(properties.get("MainPID") or 0)
     return {
@@ -100,11 +103,11 @@ def _parse_state(properties, boot) -> UnitState:
         "reload": properties.get("NeedDaemonReload") == "yes",
         "pid": pid,
         "started": boot + started / 1e6 if started else 0,
-        "replaced": _find_replaced_binary(pid),
+        "replaced": _find_binary_replaced_since_process_start(pid),
     }
 
 
-def _find_replaced_binary(pid):
+def _find_binary_replaced_since_process_start(pid):
     try:
         if os.readlink(f"/proc/{pid}/exe").endswith(" (deleted)"):
             return "its program"
@@ -139,7 +142,7 @@ def read_open_files_limit(pid):
 def read_journal_tail(unit):
     """Return the unit's last journal lines as one string."""
     command = ["journalctl", "--no-pager", "--output=cat", "--lines=15", f"--unit={unit}"]
-    return logs.run(*command, seconds=QUERY_TIMEOUT_SECONDS).strip()
+    return logs.read_command_output(*command, seconds=QUERY_TIMEOUT_SECONDS).strip()
 
 
 def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS):
@@ -148,7 +151,7 @@ def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS):
     A unit that fails to start is stopped, because it would restart in a loop, possibly on another server's port or
     data. Raises Timeout after `seconds`. Pass None only for a unit that has its own TimeoutStartSec.
     """
-    was_stopped = operation == "start" and observe(units[0])["active"] in ("inactive", "failed")
+    was_stopped = operation == "start" and read_service_state(units[0])["active"] in ("inactive", "failed")
     if operation in ("start", "restart"):
         # Clear the start rate limit (five failures in ten seconds), which outlasts the cause of the failures.
         _call_systemctl("reset-failed", *units)

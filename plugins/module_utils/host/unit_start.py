@@ -5,13 +5,13 @@ import os
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
 
 
-def run(operation, unit, log="", **timeout):
+def start_or_restart_unit(operation, unit, log="", **timeout):
     """Start or restart a unit. Raises RuntimeError with systemd's error and the new log lines, secrets masked."""
     before = _get_log_size(log)
     try:
         systemd.run_systemctl(operation, unit, **timeout)
     except RuntimeError as error:
-        raise type(error)("\n".join([str(error), *_read_new_lines(log, before)])) from error
+        raise type(error)("\n".join([str(error), *_read_new_log_lines(log, before)])) from error
 
 
 def _get_log_size(log):
@@ -21,7 +21,7 @@ def _get_log_size(log):
         return 0
 
 
-def _read_new_lines(log, before):
+def _read_new_log_lines(log, before):
     """Return the last lines that were appended to a log file after byte offset `before`.
 
     A log that is smaller than that counts as rotated.

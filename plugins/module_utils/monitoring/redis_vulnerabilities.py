@@ -30,8 +30,8 @@ def main():
         for package in installed.values()
         for each in vulnerabilities.find_unfixed_vulnerabilities(advisories, package["version"], fixed_ids)
     }
-    if has_outdated_process():
-        found |= read_reported_ids(target)
+    if is_process_older_than_binary():
+        found |= read_advisory_ids_from_metrics_file(target)
     atomic.write_atomically(target, format_metrics(known, found))
 
 
@@ -47,14 +47,14 @@ def format_metrics(known, found):
     )
 
 
-def read_reported_ids(path):
+def read_advisory_ids_from_metrics_file(path):
     """Return the advisory IDs that have the value 1 in the existing metrics file."""
     with contextlib.suppress(FileNotFoundError), open(path, encoding="utf-8") as file:
         return set(re.findall(r'^\w+{id="([^"]+)".* 1(?:\.0)?$', file.read(), re.MULTILINE))
     return set()
 
 
-def has_outdated_process(processes="/proc", programs="/usr/bin"):
+def is_process_older_than_binary(processes="/proc", programs="/usr/bin"):
     """Whether a server process is older than its binary, and so still has the vulnerabilities of the old version."""
     boot = time.time() - time.clock_gettime(time.CLOCK_BOOTTIME)
     for path in glob.glob(f"{processes}/[0-9]*/stat"):

@@ -50,19 +50,19 @@ def read_acl_file(path, user=None):
             text = file.read()
     except OSError as error:
         raise Unusable(
-            f"[ACL_FILE_UNREADABLE] {_describe_file(path)} cannot be read ({error.strerror}), so the server would not "
-            f"start. Create it with a line for the user {USER}, or remove aclfile"
+            f"[ACL_FILE_UNREADABLE] {_format_acl_path_for_message(path)} cannot be read ({error.strerror}), "
+            f"so the server would not start. Create it with a line for the user {USER}, or remove aclfile"
         ) from error
     reason = directories.explain_unreadable(path, user) if user else ""
     if reason:
         raise Unusable(
-            f"[ACL_FILE_PERMISSION_DENIED] {_describe_file(path)} cannot be read by the server: {reason}; set its "
-            f"owner to {user} and its mode to 0640"
+            f"[ACL_FILE_PERMISSION_DENIED] {_format_acl_path_for_message(path)} cannot be read by the server: "
+            f"{reason}; set its owner to {user} and its mode to 0640"
         )
     return text
 
 
-def _describe_file(path):
+def _format_acl_path_for_message(path):
     return f"{path} (aclfile in redis_config)"
 
 
@@ -80,7 +80,7 @@ def parse_default_user(text, channels=True):
     * granted: those added since a category was last removed
     * channels: the allowed channel patterns
     """
-    found = [words[2:] for words in map(_split_line, text.split("\n")) if _is_default(words)]
+    found = [words[2:] for words in map(_split_line, text.split("\n")) if _is_default_user_line(words)]
     return parse_rules(found[-1], channels) if found else dict(UNRESTRICTED_USER)
 
 
@@ -135,22 +135,22 @@ def validate_default_user(path, state, mode=""):
         for name in redis_commands.list_required_commands(mode)
         if not _is_command_allowed(state, name)
     ]
-    if modes.get_mode(mode).has_sentinels and not state["channels"] & {"*", HELLO_CHANNEL, "__sentinel__:*"}:
+    if modes.get_mode_by_name(mode).has_sentinels and not state["channels"] & {"*", HELLO_CHANNEL, "__sentinel__:*"}:
         missing.append(f"the channel {HELLO_CHANNEL}")
     if state["nopass"] and state["on"]:
         problem = (
-            f"[ACL_FILE_DEFAULT_NOPASS] {_describe_file(path)} allows logins as the user {USER} without a password, "
-            "regardless of redis_password"
+            f"[ACL_FILE_DEFAULT_NOPASS] {_format_acl_path_for_message(path)} allows logins as the user {USER} without "
+            "a password, regardless of redis_password"
         )
     elif not state["on"] or not state["digests"]:
         problem = (
-            f"[ACL_FILE_DEFAULT_DISABLED] {_describe_file(path)} allows no login as the user {USER}, which Cistern, "
-            "replicas and Sentinels use"
+            f"[ACL_FILE_DEFAULT_DISABLED] {_format_acl_path_for_message(path)} allows no login as the user {USER}, "
+            "which Cistern, replicas and Sentinels use"
         )
     elif missing:
         problem = (
-            f"[ACL_FILE_DEFAULT_RESTRICTED] {_describe_file(path)} denies the user {USER} a required permission "
-            f"({missing[0]})"
+            f"[ACL_FILE_DEFAULT_RESTRICTED] {_format_acl_path_for_message(path)} denies the user {USER} a required "
+            f"permission ({missing[0]})"
         )
     else:
         return
@@ -163,13 +163,13 @@ def _is_command_allowed(state, name):
     return state["commands"] and not is_denied
 
 
-def validate_password(path, state, password):
+def validate_default_user_password(path, state, password):
     """Raise Unusable if the ACL file that the server is about to load rejects this password for the user `default`."""
     if hash_password(password) not in state["digests"]:
         raise Unusable(
-            f"[ACL_FILE_PASSWORD_MISMATCH] The password of the user {USER} in {_describe_file(path)} differs from "
-            "redis_password, and no running server uses the file, so it cannot be changed. Add #<sha256 of "
-            "redis_password> to that line, or set redis_password to the password in the file"
+            f"[ACL_FILE_PASSWORD_MISMATCH] The password of the user {USER} in {_format_acl_path_for_message(path)} "
+            "differs from redis_password, and no running server uses the file, so it cannot be changed. "
+            "Add #<sha256 of redis_password> to that line, or set redis_password to the password in the file"
         )
 
 
@@ -183,7 +183,7 @@ def has_conflicting_default_user(text, password, default_user=True):
     if not default_user:
         return state["on"]
     matches_password = state["on"] and not state["nopass"] and state["digests"] == {hash_password(password)}
-    return any(_is_default(_split_line(line)) for line in text.split("\n")) and not matches_password
+    return any(_is_default_user_line(_split_line(line)) for line in text.split("\n")) and not matches_password
 
 
 def validate_no_users_lost(conf, users, path):
@@ -192,9 +192,9 @@ def validate_no_users_lost(conf, users, path):
     lost = sorted(set(users) - defined - {USER})
     if lost:
         raise Unusable(
-            f"[ACL_FILE_USERS_MISSING] {_describe_file(path)} lacks the user{'s' * (len(lost) > 1)} {', '.join(lost)} "
-            f"from {conf}. Redis loads users from only one of these files; copy the lines from ACL LIST to the ACL "
-            "file"
+            f"[ACL_FILE_USERS_MISSING] {_format_acl_path_for_message(path)} lacks the user{'s' * (len(lost) > 1)} "
+            f"{', '.join(lost)} from {conf}. Redis loads users from only one of these files; "
+            "copy the lines from ACL LIST to the ACL file"
         )
 
 
@@ -206,7 +206,7 @@ def validate_rules(wanted, version):
             raise Unusable(f"[ACL_RULES_REJECTED] redis_users: Redis {version} rejects the rules of {name}: {problem}")
 
 
-def migrate_user_lines(text, previous_path, path):
+def adjust_user_lines_for_acl_file_change(text, previous_path, path):
     """Return the text of redis.conf with its `user` lines adjusted for enabling or disabling an ACL file.
 
     With an ACL file (`path`), the lines are removed. Without one, those of the previous ACL file are appended.
@@ -233,7 +233,7 @@ def replace_managed_users(text, users, former=()):
         for line in redis_conf.split_lines(text)
         if not (_is_user_line(_split_line(line)) and _split_line(line)[1] in managed)
     ]
-    return "".join(line + "\n" for line in [*kept, *map(redis_users.format_line, users)])
+    return "".join(line + "\n" for line in [*kept, *map(redis_users.format_acl_user_line, users)])
 
 
 def check_file_mode(path):
@@ -246,12 +246,12 @@ def check_file_mode(path):
     )
 
 
-def adapt_for_temporary_server(text):
+def make_default_user_unrestricted(text):
     """Return an ACL file for a temporary validation server: `default` is unrestricted, line numbers are kept."""
     lines = []
     for line in text.split("\n"):
         words = _split_line(line)
-        lines.append(" ".join(["user", DEFAULT_USER_ALIAS, *words[2:]]) if _is_default(words) else line)
+        lines.append(" ".join(["user", DEFAULT_USER_ALIAS, *words[2:]]) if _is_default_user_line(words) else line)
     return "\n".join([*lines, f"user {USER} on nopass ~* +@all", ""])
 
 
@@ -260,7 +260,9 @@ def raise_acl_errors(output, temporary_path, path):
     found = re.search(r"because of ACL errors: (.*?)( WARNING: ACL errors detected.*)?$", output, re.MULTILINE)
     if found:
         words = found[1].replace(temporary_path, path).replace(DEFAULT_USER_ALIAS, USER).strip(" .")
-        raise Unusable(f"[ACL_FILE_REJECTED] Redis rejects {_describe_file(path)} and would not start: {words}")
+        raise Unusable(
+            f"[ACL_FILE_REJECTED] Redis rejects {_format_acl_path_for_message(path)} and would not start: {words}"
+        )
 
 
 def _split_line(line):
@@ -272,5 +274,5 @@ def _is_user_line(words):
     return words[0] == "user" and bool(words[1:])
 
 
-def _is_default(words):
+def _is_default_user_line(words):
     return words[:2] == ["user", USER]

@@ -4,7 +4,7 @@ import contextlib
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -26,7 +26,7 @@ class Member(typing.NamedTuple):
     write_errors: tuple = ()
 
 
-def find_problems(params, states=None) -> list[str]:
+def find_availability_problems(params, states=None) -> list[str]:
     """Return a message for each problem that prevents the deployment from accepting writes or failing over.
 
     `params` are the options of the redis_health module.
@@ -41,19 +41,19 @@ def find_problems(params, states=None) -> list[str]:
     deployment: typing.Any = params["deployment"] or {"mode": modes.STANDALONE.name, "nodes": [local], "sentinels": []}
     mode = modes.get_deployment_mode(deployment)
 
-    def query(node):
+    def query_instance_state(node):
         return _query_instance(local if node["host"] == local["host"] else node, params["password"], mode.has_slots)
 
     with ThreadPoolExecutor(max_workers=16) as pool:
-        replies = pool.map(query, deployment["nodes"])
+        replies = pool.map(query_instance_state, deployment["nodes"])
         sentinels = list(pool.map(lambda node: _query_sentinel(node, deployment, params), deployment["sentinels"]))
         members = dict(zip(map(topology.get_endpoint, deployment["nodes"]), replies))
     if states is not None:
         states.update({member.host: member.state for member in members.values()})
     if mode.has_slots:
-        return list(_check_cluster(members))
-    problems = _check_primary(members)
-    return problems + (_check_sentinels(deployment, members, sentinels) if sentinels else [])
+        return list(_check_cluster_availability(members))
+    problems = _check_primary_accepts_writes(members)
+    return problems + (_check_sentinel_availability(deployment, members, sentinels) if sentinels else [])
 
 
 def is_synchronizing(state) -> bool:
@@ -69,15 +69,20 @@ def _query_instance(node, password, has_slots) -> Member:
             state = topology.parse_node_state(info)
             if state["loading"]:
                 return Member(node["host"], {"answers": False, "why": "loading its data", "loading": True})
-            errors = tuple(_find_write_errors(node["host"], client, info)) if state["role"] == "primary" else ()
+            errors = (
+                tuple(_find_reasons_writes_would_fail(node["host"], client, info)) if state["role"] == "primary" else ()
+            )
             return Member(
-                node["host"], state, cluster_observe.observe_view(client, info) if has_slots else None, errors
+                node["host"],
+                state,
+                cluster_observe.query_cluster_state_from_node(client, info) if has_slots else None,
+                errors,
             )
     except ERRORS as error:
         return Member(node["host"], {"answers": False, "why": str(error)})
 
 
-def _find_write_errors(host, client, info):
+def _find_reasons_writes_would_fail(host, client, info):
     settings = parse_pairs([word for name in writes.SETTINGS for word in client.execute_command("CONFIG", "GET", name)])
     databases = [value for name, value in info.items() if name.startswith("db") and name[2:].isdigit()]
     if writes.is_out_of_memory(info, *(sum(each[kind] for each in databases) for kind in ("keys", "expires"))):
@@ -85,7 +90,7 @@ def _find_write_errors(host, client, info):
             f"[REDIS_OUT_OF_MEMORY] {host} rejects writes: it uses {format_size(info['used_memory'])}, maxmemory is "
             f"{format_size(info['maxmemory'])}, and {info['maxmemory_policy']} cannot evict a key. Raise maxmemory."
         )
-    if writes.is_blocked_by_snapshot(info, settings) or writes.is_blocked_by_aof(info):
+    if writes.are_writes_blocked_by_failed_snapshot(info, settings) or writes.are_writes_blocked_by_aof_error(info):
         yield (
             f"[REDIS_DISK_ERROR] {host} rejects writes (MISCONF) because it cannot save its data. "
             "Check its log, and the free space and permissions of its data directory."
@@ -100,7 +105,7 @@ def _find_write_errors(host, client, info):
 def _query_sentinel(node, deployment, params):
     """Query a Sentinel and return its state. `quorum` is the reason why it cannot lead a failover, or empty."""
     name, passwords = topology.get_monitor_name(deployment), [params["sentinel_password"]]
-    state = topology.observe_sentinel(node, name, passwords)
+    state = topology.query_sentinel_state(node, name, passwords)
     if not state["primary"]:
         return {**state, "quorum": state.get("why", f"does not monitor {name}")}
     try:
@@ -111,7 +116,7 @@ def _query_sentinel(node, deployment, params):
         return {**state, "quorum": str(error)}
 
 
-def _check_primary(members):
+def _check_primary_accepts_writes(members):
     primaries = [member for member in members.values() if member.state.get("role") == "primary"]
     if not primaries:
         states = "; ".join(f"{member.host}: {member.state.get('why', 'replica')}" for member in members.values())
@@ -122,7 +127,7 @@ def _check_primary(members):
     return list(primaries[0].write_errors)
 
 
-def _check_sentinels(deployment, members, states):
+def _check_sentinel_availability(deployment, members, states):
     sentinels = {node["host"]: state for node, state in zip(deployment["sentinels"], states)}
     quorate = {host: state for host, state in sentinels.items() if not state["quorum"]}
     # CKQUORUM counts only the peers that a Sentinel has discovered, and notices their loss with a delay.
@@ -131,15 +136,17 @@ def _check_sentinels(deployment, members, states):
         return [f"[SENTINEL_NO_QUORUM] the Sentinels have no quorum, so failover is impossible ({reasons})"]
     nodes = {endpoint: member.state for endpoint, member in members.items()}
     decision = topology.determine_primary(
-        deployment, tls.normalize_endpoints({"nodes": nodes, "sentinels": quorate}, deployment)
+        deployment, tls.use_inventory_endpoints_in_deployment_state({"nodes": nodes, "sentinels": quorate}, deployment)
     )
     if decision.primary and not all("s_down" in state["flags"] for state in quorate.values()):
         return []
-    reason = f"they consider {members[decision.primary].host} down" if decision.primary else strip_code(decision.why)
+    reason = (
+        f"they consider {members[decision.primary].host} down" if decision.primary else strip_error_code(decision.why)
+    )
     return [f"[SENTINEL_NO_PRIMARY] the Sentinels cannot direct clients to a working primary: {reason}"]
 
 
-def _check_cluster(members):
+def _check_cluster_availability(members):
     running = {member.view["id"]: member for member in members.values() if member.view}
     views = [member.view for member in running.values()]
     owners = cluster_state.compute_slot_owners(views)

@@ -35,7 +35,7 @@ class WrongPassword(Exception):
     """A server responds but rejects all candidate passwords."""
 
 
-def is_installed():
+def is_redis_installed():
     """Whether the server is installed.
 
     A package that is only unpacked, by an interrupted or running installation, does not count. Its user is missing.
@@ -45,7 +45,7 @@ def is_installed():
 
 def read_installed_version():
     """Return the version of the installed server, or "" if there is none."""
-    return read_version(BINARY) if is_installed() else ""
+    return read_version(BINARY) if is_redis_installed() else ""
 
 
 @functools.cache
@@ -56,7 +56,7 @@ def read_version(binary):
     return match[1] if match else ""
 
 
-def parse_series(version):
+def parse_major_minor_version(version):
     """Return [major, minor] of a version, for comparisons."""
     return [int(part) for part in version.split(".")[:2]]
 
@@ -110,7 +110,7 @@ def _connect_to_first_available(endpoints, passwords, **options):
             client.execute_command("PING")
             return client
         except RedisError as error:
-            if is_logged_in_error(error):
+            if is_error_after_successful_login(error):
                 return client
             login_error = error
         except OSError:
@@ -120,7 +120,7 @@ def _connect_to_first_available(endpoints, passwords, **options):
     return None
 
 
-def is_logged_in_error(error):
+def is_error_after_successful_login(error):
     """Whether a Redis error reply means that the password was accepted but the command could not run."""
     return str(error).startswith(LOGGED_IN_ERRORS)
 
@@ -130,7 +130,7 @@ def list_ports(settings):
     return [int(settings[name]) for name in ("port", "tls-port") if settings.get(name, "0") != "0"]
 
 
-def find_unprotected_addresses(addresses, port_numbers):
+def find_addresses_without_authentication(addresses, port_numbers):
     """Return the addresses at which a server accepts commands without a password on one of `port_numbers`."""
     open_addresses = []
     for address, port in itertools.product(dict.fromkeys(map(convert_to_connect_address, addresses)), port_numbers):
@@ -139,7 +139,7 @@ def find_unprotected_addresses(addresses, port_numbers):
             client.execute_command("PING")
             open_addresses.append(address)
         except RedisError as error:
-            if is_logged_in_error(error):
+            if is_error_after_successful_login(error):
                 open_addresses.append(address)
         except OSError:
             continue
@@ -181,14 +181,14 @@ def wait_until_loaded(client, seconds=3600):
 
 def set_config_at_runtime(client, values, version):
     """Apply {directive: value} with CONFIG SET: atomically since Redis 7.0, and one directive at a time before."""
-    if parse_series(version) >= [7, 0]:
+    if parse_major_minor_version(version) >= [7, 0]:
         client.execute_command("CONFIG", "SET", *[word for pair in values.items() for word in pair])
         return
     for name, text in values.items():
         client.execute_command("CONFIG", "SET", name, text)
 
 
-def switch_append_only(client, value, seconds=3600):
+def set_appendonly_and_wait(client, value, seconds=3600):
     """Enable or disable the AOF, and wait until the file that Redis would load at its next start is complete.
 
     After enabling AOF, a start before the rewrite has finished would lose all keys. After disabling it, the snapshot is
@@ -231,7 +231,7 @@ def _start_background_save(client, command, seconds):
     """
     deadline = time.monotonic() + seconds
     while True:
-        wait_until_stoppable(client, seconds)
+        wait_for_aof_rewrite_before_stop(client, seconds)
         _wait_for_background_save(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
         try:
             client.execute_command(command)
@@ -242,7 +242,7 @@ def _start_background_save(client, command, seconds):
         time.sleep(0.1)
 
 
-def wait_until_stoppable(client, seconds=3600):
+def wait_for_aof_rewrite_before_stop(client, seconds=3600):
     """Wait for any AOF rewrite. A server refuses to shut down while it writes its first AOF, as a new replica does.
 
     See "Writing initial AOF, can't exit" in prepareForShutdown() in src/server.c.

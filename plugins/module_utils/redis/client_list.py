@@ -25,7 +25,7 @@ def _filter_by_port(connections, port):
     # Imported here because only old servers need it.
     from ansible_collections.cistern.core.plugins.module_utils.host.claims import ports
 
-    peers = ports.list_clients(port)
+    peers = ports.list_connected_clients(port)
     return [entry for entry in connections if _parse_endpoint(entry["addr"]) in peers]
 
 
@@ -35,21 +35,21 @@ def _parse_endpoint(text):
     return address.strip("[]"), int(port)
 
 
-def list_active_addresses(client, user):
+def list_client_addresses_of_user(client, user):
     """Return the sorted addresses of the clients that are logged in as an ACL user, ignoring brief health checks.
 
     A connection that looks like a health check is included only if it is still open one second later.
     """
     entries = _list_user_clients(client, user)
-    transient_ids = {entry["id"] for entry in entries if _may_be_health_check(entry)}
+    transient_ids = {entry["id"] for entry in entries if _may_be_health_check_client(entry)}
     if transient_ids:
         time.sleep(1)
         later = [
             entry
             for entry in _list_user_clients(client, user)
-            if entry["id"] in transient_ids or not _may_be_health_check(entry)
+            if entry["id"] in transient_ids or not _may_be_health_check_client(entry)
         ]
-        entries = [entry for entry in entries if not _may_be_health_check(entry)] + later
+        entries = [entry for entry in entries if not _may_be_health_check_client(entry)] + later
     return sorted({_parse_endpoint(entry["addr"])[0] for entry in entries})
 
 
@@ -57,7 +57,7 @@ def _list_user_clients(client, user):
     return [entry for entry in list_clients(client) if entry["user"] == user]
 
 
-def _may_be_health_check(entry):
+def _may_be_health_check_client(entry):
     return entry["cmd"].partition("|")[0] in TRANSIENT_COMMANDS
 
 

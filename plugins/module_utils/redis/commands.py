@@ -27,10 +27,10 @@ CLIENTS_OF_CLUSTER = "+readonly +asking +command +cluster|slots +cluster|shards 
 def list_required_commands(mode):
     """Return the Redis commands that a deployment mode needs, as {command: the component that needs it}."""
     found = dict.fromkeys(MANAGEMENT, "Cistern")
-    if modes.get_mode(mode).replicated:
+    if modes.get_mode_by_name(mode).replicated:
         found.update(dict.fromkeys(REPLICATION, "replication"))
-    if modes.get_mode(mode).has_sentinels:
+    if modes.get_mode_by_name(mode).has_sentinels:
         found.update(dict.fromkeys(SENTINEL, "Sentinel"))
-    if modes.get_mode(mode).has_slots:
+    if modes.get_mode_by_name(mode).has_slots:
         found.update(dict.fromkeys(CLUSTER, "the cluster"))
     return found

@@ -79,7 +79,7 @@ def parse_directives(text):
                 yield words[0].lower(), words[1:], line
 
 
-def get_value(text, name, default=None):
+def get_directive_value(text, name, default=None):
     """Return the arguments of the last occurrence of a directive, joined with spaces."""
     found = [args for key, args, _line in parse_directives(text) if key == name and args]
     return " ".join(found[-1]) if found else default
@@ -98,11 +98,11 @@ def select_directives(text, names):
 
 def get_replicaof(text):
     """Return the configured primary as "address port", or "" if the server starts as a primary."""
-    found = get_value(text, "replicaof", get_value(text, "slaveof", ""))
+    found = get_directive_value(text, "replicaof", get_directive_value(text, "slaveof", ""))
     return "" if found.lower() == "no one" else found.lower().replace(". ", " ")
 
 
-def merge_server_lines(text, on_disk, follow=None, ours=()):
+def preserve_lines_written_by_redis(text, on_disk, follow=None, ours=()):
     """Return the generated redis.conf plus the replicaof and user lines that Redis wrote to the existing file.
 
     `text` is the generated configuration, and `on_disk` is the existing one.
@@ -122,10 +122,10 @@ def merge_server_lines(text, on_disk, follow=None, ours=()):
     return text + "".join(line + "\n" for line in kept)
 
 
-def resolve_written_paths(text):
+def resolve_paths_redis_writes_to(text):
     """Map each file and directory that a redis.conf makes the server write to its path with symlinks resolved."""
-    found = {name: get_value(text, name) for name in ("dir", "logfile", "unixsocket", "aclfile")}
-    files = [get_value(text, name) for name in ("dbfilename", "appenddirname", "appendfilename")]
+    found = {name: get_directive_value(text, name) for name in ("dir", "logfile", "unixsocket", "aclfile")}
+    files = [get_directive_value(text, name) for name in ("dbfilename", "appenddirname", "appendfilename")]
     written = [path for path in found.values() if path]
     written += [os.path.join(found["dir"], name) for name in files if found["dir"] and name]
     return {os.path.normpath(path): os.path.realpath(path) for path in written}

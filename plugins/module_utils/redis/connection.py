@@ -95,7 +95,7 @@ def __getattr__(name):
         return None
 
 
-def list_login_users(port):
+def list_usernames_to_try(port):
     """Return the ACL users to try when logging in with redis_password on a port, the more likely one first.
 
     "" is `default`. The order depends on whether the local redis.conf files disable `default`, which avoids failed
@@ -127,7 +127,7 @@ def _open_tcp_socket(host, port, connect_seconds, seconds, certificate=(), allow
 
 
 @functools.cache
-def select_resp2(redis):
+def build_resp2_option(redis):
     """Return the option that selects RESP2. redis-py 4 and earlier have no other protocol, and no such option."""
     import inspect  # Slow, and needed only with redis-py.
 
@@ -160,7 +160,7 @@ def _define_connection_classes(redis):
         """A redis-py connection on a socket that the caller opens and closes, so redis-py can never reconnect."""
 
         def __init__(self, sock, **kwargs):
-            super().__init__(parser_class=Parser, **select_resp2(redis), **kwargs)
+            super().__init__(parser_class=Parser, **build_resp2_option(redis), **kwargs)
             self._connected_socket = sock
             self.connect()
 
@@ -180,7 +180,7 @@ class Connection:
     closed, so that a late reply cannot be mistaken for the reply to another command.
 
     `path` is a Unix socket to use instead of `host` and `port`. `seconds` limits each wait for the server. If `user` is
-    None, list_login_users() are tried. `allow_expired` accepts an expired server certificate, so a run can renew it.
+    None, list_usernames_to_try() are tried. `allow_expired` accepts an expired server certificate, for its renewal.
 
     redis-py is imported only after the server has accepted the connection. A host without the library can therefore
     still detect that a server is not running, as check mode does before the first installation.
@@ -215,7 +215,7 @@ class Connection:
             )
             self._last_reply = time.monotonic()
             if self._password:
-                self.log_in(self._password, list_login_users(self._port) if self._user is None else [self._user])
+                self.log_in(self._password, list_usernames_to_try(self._port) if self._user is None else [self._user])
         except BaseException:
             self.close()
             raise
@@ -370,7 +370,7 @@ class Client:
                 return decode_reply(connection.call(*words), "surrogateescape")
             except ConnectionError:
                 self.close()
-                if self._in_transaction or not _is_read_only(words):
+                if self._in_transaction or not _is_read_only_command(words):
                     raise
             return decode_reply(self._ensure_connection().call(*words), "surrogateescape")
 
@@ -436,14 +436,14 @@ class Client:
 def connect_to_first_address(addresses, port, password, username=None, db=0, seconds=10):
     """Return a redis.Redis for the first of the addresses that responds. It returns bytes and retries no command.
 
-    Without `username`, list_login_users() are tried. Raises redis.ConnectionError if no address responds, and
+    Without `username`, list_usernames_to_try() are tried. Raises redis.ConnectionError if no address responds, and
     redis.AuthenticationError or redis.ResponseError if the login fails.
     """
     redis = import_redis()
     connection_class, _socket = _define_connection_classes(redis)
-    options = {"port": port, "db": db, "password": password or None, **select_resp2(redis)}
+    options = {"port": port, "db": db, "password": password or None, **build_resp2_option(redis)}
     options |= {"socket_connect_timeout": min(CONNECT_TIMEOUT_SECONDS, seconds), "socket_timeout": seconds}
-    users, last_error = [username] if username or not password else list_login_users(port), None
+    users, last_error = [username] if username or not password else list_usernames_to_try(port), None
     for address in map(convert_to_connect_address, addresses):
         for user in users:
             pool = redis.ConnectionPool(connection_class, host=address, username=user or None, **options)
@@ -488,7 +488,7 @@ def _raise_first_error(replies):
             raise RedisError(str(reply).removeprefix("ERR "))
 
 
-def _is_read_only(words):
+def _is_read_only_command(words):
     return any(" ".join(map(str, words[:count])).upper() in READ_ONLY_COMMANDS for count in (1, 2, 3))
 
 

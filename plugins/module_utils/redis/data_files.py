@@ -63,7 +63,7 @@ class DataFiles(typing.TypedDict):
     free_bytes: int
 
 
-def observe(settings, count_keys=False) -> DataFiles:
+def inspect_rdb_and_aof_files(settings, count_keys=False) -> DataFiles:
     """Return the sizes, key count and replication position of an instance's RDB and AOF files.
 
     Only one file header is read.
@@ -73,7 +73,7 @@ def observe(settings, count_keys=False) -> DataFiles:
     rdb, aof = list_files(settings)
     kind, loaded = ("aof", aof) if settings.get("appendonly") == "yes" else ("rdb", rdb)
     parts = {path: stat for path, stat in loaded.items() if stat.st_size and not path.endswith(".manifest")}
-    header = _read_header(min(parts, key=lambda path: ".base." not in os.path.basename(path))) if parts else {}
+    header = _read_rdb_header(min(parts, key=lambda path: ".base." not in os.path.basename(path))) if parts else {}
     position = header if kind == "rdb" else {}
     written = int(position.get("ctime") or max((stat.st_mtime for stat in parts.values()), default=time.time()))
     is_empty = not parts or (len(parts) == 1 and header.get("empty", False))
@@ -149,7 +149,7 @@ def describe_data_size(data: DataFiles) -> str:
     return f"{data['bytes']} bytes of data" + (f" (about {data['keys']} keys)" if data["keys"] else "")
 
 
-def _read_header(path) -> dict:
+def _read_rdb_header(path) -> dict:
     """Parse the header of an RDB file, and return its auxiliary fields and key count as far as they are readable.
 
     In addition to the auxiliary fields, the result has `empty`, or `keys` and `databases`.
@@ -161,34 +161,34 @@ def _read_header(path) -> dict:
         if not file.read(9).startswith((b"REDIS", b"VALKEY")):
             return {}
         while (opcode := file.read(1)[0]) in (_AUX, _FUNCTION):
-            name = _read_string(file)
+            name = _read_rdb_string(file)
             if opcode == _AUX:
-                value = _read_string(file)
+                value = _read_rdb_string(file)
                 header[name] = int(value) if name in ("ctime", "used-mem", "repl-offset") else value
         # In a single-file AOF, commands may follow the 8-byte checksum.
         header["empty"] = opcode == _EOF and len(file.read(9)) <= 8
         if opcode == _SELECT_DB:
-            header["databases"] = [_read_length(file)]
+            header["databases"] = [_read_rdb_length(file)]
             if file.read(1)[0] == _RESIZE_DB:
-                header["keys"] = _read_length(file)
+                header["keys"] = _read_rdb_length(file)
     return header
 
 
-def _read_length(file) -> int:
+def _read_rdb_length(file) -> int:
     first = file.read(1)[0]
     if first < 0x80:
         return first if first < 0x40 else (first & 0x3F) << 8 | file.read(1)[0]
     return int.from_bytes(file.read({0x80: 4, 0x81: 8}[first]), "big")
 
 
-def _read_string(file) -> str:
+def _read_rdb_string(file) -> str:
     """Read a string from an RDB file. A long or compressed string is skipped and returned as ""."""
     if file.peek(1)[0] < 0xC0:
-        size = _read_length(file)
+        size = _read_rdb_length(file)
         if size <= 256:
             return file.read(size).decode(errors="replace")
     elif (encoding := file.read(1)[0] & 0x3F) == _LZF:
-        size, _uncompressed = _read_length(file), _read_length(file)
+        size, _uncompressed = _read_rdb_length(file), _read_rdb_length(file)
     else:
         return str(int.from_bytes(file.read(_INTEGER_WIDTHS[encoding]), "little", signed=True))
     file.seek(size, os.SEEK_CUR)
@@ -239,7 +239,7 @@ def make_safety_copy(settings, label="confirmed") -> str:
         _copy_data_files(
             settings, [*rdb, *aof], directory, (owner.st_uid, owner.st_gid) if os.geteuid() == 0 else (-1, -1)
         )
-    return describe_copy(settings, directory, settings.get("appendonly") == "yes" and bool(aof))
+    return format_safety_copy_message(settings, directory, settings.get("appendonly") == "yes" and bool(aof))
 
 
 @contextlib.contextmanager
@@ -254,7 +254,7 @@ def create_safety_copy_directory(settings, label):
         raise
 
 
-def describe_copy(settings, directory, is_aof=False) -> str:
+def format_safety_copy_message(settings, directory, is_aof=False) -> str:
     names = ("appendonly", "appendfilename", "appenddirname") if is_aof else ("dbfilename",)
     options = "".join(f" --{name} {settings[name]}" for name in names if settings.get(name))
     return (

@@ -50,7 +50,7 @@ class Newest(enum.Enum):
     UNCLEAR = enum.auto()
 
 
-def parse_info(info) -> dict:
+def parse_keys_and_replication_info(info) -> dict:
     """Extract the key count, replication IDs, offset and data age from an INFO reply, as fields of a NodeState."""
     uptime = int(info.get("uptime_in_seconds", 0))
     age = int(info.get("master_link_down_since_seconds", info.get("master_last_io_seconds_ago", 0)))
@@ -87,7 +87,7 @@ def build_from_data_files(files, origin) -> DataSet:
     return DataSet(age=files["age_seconds"], origin=origin, is_aof=files["loads"] == "aof", **fields)
 
 
-def has_all_writes_of(source: DataSet, copy: DataSet) -> bool:
+def source_has_all_writes_of_copy(source: DataSet, copy: DataSet) -> bool:
     """Whether replication IDs and offsets show that the data set `source` has every write in the data set `copy`."""
     ids = {copy.replication_id, copy.previous_id if copy.offset < copy.fork_offset else None} - {None}
     return (
@@ -99,19 +99,19 @@ def has_all_writes_of(source: DataSet, copy: DataSet) -> bool:
 
 def has_diverged(primary: DataSet, copy: DataSet) -> bool:
     """Whether replication IDs and offsets show that `copy` has writes that the running primary never received."""
-    if not copy.replication_id or has_all_writes_of(primary, copy):
+    if not copy.replication_id or source_has_all_writes_of_copy(primary, copy):
         return False
     if copy.replication_id in (primary.replication_id, primary.previous_id):
         return True
-    would_remember = primary.restores_id or not has_restarted_since(primary, copy)
+    would_remember = primary.restores_id or not has_restarted_since_copy_was_made(primary, copy)
     return primary.fork_offset < 0 and would_remember and copy.age is not None and copy.age < BACKLOG_TTL_SECONDS
 
 
-def has_restarted_since(server: DataSet, copy: DataSet) -> bool:
+def has_restarted_since_copy_was_made(server: DataSet, copy: DataSet) -> bool:
     return copy.age is None or server.uptime <= copy.age + 1
 
 
-def is_much_smaller(source: DataSet, copy: DataSet) -> bool:
+def has_less_than_half_the_keys(source: DataSet, copy: DataSet) -> bool:
     """Whether the data set `source` has fewer than half as many keys as `copy`, not explained by expiry or eviction."""
     if not source.exact and not source.keys:
         return False
@@ -119,17 +119,21 @@ def is_much_smaller(source: DataSet, copy: DataSet) -> bool:
 
 
 def has_fewer_keys(source: DataSet, copy: DataSet) -> bool:
-    return source.keys + source.expired < copy.keys if source.exact and copy.exact else is_much_smaller(source, copy)
+    return (
+        source.keys + source.expired < copy.keys
+        if source.exact and copy.exact
+        else has_less_than_half_the_keys(source, copy)
+    )
 
 
-def find_newest(primary: DataSet, replica: DataSet) -> Newest:
+def determine_which_has_newer_data(primary: DataSet, replica: DataSet) -> Newest:
     """Compare a stopped primary's data files with a replica's data, and return which is newer, or Newest.UNCLEAR.
 
     `replica.age` is None unless the replica is running.
     """
-    if has_all_writes_of(primary, replica):
+    if source_has_all_writes_of_copy(primary, replica):
         return Newest.PRIMARY
-    if has_all_writes_of(replica, primary):
+    if source_has_all_writes_of_copy(replica, primary):
         return Newest.REPLICA
     if replica.age is None:
         # After deletions or expiry, older files can have more keys.
@@ -140,26 +144,29 @@ def find_newest(primary: DataSet, replica: DataSet) -> Newest:
         return Newest.UNCLEAR if may_be_restored or has_fewer_keys(primary, replica) else Newest.PRIMARY
     was_linked_at_last_write = replica.age <= (primary.age or 0) + 1
     # After a process crash, the AOF also contains the acknowledged writes that had not reached the replica.
-    has_shrunk = is_much_smaller(primary, replica) and replica.keys >= SIGNIFICANT_KEYS
+    has_shrunk = has_less_than_half_the_keys(primary, replica) and replica.keys >= SIGNIFICANT_KEYS
     is_trusted = primary.is_aof and primary.origin == "complete" and not has_shrunk
     if primary.origin == "replaced" or (was_linked_at_last_write and not is_trusted):
         return Newest.REPLICA
     return Newest.UNCLEAR if has_shrunk else Newest.PRIMARY
 
 
-def select_replicas(primary: DataSet, replicas: typing.Mapping[str, DataSet], verdict: Newest) -> dict[str, DataSet]:
+def select_replicas_by_data_recency(
+    primary: DataSet, replicas: typing.Mapping[str, DataSet], verdict: Newest
+) -> dict[str, DataSet]:
     """Return the replicas whose data, compared with the primary's, gives the result `verdict` (which one is newer)."""
-    return {name: data for name, data in replicas.items() if find_newest(primary, data) is verdict}
+    return {name: data for name, data in replicas.items() if determine_which_has_newer_data(primary, data) is verdict}
 
 
-def select_newest(replicas: typing.Mapping[str, DataSet]) -> typing.Optional[str]:
+def select_replica_with_newest_data(replicas: typing.Mapping[str, DataSet]) -> typing.Optional[str]:
     """Return the name of the replica with the most recent data, or None if none has any."""
 
-    def rank(name):
+    def rank_by_data_recency(name):
         data = replicas[name]
         is_superseded = any(
-            has_all_writes_of(other, data) and not has_all_writes_of(data, other) for other in replicas.values()
+            source_has_all_writes_of_copy(other, data) and not source_has_all_writes_of_copy(data, other)
+            for other in replicas.values()
         )
         return not is_superseded, data.age is not None, -(data.age or 0), data.offset, data.keys
 
-    return max((name for name in replicas if replicas[name].has_data), key=rank, default=None)
+    return max((name for name in replicas if replicas[name].has_data), key=rank_by_data_recency, default=None)

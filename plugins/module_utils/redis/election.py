@@ -26,14 +26,14 @@ class Election(typing.NamedTuple):
     why: str
 
 
-def observe_shard(client):
+def query_shard_members(client):
     """Return the primary, members and slots of a server's cluster shard, or None outside a cluster.
 
     `client` is a redis-py client. The result is a cluster_nodes.Shard.
     """
     if not int(client.info("cluster").get("cluster_enabled", 0)):
         return None
-    return cluster_nodes.parse_shard(client.execute_command("CLUSTER", "NODES").decode())
+    return cluster_nodes.parse_own_shard(client.execute_command("CLUSTER", "NODES").decode())
 
 
 def select_shard_nodes(nodes, shard):
@@ -50,7 +50,7 @@ def elect_instance_to_scan(replication, me, nodes, in_sync=None, is_up=None):
     """
     others = sorted((node for node in nodes if node["host"] != me), key=lambda each: each["host"])
     if replication["role"] == "master":
-        return _elect_on_primary(replication, me, others, in_sync)
+        return _decide_whether_primary_is_scanned(replication, me, others, in_sync)
     if not is_synchronized(replication):
         return Election(False, "replica", f"{me} is disconnected from its primary or still loading its data")
     primary = normalize_endpoint(replication["master_host"], replication["master_port"])
@@ -61,7 +61,7 @@ def elect_instance_to_scan(replication, me, nodes, in_sync=None, is_up=None):
     return Election(True, "replica", f"{me} is a replica")
 
 
-def _elect_on_primary(replication, me, others, in_sync):
+def _decide_whether_primary_is_scanned(replication, me, others, in_sync):
     if not others:
         return Election(True, "primary", f"{me} is the only server")
     if in_sync:
@@ -95,17 +95,17 @@ def is_synchronized(replication):
 
 def normalize_endpoint(address, port):
     """Return the normalized endpoint, "address port"."""
-    return Endpoint(address, port).key()
+    return Endpoint(address, port).format_for_comparison()
 
 
 def _get_endpoint(node):
     return normalize_endpoint(node["address"], node["port"])
 
 
-def make_sync_probe(password, user=None):
+def make_replica_sync_check(password, user=None):
     """Return a function that logs in to a node and returns whether it is a synchronized replica."""
 
-    def in_sync(node):
+    def is_synchronized_replica(node):
         # Fail fast if the node is down: redis-py may retry several times.
         if not is_reachable(node):
             return False
@@ -118,7 +118,7 @@ def make_sync_probe(password, user=None):
             return False
         return state["role"] != "master" and is_synchronized(state)
 
-    return in_sync
+    return is_synchronized_replica
 
 
 def is_reachable(node):

@@ -50,7 +50,7 @@ def expand_includes(text, user=None, parents=()):
                     f"[REDIS_INCLUDE_RELATIVE_PATH] {current_file} line {number} includes the relative path "
                     f"{words[0]}, which depends on the server's working directory; use an absolute path"
                 )
-            lines += [_read_included(path, user, parents) for path in _expand_pattern(words[0])]
+            lines += [_read_included_file(path, user, parents) for path in _expand_glob_pattern(words[0])]
         else:
             lines.append(line + "\n")
     return "".join(lines)
@@ -60,17 +60,17 @@ def iter_lines_with_location(path, text, parents=()):
     """Yield (path, line number, line) for a configuration and its readable includes, without validating them."""
     for number, line in enumerate(redis_conf.split_lines(text), 1):
         yield path, number, line
-        pattern = redis_conf.get_value(line, "include") if "include" in line.lower() else None
-        for included in _expand_pattern(pattern) if pattern and path not in parents else ():
+        pattern = redis_conf.get_directive_value(line, "include") if "include" in line.lower() else None
+        for included in _expand_glob_pattern(pattern) if pattern and path not in parents else ():
             with contextlib.suppress(OSError), open(included, encoding="utf-8", errors="surrogateescape") as file:
                 yield from iter_lines_with_location(included, file.read(), (*parents, path))
 
 
-def _expand_pattern(pattern):
+def _expand_glob_pattern(pattern):
     return sorted(glob.glob(pattern)) if glob.has_magic(pattern) else [pattern]
 
 
-def _read_included(path, user, parents):
+def _read_included_file(path, user, parents):
     path = os.path.normpath(path)
     if path in parents or len(parents) >= MAX_DEPTH:
         raise Unreadable(f"[REDIS_INCLUDE_CYCLE] {path} includes itself through {' and '.join(parents)}")

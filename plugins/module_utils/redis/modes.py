@@ -36,10 +36,10 @@ SHARDED = tuple(mode.name for mode in _MODES if mode.has_slots)
 UNKNOWN = Mode("", False, False, False, False, "", False)
 
 
-def get_mode(name):
+def get_mode_by_name(name):
     """Return the mode with this name, or UNKNOWN."""
     return next((mode for mode in _MODES if mode.name == name), UNKNOWN)
 
 
 def get_deployment_mode(deployment):
-    return get_mode(deployment["mode"])
+    return get_mode_by_name(deployment["mode"])

@@ -62,7 +62,7 @@ def query_version_and_settings(text, users=()):
         found.setdefault(name, []).append(args)
     acl_file = found.get("aclfile", [[""]])[-1][0]
     acl = (
-        redis_acl_file.adapt_for_temporary_server(redis_acl_file.read_acl_file(acl_file, redis_server.USER))
+        redis_acl_file.make_default_user_unrestricted(redis_acl_file.read_acl_file(acl_file, redis_server.USER))
         if acl_file
         else ""
     )
@@ -81,7 +81,9 @@ def _expand_includes(text):
     CONFIG REWRITE appends such lines. An empty include has the same effect on the temporary server.
     """
     lines = [f"{line}\n" for line in redis_conf.split_lines(text)]
-    end = max((number for number, line in enumerate(lines, 1) if redis_conf.get_value(line, "include")), default=0)
+    end = max(
+        (number for number, line in enumerate(lines, 1) if redis_conf.get_directive_value(line, "include")), default=0
+    )
     head = redis_include.expand_includes("".join(lines[:end]), redis_server.USER)
     return head + (f"include {os.devnull}\n" if end else "") + "".join(lines[end:])
 
@@ -105,14 +107,16 @@ def normalize_sentinel_rules(users):
     directory = tempfile.mkdtemp(prefix="cistern-shadow-")
     try:
         return _query_temporary_server(
-            directory, "", lambda client: redis_users.normalize_on_server(client, users), ["--sentinel"]
+            directory, "", lambda client: redis_users.normalize_acl_rules_on_server(client, users), ["--sentinel"]
         )
     finally:
         shutil.rmtree(directory, ignore_errors=True)
 
 
 def _read_settings(client, users):
-    meanings = {redis_users.KEY + name: text for name, text in redis_users.normalize_on_server(client, users).items()}
+    meanings = {
+        redis_users.KEY + name: text for name, text in redis_users.normalize_acl_rules_on_server(client, users).items()
+    }
     return _read_version(client), {**redis_server.read_running_settings(client), **meanings}
 
 
@@ -139,7 +143,7 @@ def _query_temporary_server(directory, text, query, options=(), acl=("", "")):
     users = _create_memory_file(acl) if acl else None
     acl_path = f"/proc/self/fd/{users}"
     # With an ACL file, requirepass is ignored.
-    password = "" if acl else redis_conf.get_value(text, "requirepass")
+    password = "" if acl else redis_conf.get_directive_value(text, "requirepass")
     text += f"aclfile {acl_path}\n" if acl else ""
     text += f'port 0\nunixsocket {socket}\nunixsocketperm 700\ndir {directory}\nlogfile ""\n'
     os.chown(directory, account.pw_uid, account.pw_gid)

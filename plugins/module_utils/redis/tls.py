@@ -22,7 +22,7 @@ LEVELS = ("off", "both", LINKED, "required")
 MIGRATION_FAILOVER_TIMEOUT = ("failover-timeout", "86400000")
 
 
-def detect_level(settings):
+def detect_tls_migration_level(settings):
     """Return how far a Redis server has migrated to TLS, according to its settings, or "" if there are none.
 
     The levels are `off` (no TLS with a certificate that Cistern manages), `both` (plaintext and TLS ports are open),
@@ -37,14 +37,18 @@ def detect_level(settings):
     return LINKED if "yes" in (settings.get("tls-replication"), settings.get("tls-cluster")) else LEVELS[1]
 
 
-def map_alternative_endpoints(nodes) -> dict[str, str]:
+def map_tls_and_plaintext_endpoints_to_inventory(nodes) -> dict[str, str]:
     """For instances with both a plaintext and a TLS port, map the other "address port" to the one in the inventory."""
-    return {node["other"]: Endpoint(node["address"], node["port"]).key() for node in nodes if "other" in node}
+    return {
+        node["other"]: Endpoint(node["address"], node["port"]).format_for_comparison()
+        for node in nodes
+        if "other" in node
+    }
 
 
-def normalize_node_endpoints(view: NodeView, nodes) -> NodeView:
+def use_inventory_endpoints_in_cluster_state(view: NodeView, nodes) -> NodeView:
     """Return a node's CLUSTER NODES view with each peer's port (TLS or plaintext) replaced by its inventory port."""
-    declared = map_alternative_endpoints(nodes)
+    declared = map_tls_and_plaintext_endpoints_to_inventory(nodes)
     if not declared or "knows" not in view:
         return view
     known = {
@@ -54,23 +58,28 @@ def normalize_node_endpoints(view: NodeView, nodes) -> NodeView:
     return typing.cast("NodeView", {**view, "knows": known})
 
 
-def normalize_endpoints(view: View, deployment: Deployment) -> View:
+def use_inventory_endpoints_in_deployment_state(view: View, deployment: Deployment) -> View:
     """Return a deployment's state with each instance's port (TLS or plaintext) replaced by its inventory port."""
-    declared = map_alternative_endpoints(deployment["nodes"])
+    declared = map_tls_and_plaintext_endpoints_to_inventory(deployment["nodes"])
     if not declared:
         return view
 
-    def normalize(endpoint):
+    def get_inventory_endpoint(endpoint):
         return declared.get(endpoint, endpoint)
 
     states: dict[str, NodeState] = {}
     sentinels: dict[str, SentinelState] = {}
     for endpoint, state in view["nodes"].items():
         links = (
-            {"of": normalize(state["of"]), "replicas": [*map(normalize, state["replicas"])]} if state["answers"] else {}
+            {"of": get_inventory_endpoint(state["of"]), "replicas": [*map(get_inventory_endpoint, state["replicas"])]}
+            if state["answers"]
+            else {}
         )
         states[endpoint] = typing.cast("NodeState", {**state, **links})
     for endpoint, sentinel in view["sentinels"].items():
-        links = {"primary": normalize(sentinel["primary"]), "replicas": [*map(normalize, sentinel["replicas"])]}
+        links = {
+            "primary": get_inventory_endpoint(sentinel["primary"]),
+            "replicas": [*map(get_inventory_endpoint, sentinel["replicas"])],
+        }
         sentinels[endpoint] = typing.cast("SentinelState", {**sentinel, **links})
     return {"nodes": states, "sentinels": sentinels}

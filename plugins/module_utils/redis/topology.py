@@ -47,7 +47,7 @@ class Decision(typing.NamedTuple):
 
 def normalize_endpoint(address, port) -> str:
     """Return the normalized endpoint, "address port"."""
-    return Endpoint(address, port).key()
+    return Endpoint(address, port).format_for_comparison()
 
 
 def get_endpoint(each: Node) -> str:
@@ -67,17 +67,17 @@ def map_endpoints_to_hosts(deployment: Deployment) -> dict[str, str]:
 # -- Observation
 
 
-def observe_deployment(deployment: Deployment, passwords, sentinel_password, own=None) -> View:
+def query_deployment_state(deployment: Deployment, passwords, sentinel_password, own=None) -> View:
     """Query all instances and Sentinels in parallel.
 
     `own` is the NodeState of the local instance, which is not queried, or None if it is stopped.
     """
     nodes = [node for node in deployment["nodes"] if get_endpoint(node) != deployment["me"]]
     with ThreadPoolExecutor(max_workers=16) as pool:
-        states = pool.map(lambda node: observe_node(node, passwords), nodes)
+        states = pool.map(lambda node: query_instance_state(node, passwords), nodes)
         sentinels = pool.map(
             # During a password change, a Sentinel may still use the instances' password.
-            lambda each: observe_sentinel(each, get_monitor_name(deployment), [sentinel_password, *passwords]),
+            lambda each: query_sentinel_state(each, get_monitor_name(deployment), [sentinel_password, *passwords]),
             deployment["sentinels"],
         )
         found = {get_endpoint(node): state for node, state in zip(nodes, states)}
@@ -85,10 +85,12 @@ def observe_deployment(deployment: Deployment, passwords, sentinel_password, own
     if deployment["me"]:
         stopped: NodeState = {"answers": False, "why": "it is not running"}
         found[deployment["me"]] = own or stopped
-    return redis_tls.normalize_endpoints({"nodes": found, "sentinels": found_sentinels}, deployment)
+    return redis_tls.use_inventory_endpoints_in_deployment_state(
+        {"nodes": found, "sentinels": found_sentinels}, deployment
+    )
 
 
-def observe_node(node: Node, passwords) -> NodeState:
+def query_instance_state(node: Node, passwords) -> NodeState:
     """Return the state of an instance, or {answers: False, why} if it is unreachable."""
     try:
         client = redis_server.connect_remote(node["address"], node["port"], passwords, TIMEOUT)
@@ -108,7 +110,7 @@ def parse_node_state(info) -> NodeState:
         "link": info.get("master_link_status") == "up",
         "syncs": bool(int(info.get("master_sync_in_progress", 0))),
         "loading": bool(int(info.get("loading", 0))),
-        **data_sets.parse_info(info),
+        **data_sets.parse_keys_and_replication_info(info),
         "is_recovery_source": any(each["ip"] == data_sets.DOWNLOAD_ADDRESS for each in attached),
         "priority": int(info.get("slave_priority", 100)),
         "replicas": [
@@ -119,7 +121,7 @@ def parse_node_state(info) -> NodeState:
     }
 
 
-def observe_sentinel(sentinel: Node, name, passwords) -> SentinelState:
+def query_sentinel_state(sentinel: Node, name, passwords) -> SentinelState:
     """Query a Sentinel for the primary, flags and replicas of the monitor `name`.
 
     `primary` is None if it has no such monitor.
@@ -151,11 +153,11 @@ def determine_primary(deployment: Deployment, seen: View) -> Decision:
     """
     monitoring = {endpoint: state for endpoint, state in seen["sentinels"].items() if state["primary"]}
     if monitoring:
-        return _determine_from_sentinels(deployment, seen, monitoring)
-    return _determine_from_servers(deployment, seen)
+        return _determine_primary_from_sentinels(deployment, seen, monitoring)
+    return _determine_primary_from_instances(deployment, seen)
 
 
-def _determine_from_sentinels(deployment: Deployment, seen: View, monitoring) -> Decision:
+def _determine_primary_from_sentinels(deployment: Deployment, seen: View, monitoring) -> Decision:
     hosts = map_endpoints_to_hosts(deployment)
     primaries = sorted({state["primary"] for state in monitoring.values()})
     names_text = ", ".join(hosts.get(each, each) for each in primaries)
@@ -196,7 +198,7 @@ def _determine_from_sentinels(deployment: Deployment, seen: View, monitoring) ->
     return Decision(primary, True, NAMED_BY_SENTINELS, primary)
 
 
-def _determine_from_servers(deployment: Deployment, seen: View) -> Decision:
+def _determine_primary_from_instances(deployment: Deployment, seen: View) -> Decision:
     nodes = {endpoint: state for endpoint, state in seen["nodes"].items() if state["answers"]}
     if any(state.get("is_recovery_source") for state in nodes.values()):
         why = f"[REDIS_RECOVERY_IN_PROGRESS] the primary of {deployment['name']} is copying the data of a replica"
@@ -228,7 +230,7 @@ def _determine_from_servers(deployment: Deployment, seen: View) -> Decision:
     return Decision(deployment["initial"], True, NEW_DEPLOYMENT)
 
 
-def find_sync_problems(deployment: Deployment, seen: View, primary, behind=1 << 20) -> list[str]:
+def find_replication_problems(deployment: Deployment, seen: View, primary, behind=1 << 20) -> list[str]:
     """Return the replication problems that make a restart or switchover unsafe, as coded messages.
 
     A replica is in sync if it has loaded its data, its link is up, and it lags by at most `behind` bytes.
@@ -272,11 +274,11 @@ def wait_for_primary(observe_view, deployment: Deployment, seconds=30) -> tuple[
         time.sleep(0.5)
 
 
-def wait_in_sync(observe_view, deployment: Deployment, primary, seconds):
+def wait_until_replicas_in_sync(observe_view, deployment: Deployment, primary, seconds):
     """Poll `observe_view()` until all replicas are in sync. Raises TimeoutError with the remaining problems."""
     deadline = time.monotonic() + seconds
     while True:
-        problems = find_sync_problems(deployment, observe_view(), primary)
+        problems = find_replication_problems(deployment, observe_view(), primary)
         if not problems:
             return
         if time.monotonic() > deadline:

@@ -29,11 +29,11 @@ def find_ca_file(host, port):
         directories = sorted(os.listdir(DIRECTORY))
     except OSError:
         return ""
-    key = Endpoint(str(host), int(port)).key().split()
+    key = Endpoint(str(host), int(port)).format_for_comparison().split()
     matches = [
         (name, machine)
         for name in directories
-        for address, listed_port, *machine in _read_endpoints(os.path.join(DIRECTORY, name, ENDPOINTS))
+        for address, listed_port, *machine in _read_tls_endpoints_file(os.path.join(DIRECTORY, name, ENDPOINTS))
         if [address, listed_port] == key
     ]
     if len({name for name, _machine in matches}) > 1:
@@ -41,7 +41,7 @@ def find_ca_file(host, port):
     return os.path.join(DIRECTORY, matches[0][0], CA_FILE) if matches else ""
 
 
-def _read_endpoints(path):
+def _read_tls_endpoints_file(path):
     """Return [address, port] for each endpoint in a file, or [address, port, machine address] for a loopback one."""
     try:
         with open(path, encoding="utf-8") as file:
@@ -78,7 +78,7 @@ def find_client_certificate(path):
     return None
 
 
-def _needs_name_check(host):
+def _needs_hostname_verification(host):
     """Whether the server's certificate must match the host name. A loopback address can only be this machine."""
     return not str(host).startswith("127.") and str(host) not in ("::1", "localhost")
 
@@ -91,12 +91,14 @@ def wrap_socket(sock, host, path, client_certificate=(), allow_expired=False):
     """
     client_certificate = client_certificate or find_client_certificate(path) or ()
     file_versions = tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (path, *client_certificate)))
-    context = _create_context(path, _needs_name_check(host), client_certificate, allow_expired, file_versions)
+    context = _create_ssl_context(
+        path, _needs_hostname_verification(host), client_certificate, allow_expired, file_versions
+    )
     return context.wrap_socket(sock, server_hostname=str(host))
 
 
 @functools.lru_cache(maxsize=8)
-def _create_context(path, check_hostname, client_certificate, allow_expired, _file_versions):
+def _create_ssl_context(path, check_hostname, client_certificate, allow_expired, _file_versions):
     # The import takes 20 ms, which a machine without TLS avoids.
     import ssl
 

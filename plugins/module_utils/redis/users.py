@@ -46,14 +46,14 @@ FILE = {"owner": "root", "group": "root", "mode": "0600"}
 
 def read_password(path):
     """Return the password in a file, or "" if the file does not exist."""
-    found = files.observe([path])[path]
+    found = files.read_file_states([path])[path]
     return found["text"].strip() if found else ""
 
 
-def list_missing_passwords(users):
+def list_users_needing_password_file(users):
     """Return the names of service users whose password file is missing or has the wrong owner or mode."""
     programs = [user for user in users if user["path"]]
-    found = files.observe([user["path"] for user in programs])
+    found = files.read_file_states([user["path"] for user in programs])
     return [
         user["name"]
         for user in programs
@@ -87,9 +87,9 @@ def build_rules(user):
     return ["on", *[f"#{digest}" for digest in digests], *user["rules"].split()]
 
 
-def adapt_to_version(users, version):
+def remove_unsupported_acl_rules(users, version):
     """Return the ACL users without the rules that this Redis version lacks. Channel rules require Redis 6.2."""
-    if not version or redis_server.parse_series(version) >= [6, 2]:
+    if not version or redis_server.parse_major_minor_version(version) >= [6, 2]:
         return users
     return [
         {**user, "rules": " ".join(word for word in user["rules"].split() if word[:1] != "&" and word != "allchannels")}
@@ -97,7 +97,7 @@ def adapt_to_version(users, version):
     ]
 
 
-def format_line(user):
+def format_acl_user_line(user):
     """Return the user's line for redis.conf or an ACL file."""
     return " ".join(["user", user["name"], *build_rules(user)])
 
@@ -122,7 +122,7 @@ def read_users(client):
     return found
 
 
-def normalize_on_server(client, rules_of):
+def normalize_acl_rules_on_server(client, rules_of):
     """Return ACL rules as a server normalizes them, by applying each set to a scratch user.
 
     `rules_of` is {key: rules}, and the result is {key: normalized rules}. Use only on a temporary server.
@@ -145,7 +145,7 @@ def _normalize_rules(words):
     return " ".join(sorted(word for word in words if word != "sanitize-payload"))
 
 
-def plan_changes(wanted, running):
+def plan_acl_user_changes(wanted, running):
     """Return the steps that create, update or remove ACL users so that the `running` settings match `wanted`.
 
     In both dictionaries, a user's rules are stored under the key "user NAME".
@@ -157,7 +157,7 @@ def plan_changes(wanted, running):
     ]
 
 
-def apply(step, users, client):
+def apply_acl_user_step(step, users, client):
     """Apply a step that creates, changes or removes a user, or generates its password."""
     user: dict = next((each for each in users if each["name"] == step["name"]), {})
     if step["do"] == "make password":

@@ -36,11 +36,11 @@ def hash_value(call, key):
         return ""
     if not value and value != b"" and value != "":
         return ""
-    serialized = repr((kind, _sort_unordered(kind, value))).encode("utf-8", "surrogateescape")
+    serialized = repr((kind, _sort_if_set(kind, value))).encode("utf-8", "surrogateescape")
     return hashlib.sha256(serialized).hexdigest()[:32]
 
 
-def _sort_unordered(kind, value):
+def _sort_if_set(kind, value):
     if kind == "hash":
         return sorted(value.items() if isinstance(value, dict) else zip(value[::2], value[1::2]))
     return sorted(value) if kind == "set" else value

@@ -20,13 +20,13 @@ def is_out_of_memory(info, keys, expiring_keys):
     return is_full and not (keys and can_evict(info, expiring_keys))
 
 
-def is_blocked_by_snapshot(info, settings):
+def are_writes_blocked_by_failed_snapshot(info, settings):
     """Whether writes fail with MISCONF until a snapshot succeeds."""
     stops = settings.get("stop-writes-on-bgsave-error") == "yes" and bool(settings.get("save"))
     return stops and info.get("rdb_last_bgsave_status") != "ok"
 
 
-def is_blocked_by_aof(info):
+def are_writes_blocked_by_aof_error(info):
     """Whether writes fail with MISCONF until the AOF is writable."""
     return bool(info.get("aof_enabled")) and info.get("aof_last_write_status", "ok") != "ok"
 

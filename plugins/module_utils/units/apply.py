@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units import readines
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Step
 
 
-def apply(step: Step):
+def apply_unit_step(step: Step):
     """Apply one planned change to a systemd unit or file. Raises RuntimeError with a failed command's output."""
     try:
         _apply_step(step)

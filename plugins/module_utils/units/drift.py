@@ -6,9 +6,9 @@ from ansible_collections.cistern.core.plugins.module_utils.host import facts
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
 from ansible_collections.cistern.core.plugins.module_utils.units import health
-from ansible_collections.cistern.core.plugins.module_utils.units.observe import observe
+from ansible_collections.cistern.core.plugins.module_utils.units.observe import read_units_files_and_users
 from ansible_collections.cistern.core.plugins.module_utils.units.options import parse_desired_state
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan
+from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes
 
 
 def detect_unit_drift(params):
@@ -17,11 +17,11 @@ def detect_unit_drift(params):
     Return {differs, notes, health}. Resource conflicts and missing packages count as drift.
     """
     want, _secret = parse_desired_state(params)
-    if conflicts.find_conflicts(want["claims"], claims.observe(want["claims"])) or facts.find_missing_packages(
-        want["packages"]
-    ):
+    if conflicts.find_host_resource_conflicts(
+        want["claims"], claims.inspect_required_host_resources(want["claims"])
+    ) or facts.find_missing_packages(want["packages"]):
         return {"differs": True, "notes": []}
     if want["only_if_exists"] and not os.path.exists(want["only_if_exists"]):
         return {"differs": False, "notes": []}
-    steps = plan(want, observe(want))
+    steps = plan_unit_changes(want, read_units_files_and_users(want))
     return {"differs": bool(steps), "notes": [], "health": health.describe_failed_units(want)}

@@ -13,7 +13,7 @@ def describe_failed_units(want: Want) -> list[str]:
     ]
     return [
         f"[UNIT_FAILED] {name} has failed; journal: {' | '.join(systemd.read_journal_tail(name).splitlines()[-LINES:])}"
-        for name, state in systemd.observe_all(names).items()
+        for name, state in systemd.read_service_states(names).items()
         if state["active"] == "failed"
     ]
 

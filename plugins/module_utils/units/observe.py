@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.contract import
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import BACKUP_SUFFIX
 
 
-def observe(want: Want) -> Have:
+def read_units_files_and_users(want: Want) -> Have:
     swept = [
         path for pattern in want["remove_unlisted"] for path in sorted(glob.glob(pattern)) if BACKUP_SUFFIX not in path
     ]
@@ -22,7 +22,7 @@ def observe(want: Want) -> Have:
     paths += [path for each in named for path in (glob.glob(each) if "*" in each else [each])]
     is_ours = not want["ownership_marker"] or os.path.exists(want["ownership_marker"])
     # Read swept files only on the first run, when they may be unmanaged. Cache warming files are large.
-    found = files.observe(list(dict.fromkeys(paths + ([] if is_ours else swept))))
+    found = files.read_file_states(list(dict.fromkeys(paths + ([] if is_ours else swept))))
     intact = {unit["name"]: _passes_integrity_check(unit) for unit in want["units"]}
     ready = {unit["name"]: unit["ready"] for unit in want["units"] if unit["ready"]}
     return {
@@ -35,7 +35,7 @@ def observe(want: Want) -> Have:
                 "intact": intact.get(name, True),
                 "ends": _is_crash_looping(state, ready.get(name)),
             }
-            for name, state in systemd.observe_units(names).items()
+            for name, state in systemd.read_unit_states(names).items()
         },
         "swept": swept,
         "aside": {}
@@ -59,7 +59,7 @@ def _is_crash_looping(state, address):
 
 
 def _is_unmanaged(path, file):
-    return bool(file) and file["kind"] == "file" and not files.is_package_default(path, file["text"])
+    return bool(file) and file["kind"] == "file" and not files.is_unmodified_package_conffile(path, file["text"])
 
 
 def _choose_backup_path(path):

@@ -18,7 +18,7 @@ STEP_HAZARDS = dict.fromkeys(
 )
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_unit_changes(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that bring systemd units, their files and their users to the desired state.
 
     Each step has its type in "do".
@@ -42,7 +42,7 @@ def plan(want: Want, have: Have) -> list[Step]:
     paths += [os.path.dirname(path) for path in obsolete]
     for unit in want["units"]:
         if not unit["absent"]:
-            steps += _plan_unit(unit, have, paths)
+            steps += _plan_steps_for_unit(unit, have, paths)
     return steps
 
 
@@ -61,18 +61,18 @@ def _is_active_or_enabled(have: Have, name):
     return unit is not None and (unit["active"] not in ("inactive", "failed") or unit["enabled"] == "enabled")
 
 
-def _plan_unit(unit: Unit, have: Have, paths):
+def _plan_steps_for_unit(unit: Unit, have: Have, paths):
     """Yield the steps that start, restart, reload and enable a unit as needed."""
     name, state, reloads = unit["name"], have["units"][unit["name"]], unit.get("reloads", [])
     steps: list[Step] = []
     # Comparing mtimes also catches a run that was killed between writing a file and restarting the unit.
     if state["active"] not in ("active", "activating"):
         steps = [{"do": "start", "unit": name}]
-    elif _find_modified_since(unit["files"], have, state["since"]) or set(unit["files"]) & set(paths):
+    elif _find_files_modified_since(unit["files"], have, state["since"]) or set(unit["files"]) & set(paths):
         steps = [{"do": "restart", "unit": name}]
     elif (
         not state["intact"]
-        or _find_modified_since(reloads, have, max(state["since"], state.get("reloaded", 0)))
+        or _find_files_modified_since(reloads, have, max(state["since"], state.get("reloaded", 0)))
         or set(reloads) & set(paths)
     ):
         steps = [{"do": "reload unit", "unit": name}]
@@ -84,7 +84,7 @@ def _plan_unit(unit: Unit, have: Have, paths):
         yield {"do": "enable", "unit": name}
 
 
-def _find_modified_since(paths, have: Have, since):
+def _find_files_modified_since(paths, have: Have, since):
     files = [(path, file["mtime"]) for path, file in have["files"].items() if file and file["mtime"] > since]
     return [path for path, _mtime in files if any(fnmatch.fnmatchcase(path, pattern) for pattern in paths)]
 

@@ -39,13 +39,13 @@ def wait_until_responding(unit, address):
             message = f"[UNIT_PORT_CONFLICT] another program responds at {address}"
         except (OSError, http.client.HTTPException) as error:
             message = f"[UNIT_NOT_READY] the request to {address} failed: {error}"
-        if systemd.observe(unit)["active"] == "failed" or time.monotonic() > deadline:
+        if systemd.read_service_state(unit)["active"] == "failed" or time.monotonic() > deadline:
             raise RuntimeError(f"{message}\n{systemd.read_journal_tail(unit)}")
         time.sleep(0.1)
 
 
 def _stays_running(unit):
-    before = systemd.observe(unit)
+    before = systemd.read_service_state(unit)
     time.sleep(STABLE_SECONDS)
-    now = systemd.observe(unit)
+    now = systemd.read_service_state(unit)
     return now["active"] == "active" and now["pid"] == before["pid"]

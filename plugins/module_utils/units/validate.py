@@ -13,14 +13,14 @@ from ansible_collections.cistern.core.plugins.module_utils.units.contract import
 ROOT = "{root}"
 
 
-def select_checks(want: Want, steps: list[Step]):
+def select_validation_commands(want: Want, steps: list[Step]):
     """Return the validation commands for each file that the plan writes, or that a unit changed by the plan reads."""
     read_by = {unit["name"]: unit["files"] + unit["reloads"] for unit in want["units"]}
     paths = [path for step in steps for path in [step.get("path", ""), *read_by.get(step.get("unit", ""), [])]]
     return [check for check in want["checks"] if any(path.startswith(tuple(check["files"])) for path in paths)]
 
 
-def validate_candidate_files(checks, wanted, may_be_missing):
+def validate_files_before_install(checks, wanted, may_be_missing):
     """Run each validation command on temporary copies of the new files. Raises Refused if a command fails.
 
     The copies are staged under a private root directory.
@@ -33,13 +33,13 @@ def validate_candidate_files(checks, wanted, may_be_missing):
         try:
             for file in wanted:
                 if file["path"].startswith(tuple(check["files"])) and not file["absent"]:
-                    _stage_file(root + file["path"], file["content"])
+                    _write_temporary_copy(root + file["path"], file["content"])
             _run_validation_command([word.replace(ROOT, root) for word in check["command"]], root)
         finally:
             shutil.rmtree(root)
 
 
-def _stage_file(path, content):
+def _write_temporary_copy(path, content):
     os.makedirs(os.path.dirname(path) if content is not None else path, exist_ok=True)
     if content is not None:
         with open(path, "w", encoding="utf-8") as file:

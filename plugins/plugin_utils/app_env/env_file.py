@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 from urllib.parse import quote
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -142,7 +142,7 @@ def _merge_settings(declared, broken, baseline, ttls):
         if not problem and value is not None:
             problem = next(find_yaml_misreadings(value), None) or env.validate_value(value)
         if problem:
-            messages.append(add_context(format_label(f"{key} in app_env", value, key), problem))
+            messages.append(add_context_to_message(format_label(f"{key} in app_env", value, key), problem))
     if messages:
         raise InvalidVariables(*messages)
     return {**{key: value for key, value in merged.items() if value is not None}, **ttls}

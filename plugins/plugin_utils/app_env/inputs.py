@@ -1,7 +1,7 @@
 """Read the variables for an .env file from a hostvars.Inventory. Invalid values raise InvalidVariables."""
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import format_source_location
@@ -18,7 +18,7 @@ def read_host_variable(inventory, host, name, default=None):
     try:
         value = inventory[host].get(name)
     except AnsibleError as error:
-        raise InvalidVariables(add_context(f"{name} of {host}", describe_template_error(error))) from error
+        raise InvalidVariables(add_context_to_message(f"{name} of {host}", describe_template_error(error))) from error
     return default if value is None else value
 
 
@@ -69,7 +69,7 @@ def read_password(inventory, server, name, default=None):
     value = read_host_variable(inventory, server["host"], name, default)
     problem = env.validate_value(value)
     if problem:
-        raise InvalidVariables(add_context(f"{format_label(name, value)} of {server['host']}", problem))
+        raise InvalidVariables(add_context_to_message(f"{format_label(name, value)} of {server['host']}", problem))
     return value
 
 

@@ -1,7 +1,7 @@
 """Select the credentials of an application that has its own Redis ACL user."""
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
@@ -47,7 +47,7 @@ def select_credentials(name, node, inventory, values):
         )
     problem = "" if by_certificate else env.validate_value(secret)
     if problem:
-        raise InvalidVariables(add_context(f"{label}: the password of {name} in redis_users", problem))
+        raise InvalidVariables(add_context_to_message(f"{label}: the password of {name} in redis_users", problem))
     if values.get("REDIS_SENTINEL_PASSWORD") == values["REDIS_PASSWORD"]:
         raise InvalidVariables(
             f"[APP_SENTINEL_PASSWORD_SHARED] {label}: the Sentinels use redis_password, "

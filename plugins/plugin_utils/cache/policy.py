@@ -8,8 +8,11 @@ import re
 import typing
 from pathlib import Path
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern, find_common_key
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import (
+    Pattern,
+    find_key_matching_both_patterns,
+)
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
@@ -160,9 +163,9 @@ def validate_policy(host, policy):
                 "the name must consist of lowercase letters, digits and underscores"
             )
         for text in _validate_family(name, family, _get_mapping_or_empty(declared), policy, patterns):
-            yield add_context(label, text)
+            yield add_context_to_message(label, text)
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):
-        key = find_common_key(one, other)
+        key = find_key_matching_both_patterns(one, other)
         if key is not None:
             label = format_label(host, ("cache_families", other_name), f"{other_name} in cache_families")
             yield (
@@ -176,7 +179,7 @@ def _validate_ttls(host, policy):
         label = format_label(host, ("cache_ttls", name), f"{name} in cache_ttls")
         problem = env.validate_name(name) or _validate_seconds(value)
         if problem:
-            yield add_context(label, problem)
+            yield add_context_to_message(label, problem)
 
 
 def _validate_events(host, policy):
@@ -214,7 +217,7 @@ def _validate_family(name, family, declared, policy, patterns):
             f"cache_ttls{format_spelling_hint(family['ttl'], policy['ttls'])}"
         )
     elif not family["ttl_name"] and _validate_seconds(family["ttl"]):
-        yield add_context("ttl", _validate_seconds(family["ttl"]))
+        yield add_context_to_message("ttl", _validate_seconds(family["ttl"]))
     jitter = family["jitter"]
     if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= MAX_JITTER:
         yield f"[VAR_OUT_OF_RANGE] `jitter` must be {KEYS['jitter']}, not {jitter!r}"
@@ -226,7 +229,7 @@ def _validate_key(name, key, patterns):
     try:
         pattern = Pattern(key)
     except ValueError as error:
-        yield add_context("key", error)
+        yield add_context_to_message("key", error)
         return
     if any(kind == "any" for kind, _value in pattern.parts):
         yield "[CACHE_PATTERN_HAS_WILDCARD] `key` must not contain *; use a placeholder such as {user_id}"
@@ -252,7 +255,7 @@ def _validate_rules(name, rules, events, patterns):
         for text in texts or ():
             problem = _validate_rule(text, events[event], patterns.get(name))
             if problem:
-                yield add_context(f"invalidated_by {event}: {text}", problem)
+                yield add_context_to_message(f"invalidated_by {event}: {text}", problem)
 
 
 def _validate_rule(text, arguments, key):
@@ -267,6 +270,6 @@ def _validate_rule(text, arguments, key):
                 f"[CACHE_RULE_UNKNOWN_PLACEHOLDER] has the unknown placeholder {{{name}}}{suggestion}; "
                 f"the event's arguments are {', '.join(arguments)}"
             )
-    if key and find_common_key(pattern, key) is None:
+    if key and find_key_matching_both_patterns(pattern, key) is None:
         return f"[CACHE_RULE_NEVER_MATCHES] cannot match any key of the pattern {key.text}"
     return None

@@ -2,7 +2,7 @@
 
 import datetime
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import shards as cache_shards
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import build_recommendations
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import (
@@ -29,7 +29,7 @@ def build_report(deployment, policy, reported, now=None):
     """
     scanned = cache_shards.select_scanned_hosts(reported)
     if not scanned:
-        raise NothingScanned("; ".join(add_context(host, each["reason"]) for host, each in reported.items()))
+        raise NothingScanned("; ".join(add_context_to_message(host, each["reason"]) for host, each in reported.items()))
     databases = cache_shards.merge_databases([reported[host]["keyspace"] for host in scanned])
     data = {
         "schema": SCHEMA,
@@ -92,7 +92,7 @@ def describe_scan(scanned):
         else ""
     )
     slower = " (a primary is scanned more slowly)" if scanned["role"] == "primary" else ""
-    where = add_context(f"Scanned {scanned['host']}", scanned["reason"] + slower)
+    where = add_context_to_message(f"Scanned {scanned['host']}", scanned["reason"] + slower)
     return f"{where}; {scanned['seconds']:.1f} s, {format_count(round(rate))} keys/s{each}."
 
 
@@ -150,7 +150,7 @@ def _format_instances(instances):
     rows = []
     for host, reported in instances.items():
         if not reported.get("version"):
-            yield add_context(f"No data from {host}", reported["reason"])
+            yield add_context_to_message(f"No data from {host}", reported["reason"])
             continue
         interval = reported["interval"]
         limit = f" of {format_size(reported['maxmemory'])}" if reported["maxmemory"] else ""

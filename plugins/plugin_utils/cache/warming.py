@@ -3,7 +3,7 @@
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.commands import TYPES
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import parse_parameters
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import parse_sql_parameters
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     format_label,
@@ -89,7 +89,7 @@ def _validate_sql(warm, pattern):
     if not isinstance(given, dict) or not all(isinstance(each, (str, int, float, bool)) for each in given.values()):
         yield f"[CACHE_WARM_PARAMETERS_INVALID] `warm.parameters` must be {KEYS['parameters']}"
         return
-    parameters, has_stray_percent = parse_parameters(sql)
+    parameters, has_stray_percent = parse_sql_parameters(sql)
     for name in dict.fromkeys(parameters):
         if name not in given:
             yield (

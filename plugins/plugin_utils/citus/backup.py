@@ -3,7 +3,7 @@
 import posixpath
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path, validate_backup_path
@@ -124,7 +124,7 @@ def validate_backup(node, data_dir):
         *_validate_schedules(declared),
         *_validate_retention(declared),
     ]
-    yield from (add_context(where, text) for text in found)
+    yield from (add_context_to_message(where, text) for text in found)
 
 
 def _validate_repository(declared, data_dir):
@@ -163,7 +163,7 @@ def _validate_repository(declared, data_dir):
     if path is not None and not re.match("/(?!.*//)", str(path)):
         yield f"[VAR_INVALID_FORMAT] repository: `path` must start with / and must not contain //, not '{path}'"
     elif path is not None and kind == "posix":
-        yield from (add_context("repository", text) for text in validate_backup_path(path, data_dir))
+        yield from (add_context_to_message("repository", text) for text in validate_backup_path(path, data_dir))
         if normalize_path(path) in SYSTEM_DIRS:
             yield (
                 f"[BACKUP_PATH_IS_SYSTEM_DIR] repository: {path} is a shared system directory; use a dedicated one, "

@@ -5,7 +5,7 @@ A reinstalled machine looks like a new one. Only the other nodes' metadata shows
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import membership
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
     Effect,
@@ -49,10 +49,14 @@ def _find_risks(nodes, reports):
     }
     coordinator, *workers = [node["host"] for node in nodes]
     present = [node["host"] for node in nodes if node["state"] == "present"]
-    empty = [host for host in present if host in members and membership.is_empty(members[host].metadata)]
+    empty = [
+        host for host in present if host in members and membership.has_never_joined_cluster(members[host].metadata)
+    ]
     if coordinator not in members:
         return [_describe_unknown_membership(host, [coordinator]) for host in empty]
-    damage = membership.find_damage(members[coordinator], [members[host] for host in workers if host in members])
+    damage = membership.find_nodes_with_lost_or_foreign_data(
+        members[coordinator], [members[host] for host in workers if host in members]
+    )
     unknown = [host for host in workers if host not in members and (host in present or host in reports)]
     if coordinator in empty and unknown and not damage:
         return [_describe_unknown_membership(coordinator, unknown)]
@@ -75,7 +79,9 @@ def _assess_converge(_step, want, reports):
 
     A missing shard is not among them: it only fails the health check, so settings can still be changed.
     """
-    return [risk for risk in _find_risks(want["nodes"], reports) if extract_code(risk.loss) != "CITUS_SHARDS_MISSING"]
+    return [
+        risk for risk in _find_risks(want["nodes"], reports) if extract_error_code(risk.loss) != "CITUS_SHARDS_MISSING"
+    ]
 
 
 def _assess_maintenance(_step, want, reports):

@@ -7,7 +7,7 @@ import itertools
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables import validate as citus_tables
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import (
     convert_to_connect_address,
     is_loopback,
@@ -112,7 +112,7 @@ def _append_host_names(found, node_count):
 def _validate_tables(node):
     tables = node.values.get("citus_tables")
     for text in citus_tables.validate_tables(tables) if isinstance(tables, dict) else ():
-        yield add_context(format_label(node, "citus_tables"), text)
+        yield add_context_to_message(format_label(node, "citus_tables"), text)
 
 
 def _validate_certificate(node):
@@ -162,7 +162,7 @@ def _validate_settings(node, options, known):
                     "one of the two"
                 )
             if problem:
-                yield add_context(format_label(node, (layer, key), f"{key} in {layer}"), problem)
+                yield add_context_to_message(format_label(node, (layer, key), f"{key} in {layer}"), problem)
 
 
 def _validate_setting(key, value, known, version):

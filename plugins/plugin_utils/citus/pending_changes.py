@@ -1,6 +1,6 @@
 """Decide from its observed state whether a Citus node needs changes. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 
 
 def find_hold_mismatches(installed, names, hold):
@@ -61,7 +61,9 @@ def has_lasting_problem(observed):
         for node in nodes
     ):
         repairable |= {"CITUS_NODE_UNREACHABLE", "CITUS_NODE_READ_ONLY"}
-    return any(extract_code(text) not in repairable for result in observed for text in _list_health_problems(result))
+    return any(
+        extract_error_code(text) not in repairable for result in observed for text in _list_health_problems(result)
+    )
 
 
 def _list_health_problems(observed):

@@ -9,15 +9,18 @@ from ansible.module_utils.common.validation import check_type_list
 from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus.base_backup import (
     find_base_backup,
-    find_shrunk_points,
+    find_restore_points_after_size_drop,
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.timestamps import format_timestamp, parse_timestamp
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, is_admitting_clients
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import (
+    FORMER,
+    are_client_connections_allowed,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
@@ -36,7 +39,7 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
     if to == FORMER:
         return _make_refusal(f"[VAR_REPLACED] citus_restore_to: no longer accepts '{FORMER}'; use {PREVIOUS}")
     to = FORMER if to == PREVIOUS else to
-    unfinished = {each["point"] for each in journals.values() if not is_admitting_clients(each)}
+    unfinished = {each["point"] for each in journals.values() if not are_client_connections_allowed(each)}
     if unfinished and to not in (LATEST, *unfinished) and not _is_unfinished_point(to, unfinished, found["points"]):
         name = PREVIOUS if min(unfinished) == FORMER else min(unfinished)
         return _make_refusal(
@@ -51,14 +54,14 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
         # The nodes already have the data, so this works even if the repository is unreachable.
         return {"errors": [], "point": to, "nodes": {node["host"]: {"point": to, **progress} for node in nodes}}
     if found.get("repository_error"):
-        return _make_refusal(add_context("citus_restore_to", found["repository_error"]))
+        return _make_refusal(add_context_to_message("citus_restore_to", found["repository_error"]))
     try:
         points = _select_cluster_points(found["points"], nodes, source)
         if to == LATEST:
             points = filter_restorable_points({**found, "points": points}) or points
         point = select_point(to, points)
     except BackupFailed as error:
-        return _make_refusal(add_context("citus_restore_to", error))
+        return _make_refusal(add_context_to_message("citus_restore_to", error))
     groups = assign_groups(point, nodes)
     if len(groups) != len(point["nodes"]) or len(groups) != len(nodes):
         stanzas = ", ".join(each[0] for each in point["nodes"].values())
@@ -100,7 +103,9 @@ def _find_refusals(plans, want, found, journals, cluster):
     """
     steps = [{**each, "do": phase, "host": host} for phase in PHASES for host, each in plans.items()]
     disks = {
-        host: disk for host, disk in found.get("disks", {}).items() if is_admitting_clients(journals.get(host, {}))
+        host: disk
+        for host, disk in found.get("disks", {}).items()
+        if are_client_connections_allowed(journals.get(host, {}))
     }
     try:
         safety.refuse_unconfirmed_risks(
@@ -112,7 +117,7 @@ def _find_refusals(plans, want, found, journals, cluster):
 
 
 def _find_shrunk_restore_points(found, cluster):
-    return find_shrunk_points([each for each in found["points"] if each["of"] == cluster])[0]
+    return find_restore_points_after_size_drop([each for each in found["points"] if each["of"] == cluster])[0]
 
 
 def _is_unfinished_point(to, begun, points):

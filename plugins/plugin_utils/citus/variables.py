@@ -3,7 +3,7 @@
 import ipaddress
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     format_label,
@@ -85,7 +85,7 @@ def _validate_clients(node):
     for network in networks if isinstance(networks, list) else ():
         problem = _validate_network(network)
         if problem:
-            yield add_context(format_label(node, "citus_client_networks"), problem)
+            yield add_context_to_message(format_label(node, "citus_client_networks"), problem)
 
 
 def _validate_network(text):
@@ -106,7 +106,7 @@ def _validate_hba(node):
     rules = node.values.get("citus_hba")
     for rule in rules if isinstance(rules, list) else ():
         for problem in _validate_hba_rule(rule) if isinstance(rule, dict) else ():
-            yield add_context(format_label(node, "citus_hba"), problem)
+            yield add_context_to_message(format_label(node, "citus_hba"), problem)
 
 
 def _validate_hba_rule(rule):
@@ -119,7 +119,7 @@ def _validate_hba_rule(rule):
     if kind != "local" and address is None and "user" in rule:
         yield (f"[CITUS_HBA_ADDRESS_MISSING] the rule for {rule['user']} has no address; add the client network")
     if kind != "local" and isinstance(address, str) and not re.fullmatch(HOST, address) and _validate_network(address):
-        yield add_context("address", _validate_network(address))
+        yield add_context_to_message("address", _validate_network(address))
     if kind != "local" and rule.get("method") == "peer":
         yield (
             "[CITUS_HBA_PEER_NOT_LOCAL] method `peer` works only for local connections; set `type: local`, or use "

@@ -13,7 +13,7 @@ import shlex
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CA_MISSING, OTHER_CA, UNTRUSTED
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
 
 # Runs warn this many days before a CA expires.
 CA_EXPIRY_WARNING_DAYS = 90
@@ -139,12 +139,12 @@ def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
             read_text_file(own), "".join(read_text_file(path) for path in existing if path not in corrupt)
         )
         if text:
-            yield insert_after_code(f"{variable}: {own}", text)
+            yield insert_after_error_code(f"{variable}: {own}", text)
         text = key_file.exists() and _check_key_file(
             own, key_file, str(passphrase), variable.replace("_dir", "_passphrase")
         )
         if text:
-            yield insert_after_code(f"{variable}: {key_file}", text)
+            yield insert_after_error_code(f"{variable}: {key_file}", text)
 
 
 def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
@@ -171,7 +171,7 @@ def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
     # Hosts receive the variable instead of ca.crt, so ca.crt cannot complete the chain.
     trusted = [certificate, *(text for path, text in files.items() if path != own)]
     if error := _check_ca_can_sign(certificate, "\n".join(trusted)):
-        return insert_after_code(f"{name}:", error)
+        return insert_after_error_code(f"{name}:", error)
     return _check_key_variable(prefix, first, key, passphrase) if key else ""
 
 

@@ -2,7 +2,7 @@
 
 from ansible.module_utils.common.validation import check_type_list
 from ansible.plugins.action import ActionBase
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars
@@ -131,7 +131,7 @@ class InventoryCheck(ActionBase):
 
 def build_failure_result(errors):
     """Return the failed task result for validation errors. Data-loss errors are listed under their own heading."""
-    risks = [text for text in errors if extract_code(text) in DATA_SAFETY_CODES]
+    risks = [text for text in errors if extract_error_code(text) in DATA_SAFETY_CODES]
     mistakes = [text for text in errors if text not in risks]
     sections = {
         f"[INVENTORY_INVALID] The inventory has {format_count(len(mistakes), 'error')}.": mistakes,

@@ -8,7 +8,7 @@ import datetime
 import ipaddress
 import pathlib
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 
 DIRECTORY = "issued"
@@ -57,7 +57,7 @@ def find_certificate_errors(directory, host, address, role, values, is_shown=Fal
     for text in _check_certificate(
         certificates.read_signing_ca(directory, given["certificate"]), source, paths, address, role, is_shown
     ):
-        yield insert_after_code(f"{role}_ca_dir: {paths[0]}", text)
+        yield insert_after_error_code(f"{role}_ca_dir: {paths[0]}", text)
 
 
 def find_unused_certificates(directory, hosts, role):

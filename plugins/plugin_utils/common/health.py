@@ -6,7 +6,11 @@ from redis_health and citus_health, which check a whole deployment that was chan
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, extract_code, strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    extract_error_code,
+    strip_error_code,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import is_critical
 
 VERIFIED = ("__redis_verified", "__citus_verified")
@@ -60,18 +64,20 @@ def compute_verdict(hosts, strict):
     The task fails on critical problems, and also on warnings if `strict` is true.
     """
     verified = _collect_verified_problems(hosts)
-    failures = [add_context(scope, text) for scope, texts in verified.items() for text in texts if is_critical(text)]
+    failures = [
+        add_context_to_message(scope, text) for scope, texts in verified.items() for text in texts if is_critical(text)
+    ]
     failures += _find_sentinel_only_failures(hosts)
     warnings = []
     results = [registers.get("__redis_verified") or {} for registers in hosts.values()]
     synchronized = {host for result in results for host in result.get("synchronized", [])}
     for scope, message in _collect_reports(hosts):
-        if extract_code(message) in SYNCHRONIZING and strip_code(message).split()[0] in synchronized:
+        if extract_error_code(message) in SYNCHRONIZING and strip_error_code(message).split()[0] in synchronized:
             continue
-        if extract_code(message) == "SENTINEL_NO_QUORUM":
-            warnings.append(add_context(scope, f"[SENTINEL_ISOLATED] {strip_code(message)}"))
+        if extract_error_code(message) == "SENTINEL_NO_QUORUM":
+            warnings.append(add_context_to_message(scope, f"[SENTINEL_ISOLATED] {strip_error_code(message)}"))
         elif scope not in verified or not is_critical(message):
-            warnings.append(add_context(scope, message))
+            warnings.append(add_context_to_message(scope, message))
     found = list(dict.fromkeys(failures + warnings))
     failures = found if strict else failures
     result = {"health": found, "warnings": [text for text in found if text not in failures]}
@@ -91,8 +97,8 @@ def _find_sentinel_only_failures(hosts):
         "instance" in (each.get(name) or {}) for each in hosts.values() for name in ("__redis_observed", "__observed")
     ):
         return []
-    reports = [add_context(*report) for report in _collect_reports(hosts)]
-    return [text for text in reports if extract_code(text) == "SENTINEL_NO_QUORUM"]
+    reports = [add_context_to_message(*report) for report in _collect_reports(hosts)]
+    return [text for text in reports if extract_error_code(text) == "SENTINEL_NO_QUORUM"]
 
 
 def _collect_verified_problems(hosts):
@@ -108,7 +114,7 @@ def _collect_verified_problems(hosts):
         # A server still listens on its previous port, so only the hosts' own reports show whether it is down.
         reported = {scope for scope, text in _collect_reports(hosts) if is_critical(text)}
         for scope in views.keys() - reported:
-            views[scope] = [text for text in views[scope] if extract_code(text) not in UNREACHABLE]
+            views[scope] = [text for text in views[scope] if extract_error_code(text) not in UNREACHABLE]
     return views
 
 
@@ -128,7 +134,7 @@ def _collect_reports(hosts):
         yield from ((f"deployment {deployment}", text) for text in instance["deployment"])
         yield from ((host, text) for text in instance["instance"])
         for name, texts in (_find_latest_health(registers, SENTINEL) or {}).items():
-            yield from ((f"deployment {name}", add_context(host, text)) for text in texts)
+            yield from ((f"deployment {name}", add_context_to_message(host, text)) for text in texts)
         yield from (("Citus", text) for text in _find_latest_health(registers, CLUSTER) or [])
         yield from ((host, text) for sources in UNITS for text in _find_latest_health(registers, sources) or [])
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
@@ -197,7 +197,7 @@ class Inventory(Mapping):
                     )
                 if problem:
                     origin = ansible_compat.format_source_location(raw)
-                    errors.append(add_context(f"{variable} ({origin})" if origin else variable, problem))
+                    errors.append(add_context_to_message(f"{variable} ({origin})" if origin else variable, problem))
         return list(dict.fromkeys(errors))
 
     def _collect_variables(self, name):

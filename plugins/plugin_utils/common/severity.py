@@ -6,7 +6,7 @@ catalogue and the alert rules against this table.
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 
 CRITICAL, WARNING = "critical", "warning"
 # The doctor reports these as critical on a primary, and as warnings on a replica.
@@ -61,5 +61,5 @@ PROBLEMS = {
 
 
 def is_critical(message):
-    problem = PROBLEMS.get(extract_code(message))
+    problem = PROBLEMS.get(extract_error_code(message))
     return problem is not None and problem.severity == CRITICAL

@@ -9,7 +9,7 @@ import ipaddress
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import (
     REPLACED_CHOICES,
@@ -45,15 +45,15 @@ def validate_variables(host, options, home):
     `home` is the inventory location to suggest for a missing variable.
     """
     for name, error in host.broken.items():
-        yield add_context(format_label(host, name), error)
+        yield add_context_to_message(format_label(host, name), error)
     for name in host.values:
         if name not in options and (problem := describe_unknown_variable(name, tuple(options))):
-            yield add_context(format_label(host, name), problem)
+            yield add_context_to_message(format_label(host, name), problem)
     for name, option in options.items():
         if name in host.values and name not in host.broken:
             problem = validate_value(host.values[name], option, _is_secret(name))
             if problem:
-                yield add_context(format_label(host, name), problem)
+                yield add_context_to_message(format_label(host, name), problem)
             elif _is_secret(name) and _has_published_password(name, host.values[name]):
                 yield (
                     f"[VAR_PASSWORD_PUBLISHED] {format_label(host, name)}: contains a public password from Cistern's "
@@ -204,7 +204,7 @@ def validate_value(value, option, is_secret=False):
                 return f"[VAR_UNKNOWN_KEY] has no key '{key}'{format_spelling_hint(key, option['options'])}"
             problem = validate_value(value[key], option["options"][key], is_secret)
             if problem:
-                return add_context(key, problem)
+                return add_context_to_message(key, problem)
     return None
 
 

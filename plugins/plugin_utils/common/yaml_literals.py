@@ -4,7 +4,7 @@ import datetime
 import functools
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import get_source_position
 
 # Numbers that YAML reads as they look.
@@ -21,7 +21,7 @@ def find_yaml_misreadings(value):
                     "no and 12. Quote the key"
                 )
             for text in find_yaml_misreadings(each):
-                yield add_context(key, text)
+                yield add_context_to_message(key, text)
     elif isinstance(value, (list, tuple)):
         for each in value:
             yield from find_yaml_misreadings(each)

@@ -36,7 +36,9 @@ def check_citus_hosts(claims, reported, nodes):
 
 
 def _evaluate_observations(claims, reported, targets, machines):
-    errors = [text for host in reported for text in conflicts.find_conflicts(claims[host], reported[host])]
+    errors = [
+        text for host in reported for text in conflicts.find_host_resource_conflicts(claims[host], reported[host])
+    ]
     names = {
         host: {"machine": machines[host], "names": found["names"], "own": found["own"]}
         for host, found in reported.items()

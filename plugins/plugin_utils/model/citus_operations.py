@@ -2,7 +2,7 @@
 
 from functools import cached_property
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_delivery
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
@@ -102,7 +102,7 @@ class RestoreModel(ClusterModel):
         if not self.variables.get("citus_restore_to"):
             return {"points": restore.format_points(self.repository)}
         problems = [
-            add_context(host, problem)
+            add_context_to_message(host, problem)
             for register in RESTORE_PHASES
             for host in self.present_hosts
             if (problem := self.get_result(register, host).get("problem"))

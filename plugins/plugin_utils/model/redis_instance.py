@@ -270,7 +270,7 @@ class RedisInstance(RedisHost):
 
     @property
     def mode(self):
-        return modes.get_mode(self["redis_mode"])
+        return modes.get_mode_by_name(self["redis_mode"])
 
     @property
     def name(self):

@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis.conf import SPACES, split_arguments
 
 # Commands by the release series that introduced them. MODULE_COMMANDS come from built-in modules.
@@ -121,7 +121,7 @@ def validate_user_lines(lines: list[list[str]], series: Series, channels: bool, 
         seen.add(name)
         found = _RuleValidator(series, channels, modules).find_error(line[1:])
         if found:
-            return insert_after_code(f"user {name!r}", found)
+            return insert_after_error_code(f"user {name!r}", found)
     return None
 
 

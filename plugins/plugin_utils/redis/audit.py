@@ -187,7 +187,10 @@ def _suggest_default_replacement(each, mode):
     user = next((user for user in each["users"] if user["name"] == redis_users.DEFAULT and user["connected"]), None)
     if not user or not each["calls"]:
         return {}
-    clients = [redis_commands.CLIENTS, *([redis_commands.CLIENTS_OF_CLUSTER] if modes.get_mode(mode).has_slots else [])]
+    clients = [
+        redis_commands.CLIENTS,
+        *([redis_commands.CLIENTS_OF_CLUSTER] if modes.get_mode_by_name(mode).has_slots else []),
+    ]
     own = [f"+{name}" for name in sorted(each["calls"]) if name not in each["shared_commands"]]
     # Channel rules do not exist before Redis 6.2.
     channels = ["&<its channels>*"] if CHANNEL_COMMANDS & {*each["calls"]} and "&" in user["rules"] else []

@@ -3,7 +3,7 @@
 import posixpath
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import is_within, validate_backup_path
@@ -53,7 +53,7 @@ def validate_backup(instance):
         if not declared.get(key):
             yield f"[VAR_MISSING_KEY] {where}: has no `{key}`, which is required"
     if isinstance(declared.get("repository"), str) and declared["repository"]:
-        yield from (add_context(where, text) for text in _validate_repository(declared, instance))
+        yield from (add_context_to_message(where, text) for text in _validate_repository(declared, instance))
     password = declared.get("password")
     if isinstance(password, str) and 0 < len(password) < MIN_PASSWORD_LENGTH:
         yield (
@@ -63,7 +63,7 @@ def validate_backup(instance):
     if isinstance(password, str) and re.search(r"[\n\r\0]", password):
         yield f"[VAR_LINE_BREAK] {where}: password contains a line break. Remove it"
     yield from (
-        add_context(where, text)
+        add_context_to_message(where, text)
         for text in [*_validate_environment(declared), *_validate_schedules(declared), *_validate_retention(declared)]
     )
 
@@ -71,7 +71,9 @@ def validate_backup(instance):
 def _validate_repository(declared, instance):
     repository = declared["repository"]
     if repository.startswith("/"):
-        yield from (add_context("repository", text) for text in validate_backup_path(repository, instance.data_dir()))
+        yield from (
+            add_context_to_message("repository", text) for text in validate_backup_path(repository, instance.data_dir())
+        )
     elif not repository.startswith(BACKEND_PREFIXES):
         yield (
             "[BACKUP_REPOSITORY_UNSUPPORTED] repository: must be an absolute path or begin with "
@@ -149,7 +151,7 @@ def check_repositories(instances):
             )
         if isinstance(written[0], dict) and isinstance(written[0].get("repository"), str):
             declared[name] = (written[0]["repository"], hosts)
-        if modes.get_mode(members[0].mode()).has_slots and len({each.machine for each in members}) > 1:
+        if modes.get_mode_by_name(members[0].mode()).has_slots and len({each.machine for each in members}) > 1:
             spread_clusters.add(name)
     paths = {name: _normalize_repository(repository) for name, (repository, _hosts) in declared.items()}
     for name, (repository, hosts) in declared.items():

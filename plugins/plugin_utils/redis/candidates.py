@@ -2,7 +2,7 @@
 
 Each instance elects a primary from the members that it can query. Before the first run, another address or password
 can hide a member, so only the controller sees all candidates. `observed` is {host: result of the observe module}; see
-describe_candidate() in instance/replication_risks.py.
+summarize_primary_candidate() in instance/replication_risks.py.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology

@@ -48,7 +48,7 @@ def find_certificate_errors(instance):
         return
     yield from validate_certificate_names(instance, "redis_certificate_names")
     # The cluster bus always requires a client certificate (clusterAcceptHandler in src/cluster.c).
-    is_client = modes.get_mode(instance.mode()).has_slots or (
+    is_client = modes.get_mode_by_name(instance.mode()).has_slots or (
         instance.is_linked() and instance.get_client_authentication() != "password"
     )
     address = str(instance.address())

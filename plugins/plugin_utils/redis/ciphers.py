@@ -3,7 +3,7 @@
 The server accepts any syntactically valid setting, even one that locks out all clients, including the next run.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.common import external_certificates
 
 # The directives that a Sentinel inherits from the instances that it monitors.
@@ -48,7 +48,7 @@ def validate_ciphers(instance):
             bool(external_certificates.read_certificate(instance.authority, instance.name)),
         )
         if error:
-            yield add_context(instance.locate_definition(DIRECTIVES[1])[0], error)
+            yield add_context_to_message(instance.locate_definition(DIRECTIVES[1])[0], error)
 
 
 def get_cipher_settings(instance):

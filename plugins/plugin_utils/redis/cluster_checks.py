@@ -5,7 +5,7 @@ from __future__ import annotations
 import collections
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
@@ -34,7 +34,7 @@ def validate_cluster(deployment, members, options):
         yield True, f"[VAR_OUT_OF_RANGE] {where}: must be 0 or more, not {replicas}"
         return
     yield from _validate_instances(deployment, members, options)
-    wanted = placement.count_primaries(len(nodes), replicas)
+    wanted = placement.compute_primary_count(len(nodes), replicas)
     if wanted < MIN_PRIMARIES:
         need = MIN_PRIMARIES * (replicas + 1)
         yield (
@@ -57,7 +57,7 @@ def validate_cluster(deployment, members, options):
     for text in check_failure_timeout(
         parse_integer_or_default(settings.get("cluster-node-timeout"), MIN_FAILURE_TIMEOUT_MS)
     ):
-        yield False, add_context(members[0].locate_definition("cluster-node-timeout")[0], text)
+        yield False, add_context_to_message(members[0].locate_definition("cluster-node-timeout")[0], text)
     ports = sorted({str(node["bus_port"]) for node in nodes if not node["guarded"]})
     # With TLS, joining requires a certificate from the CA (clusterAcceptHandler in src/cluster.c).
     if ports and not redis_tls.has_tls_links(deployment["tls"]):
@@ -157,7 +157,7 @@ def _validate_placement(nodes, wanted, replicas):
         (True, "[CLUSTER_REPLICA_SAME_MACHINE]", "machine", "Spread the hosts over more machines"),
         (False, "[CLUSTER_REPLICA_SAME_ZONE]", "zone", "Spread the hosts over more zones (redis_zone)"),
     ):
-        colocated = placement.find_colocated(nodes, follows, domain)
+        colocated = placement.find_replicas_in_failure_domain_of_primary(nodes, follows, domain)
         if colocated:
             pairs = ", ".join(f"{hosts[replica]} of {hosts[primary]}" for replica, primary in colocated[:4])
             percent = round(100 * len({primary for _replica, primary in colocated}) / wanted)
@@ -172,7 +172,7 @@ def _validate_placement(nodes, wanted, replicas):
 def find_misplaced_variables(instances):
     """Yield (is_error, message, hosts) for each host that sets redis_cluster_replaces but is not in a cluster."""
     for each in instances:
-        if each.values.get("redis_cluster_replaces") and not modes.get_mode(each.mode()).has_slots:
+        if each.values.get("redis_cluster_replaces") and not modes.get_mode_by_name(each.mode()).has_slots:
             yield (
                 True,
                 f"[REDIS_REPLACE_NEEDS_CLUSTER] {each.locate_definition('redis_cluster_replaces')[0]}: "

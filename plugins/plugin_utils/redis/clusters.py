@@ -3,22 +3,32 @@
 from __future__ import annotations
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, insert_after_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    insert_after_error_code,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import functions, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import find_unknown_nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import predict_configured_nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import NodesUnreachable, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    find_nodes_not_in_inventory,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import (
+    predict_state_after_configuring_nodes,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import (
+    NodesUnreachable,
+    plan_cluster_changes,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 
 
 def describe_cluster(members, nodes, options):
     """Return the Redis Cluster topology, {nodes, replicas, rebalance, leaving, gone}, or {} in other modes."""
     first = members[0]
-    if not modes.get_mode(first.get("redis_mode", options)).has_slots:
+    if not modes.get_mode_by_name(first.get("redis_mode", options)).has_slots:
         return {}
     rebalance = first.get("redis_cluster_rebalance", options)
     return {
@@ -50,7 +60,7 @@ def find_replaced_hosts(instances):
         old.name
         for each, old in pairs
         if old
-        and modes.get_mode(each.mode()).has_slots
+        and modes.get_mode_by_name(each.mode()).has_slots
         and each.values.get("redis_deployment") == old.values.get("redis_deployment")
         # A host cannot replace itself, or a host that is itself a replacement.
         and not old.values.get("redis_cluster_replaces")
@@ -74,7 +84,7 @@ def compare_clusters(deployments, observed):
         if not modes.get_deployment_mode(deployment).has_slots:
             continue
         views = {
-            node["endpoint"]: redis_tls.normalize_node_endpoints(
+            node["endpoint"]: redis_tls.use_inventory_endpoints_in_cluster_state(
                 _get_node_view(node, observed[node["host"]]), deployment["nodes"]
             )
             for node in deployment["nodes"]
@@ -83,8 +93,8 @@ def compare_clusters(deployments, observed):
         if not all(node["endpoint"] in views for node in deployment["nodes"]):
             continue
         warnings += [
-            add_context(f"deployment {name}", _describe_unknown_node(each))
-            for each in find_unknown_nodes(deployment, {"nodes": views})
+            add_context_to_message(f"deployment {name}", _describe_unknown_node(each))
+            for each in find_nodes_not_in_inventory(deployment, {"nodes": views})
         ]
         if libraries := functions.find_inconsistent_libraries({"nodes": views}):
             warnings.append(
@@ -96,8 +106,8 @@ def compare_clusters(deployments, observed):
             changing.append(name)
             continue
         try:
-            have = predict_configured_nodes(deployment, {"nodes": views})
-            if steps := plan(deployment, have):
+            have = predict_state_after_configuring_nodes(deployment, {"nodes": views})
+            if steps := plan_cluster_changes(deployment, have):
                 # The first node's host runs the module, so its confirmations apply.
                 first = observed[deployment["nodes"][0]["host"]].get("instance") or {}
                 hazards.refuse_unconfirmed_risks(steps, deployment, have, first.get("confirm", ()))
@@ -106,7 +116,7 @@ def compare_clusters(deployments, observed):
             # The run may start the unresponsive nodes.
             changing.append(name)
         except Refused as error:
-            errors += [add_context(f"deployment {name}", reason) for reason in error.args]
+            errors += [add_context_to_message(f"deployment {name}", reason) for reason in error.args]
     return changing, errors, warnings
 
 
@@ -133,7 +143,7 @@ def _describe_unknown_node(node):
             f"[CLUSTER_UNKNOWN_NODE] {serves}. Add its host to the inventory, "
             "or see docs/redis-cluster.md if you do not recognize it"
         )
-    return insert_after_code(f"the cluster node {where} is not in the inventory and", detail)
+    return insert_after_error_code(f"the cluster node {where} is not in the inventory and", detail)
 
 
 def _get_node_view(node, result):

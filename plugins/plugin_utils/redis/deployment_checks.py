@@ -5,7 +5,7 @@ import itertools
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address, is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
@@ -42,26 +42,26 @@ def validate_deployments(instances, sentinel_hosts, deployments, options):
         if not mode.linked:
             # An invalid redis_mode is reported separately.
             if any(each.is_linked() for each in members) and not any("redis_mode" in each.broken for each in members):
-                yield True, add_context(f"deployment {name}", MISMATCH_MESSAGE.format("redis_mode")), hosts
+                yield True, add_context_to_message(f"deployment {name}", MISMATCH_MESSAGE.format("redis_mode")), hosts
             continue
         for text in [
             *_find_mismatched_variables(members, options),
             *_validate_members(deployment, members, options),
             *redis_links.validate_replication(members, deployment["mode"]),
         ]:
-            yield True, add_context(f"deployment {name}", text), hosts
+            yield True, add_context_to_message(f"deployment {name}", text), hosts
         if mode.has_slots:
             for is_error, text in redis_cluster_checks.validate_cluster(deployment, members, options):
-                yield is_error, add_context(f"deployment {name}", text), hosts
+                yield is_error, add_context_to_message(f"deployment {name}", text), hosts
             continue
         for text in [
             *_find_risks(deployment, members),
             *redis_links.find_replication_risks(members, deployment["mode"]),
         ]:
-            yield False, add_context(f"deployment {name}", text), hosts
+            yield False, add_context_to_message(f"deployment {name}", text), hosts
         if mode.has_sentinels:
             for is_error, text in _validate_sentinels(deployment, members, by_name):
-                yield is_error, add_context(f"deployment {name}", text), hosts
+                yield is_error, add_context_to_message(f"deployment {name}", text), hosts
     yield from redis_tls.validate_across_deployments(group_by_deployment(instances), deployments)
     yield from redis_cluster_checks.find_misplaced_variables(instances)
     yield from _find_duplicate_endpoints(deployments)
@@ -106,7 +106,9 @@ def _validate_members(deployment, members, options):
                 f"{each.name} listens only on loopback. Add {each.address()}"
             )
         elif (
-            "redis_bind" not in each.values and not _is_ip(each.address()) and not modes.get_mode(each.mode()).has_slots
+            "redis_bind" not in each.values
+            and not _is_ip(each.address())
+            and not modes.get_mode_by_name(each.mode()).has_slots
         ):
             yield (
                 f"[REDIS_BIND_REQUIRED] {each.name} uses the host name {each.address()}. Set redis_bind to "
@@ -246,7 +248,7 @@ def _validate_sentinels(deployment, members, by_name):
             yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be an integer of at least 1, not {value!r}"
         elif key == "down-after-milliseconds":
             for text in redis_cluster_checks.check_failure_timeout(parse_integer_or_default(value, 0)):
-                yield False, add_context(f"{origin}: {key}", text)
+                yield False, add_context_to_message(f"{origin}: {key}", text)
 
 
 def _find_duplicate_monitors(deployments):

@@ -1,6 +1,6 @@
 """Group instances and Sentinels into deployments, and validate the targets of operations."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import (
     convert_to_connect_address,
     normalize_host_name,
@@ -95,11 +95,11 @@ def _assign_sentinels(instances, sentinel_hosts, members_of, options):
     monitored = [
         name
         for name, members in members_of.items()
-        if modes.get_mode(members[0].get("redis_mode", options)).has_sentinels
+        if modes.get_mode_by_name(members[0].get("redis_mode", options)).has_sentinels
     ]
     owners: dict = {}
     for each in instances:
-        if modes.get_mode(each.get("redis_mode", options)).has_sentinels:
+        if modes.get_mode_by_name(each.get("redis_mode", options)).has_sentinels:
             owners.setdefault(each.machine, each)
     machines = {name: dict.fromkeys(each.machine for each in members_of[name]) for name in monitored}
     local: dict = {}
@@ -197,7 +197,9 @@ def validate_target(value, declared, hosts=False, modes=None):
         expected = "a deployment or one of its hosts" if hosts else "a deployment"
         problem = f"[REDIS_TARGET_UNKNOWN] {value} is not a valid target" if value else "[VAR_MISSING] is required"
         example = f"-e cistern_target={next(iter(known), 'cache')}"
-        yield add_context("cistern_target", f"{problem}. Specify {expected} ({', '.join(known)}), such as {example}")
+        yield add_context_to_message(
+            "cistern_target", f"{problem}. Specify {expected} ({', '.join(known)}), such as {example}"
+        )
     elif known.count(value) > 1 and len(declared[value]["nodes"]) > 1:
         yield (
             f"[REDIS_TARGET_AMBIGUOUS] cistern_target: {value} is both a deployment and one of its hosts. "

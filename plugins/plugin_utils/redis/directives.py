@@ -9,7 +9,7 @@ import re
 from typing import NamedTuple
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
 from .acl import validate_renames, validate_user_lines
@@ -172,7 +172,7 @@ def _validate_directive(name: str, value: object, spec: dict) -> str | None:
     try:
         lines = split_into_lines(value, spec)
     except ValueError as error:
-        return add_default_code("[VAR_INVALID_FORMAT]", error)
+        return add_default_error_code("[VAR_INVALID_FORMAT]", error)
     found = [validate_yaml_type(item, spec) for item in items] + [validate_arguments(line, spec) for line in lines]
     return next((message for message in found if message), None)
 

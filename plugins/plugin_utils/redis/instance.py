@@ -135,7 +135,7 @@ class Instance(typing.NamedTuple):
         return self.values.get("redis_mode", modes.STANDALONE.name)
 
     def is_linked(self):
-        return modes.get_mode(self.mode()).linked
+        return modes.get_mode_by_name(self.mode()).linked
 
     def tls(self):
         """Return redis_tls as a string. YAML reads an unquoted `off` as false."""
@@ -176,7 +176,7 @@ class Instance(typing.NamedTuple):
 
     def bus_port(self, options):
         """Return the cluster bus port, or 0 outside cluster mode."""
-        if not modes.get_mode(self.mode()).has_slots:
+        if not modes.get_mode_by_name(self.mode()).has_slots:
             return 0
         return (
             parse_integer_or_default(self.directives().get("cluster-port"), 0)

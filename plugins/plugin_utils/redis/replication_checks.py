@@ -51,7 +51,7 @@ def validate_replication(members, mode):
 
 def find_replication_risks(members, mode):
     """Yield a warning if Sentinel would have no replica to promote."""
-    if not modes.get_mode(mode).has_sentinels or len(members) == 1:
+    if not modes.get_mode_by_name(mode).has_sentinels or len(members) == 1:
         return
     # Sentinel does not promote a replica with priority 0, and does not discover one that is not announced.
     promotable = [

@@ -8,7 +8,7 @@ import itertools
 import posixpath
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import WILDCARD_TO_LOOPBACK
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
@@ -36,7 +36,7 @@ def find_conflicts(members, sentinels, options):
     instances = [each for each in members if "redis_deployment" in each.values]
     claims = [claim for each in instances for claim in [*_list_paths(each), *_list_ports(each, options)]]
     # A machine has one Sentinel for all of its deployments.
-    uses_tls = any(each.tls() == "required" and modes.get_mode(each.mode()).has_sentinels for each in instances)
+    uses_tls = any(each.tls() == "required" and modes.get_mode_by_name(each.mode()).has_sentinels for each in instances)
     for each in [each for each in members if each.name in sentinels][:1]:
         claims += _list_sentinel_resources(each, options, uses_tls)
     reported = set()
@@ -58,7 +58,7 @@ def find_conflicts(members, sentinels, options):
         taken = f"is already used by {first.where.split(' (')[0]} of {first.host}"
         machine = members[0].machine[0]
         text = f"{what} {second.value} {taken} on the same machine ({machine}). Change one of them"
-        yield add_context(second.where, text), list(dict.fromkeys([one.host, other.host]))
+        yield add_context_to_message(second.where, text), list(dict.fromkeys([one.host, other.host]))
 
 
 def _has_common_address(one, other):

@@ -4,7 +4,7 @@ A run changes the instances, restarts them, and only then changes the Sentinels.
 the Sentinels as they were observed. `observed` maps each host of the run to the result of the observe module.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
@@ -17,7 +17,7 @@ def find_obstacles(instances, deployments, observed, left_out=(), restarted="") 
     `left_out` contains the hosts that --limit excludes. `restarted` is the target of a forced restart.
     """
     errors = [
-        add_context(host, text)
+        add_context_to_message(host, text)
         for host, result in observed.items()
         for text in ((result or {}).get("sentinel") or {}).get("wrong", [])
     ]
@@ -27,7 +27,7 @@ def find_obstacles(instances, deployments, observed, left_out=(), restarted="") 
             rollout = _Rollout(deployment, observed)
             restart_errors = rollout.check_restarts(variables, restarted)
             found = [*rollout.check_sentinels()] or [*rollout.check_moves(left_out), *restart_errors]
-            errors += [add_context(f"deployment {name}", text) for text in found]
+            errors += [add_context_to_message(f"deployment {name}", text) for text in found]
     return errors
 
 
@@ -142,7 +142,9 @@ class _Rollout:
         if is_forced or (is_pending and is_rolling):
             remedy = "" if is_forced else " To apply the other changes first, run with -e redis_restart_policy=report."
             for reason in [*self._check_replicas(state, is_forced), *self._check_switchover_sentinels()]:
-                yield add_context(f"restarting the primary {self.primary} requires a switchover", reason + remedy)
+                yield add_context_to_message(
+                    f"restarting the primary {self.primary} requires a switchover", reason + remedy
+                )
 
     def _check_replicas(self, primary, is_forced):
         priorities = []

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets impor
 def find_refusals(deployments, observed) -> list[str]:
     """Return an error for each case in which starting a replicated deployment's stopped members could lose data.
 
-    `observed` is {host: result of the observe module}; see describe_stopped() in instance/replication_risks.py.
+    `observed` is {host: result of the observe module}; see replication_risks.summarize_stopped_instance().
     """
     refusals = []
     for name, deployment in deployments.items():
@@ -36,7 +36,7 @@ def _assess_stopped_deployment(name, stopped):
         primary = member["primary"]
         if primary == host or primary not in stopped:
             continue
-        newest = data_sets.find_newest(data[primary], data[host]._replace(age=None))
+        newest = data_sets.determine_which_has_newer_data(data[primary], data[host]._replace(age=None))
         if newest is Newest.UNCLEAR:
             yield Risk(
                 f"[REDIS_STOPPED_REPLICA_NEWER] The files on {host} contain {data[host]} and may be newer than those "

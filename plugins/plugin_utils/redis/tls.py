@@ -8,7 +8,7 @@ required   TLS only
 Adjacent levels are compatible, so the servers of a deployment can change in any order.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import LEVELS, LINKED
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
@@ -139,7 +139,9 @@ def describe_pending_steps(members_of, deployments):
         plain = sorted({address for each in members for address in each.plain}) if level == LINKED else []
         if level != target:
             yield (
-                insert_after_code(f"deployment {name}: redis_tls is {target}; after this run", LEVEL_MESSAGES[level])
+                insert_after_error_code(
+                    f"deployment {name}: redis_tls is {target}; after this run", LEVEL_MESSAGES[level]
+                )
                 + ". Run again to continue"
                 + (
                     f" once these clients use TLS: {', '.join(plain[:MAX_LISTED_CLIENTS])}"
@@ -206,7 +208,7 @@ def validate_tls(instance, options, version=None):
             f"[TLS_CERT_LOGIN_UNSUPPORTED] {where}: certificate authentication requires Redis 8.6 or later, but the "
             f"server is {version}. Set `redis_tls_clients: both`"
         )
-    if modes.get_mode(instance.mode()).has_slots and series < CLUSTER_TLS_MIN_VERSION:
+    if modes.get_mode_by_name(instance.mode()).has_slots and series < CLUSTER_TLS_MIN_VERSION:
         where = format_label(instance, "redis_tls")
         yield (
             f"[TLS_CLUSTER_UNSUPPORTED] {where}: TLS in a cluster requires Redis 7.0 or later, which has cluster-port, "
@@ -217,7 +219,7 @@ def validate_tls(instance, options, version=None):
 def _check_default_ports(instance, options):
     """Yield an error if a default TLS port exceeds 65535. Explicit ports are validated with the other variables."""
     ports = {"redis_tls_port": instance.tls_port(options)}
-    if instance.tls() == REQUIRED and modes.get_mode(instance.mode()).has_sentinels:
+    if instance.tls() == REQUIRED and modes.get_mode_by_name(instance.mode()).has_sentinels:
         ports["redis_sentinel_tls_port"] = instance.sentinel_tls_port(options)
     for name, port in ports.items():
         if port > HIGHEST_PORT and name not in instance.values:

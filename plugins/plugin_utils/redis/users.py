@@ -4,7 +4,7 @@ import hashlib
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code, insert_after_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code, insert_after_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
@@ -40,7 +40,7 @@ def derive_link_password(password, user):
 
 def build_internal_users(password, mode):
     """Return the admin, replication and Sentinel ACL users that this mode needs when `default` is disabled."""
-    kind = modes.get_mode(mode)
+    kind = modes.get_mode_by_name(mode)
     needed = [*([REPLICA] if kind.linked else []), *([SENTINEL] if kind.has_sentinels else [])]
     found = [(redis_users.ADMIN, "~* &* +@all", password)]
     found += [(name, INTERNAL_USER_RULES[name], derive_link_password(password, name)) for name in needed]
@@ -104,7 +104,7 @@ def validate_users(instance, schema):
         if not text and select_present_users([user]):
             text = _validate_user(instance, user) or _validate_rules(instance, user, schema)
         if text:
-            yield insert_after_code(f"{where}: {name!r}", text)
+            yield insert_after_error_code(f"{where}: {name!r}", text)
     yield from _find_removed_server_users(instance, select_present_users(declared), where)
 
 
@@ -207,7 +207,7 @@ def _validate_rules(instance, user, schema):
     message = next((each.message for each in found if each.key == "user"), "")
     # The caller adds the user name, so keep only the text after it.
     detail = message.partition(f"{user['name']!r} ")[2]
-    return f"[{extract_code(message)}] {detail}" if detail else message
+    return f"[{extract_error_code(message)}] {detail}" if detail else message
 
 
 def _find_removed_server_users(instance, users, where):

@@ -5,7 +5,7 @@ Each error states the variable, its file and line, the problem and the remedy.
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     format_label,
@@ -121,13 +121,13 @@ def validate_settings(instance, schema):
             if messages:
                 merged.pop(key, None)
             for text in messages:
-                yield add_context(format_label(instance, (layer, key), f"{key} in {layer}"), text)
+                yield add_context_to_message(format_label(instance, (layer, key), f"{key} in {layer}"), text)
     for problem in redis_directives.find_problems(merged, schema, version, vendor):
         found = next(
             (name for name, values in reversed(instance.get_config_layers().items()) if problem.key in values), None
         )
         where = format_label(instance, (found, problem.key), f"{problem.key} in {found}") if found else problem.key
-        yield add_context(where, problem.message)
+        yield add_context_to_message(where, problem.message)
 
 
 def check_downgrade(instance):

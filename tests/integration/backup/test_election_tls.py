@@ -1,7 +1,10 @@
 """Backups and cache scans select exactly one instance of a deployment that uses TLS."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis.election import elect_instance_to_scan, make_sync_probe
+from ansible_collections.cistern.core.plugins.module_utils.redis.election import (
+    elect_instance_to_scan,
+    make_replica_sync_check,
+)
 from certificates import Authority
 from local_redis import PASSWORD, start_replica, start_server
 
@@ -24,7 +27,7 @@ def test_only_the_first_replica_is_chosen_to_take_the_backup_when_tls_is_enabled
     trusted = primary.host.make_directory("/etc/ssl/cistern-redis/cache")
     (trusted / "ca.crt").write_text(authority.pem())
     (trusted / "endpoints").write_text("".join(f"{replica.address} {TLS_PORT}\n" for replica in replicas))
-    probe = make_sync_probe(PASSWORD) if has_password else None
+    probe = make_replica_sync_check(PASSWORD) if has_password else None
     with primary.host.activated():
         selected = [
             elect_instance_to_scan(replica.call("INFO", "replication"), replica.name, nodes, probe).mine

@@ -130,7 +130,7 @@ def test_refused_restore_leaves_the_data_unchanged(job, primary, data, assert_se
 
 
 def kill_before_saving():
-    Restore.save = kill_current_process
+    Restore.create_rollback_backup = kill_current_process
 
 
 def kill_while_loading():
@@ -146,7 +146,7 @@ def kill_while_loading():
 
 
 def kill_after_loading():
-    Restore.follow = kill_current_process
+    Restore.wait_for_replicas_and_persist = kill_current_process
 
 
 @pytest.mark.parametrize("arrange_kill", [kill_before_saving, kill_while_loading, kill_after_loading])
@@ -170,14 +170,14 @@ def test_rerun_completes_a_restore_that_was_killed(cache, job, primary, data, as
 
 
 def test_rerun_completes_restore_after_a_primary_crash(cache, jobs, job, primary, find_primary, data, assert_serves):
-    save = Restore.save
+    save = Restore.create_rollback_backup
 
     def crash_then_save(restore, step):
         primary.service.kill()
         save(restore, step)
 
     with pytest.MonkeyPatch.context() as patch, raises(ModuleFailed, "RESTORE_ROLLBACK_INCOMPLETE"):
-        patch.setattr(Restore, "save", crash_then_save)
+        patch.setattr(Restore, "create_rollback_backup", crash_then_save)
         job.restore()
     primary.service.start()
     assert read_down_after(cache) == {DOWN_AFTER_MILLISECONDS}

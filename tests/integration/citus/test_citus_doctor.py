@@ -7,7 +7,7 @@ import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus import health
 from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as probe
 from ansible_collections.cistern.core.plugins.module_utils.host import logs
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
 from doctor_evidence import ROOT, evaluate_changes
 from local_citus import DATABASE
@@ -21,9 +21,9 @@ def diagnose(cluster):
 
     def run(*command):
         environment = [f"PGHOST={coordinator.socket_dir}", f"PGUSER={coordinator.user}"]
-        return logs.run("env", *environment, *command[command.index("env") + 1 :])
+        return logs.read_command_output("env", *environment, *command[command.index("env") + 1 :])
 
-    with mock.patch.object(probe, "logs", types.SimpleNamespace(run=run, SECONDS=logs.SECONDS)):
+    with mock.patch.object(probe, "logs", types.SimpleNamespace(read_command_output=run, SECONDS=logs.SECONDS)):
         view = probe.run_json_query({"port": coordinator.port, "database": DATABASE}, probe.NODES_QUERY)
     nodes = [{**node.inventory_entry(), "state": "present"} for node in cluster.nodes]
     want = {"cluster": {"database": DATABASE, "nodes": nodes}}
@@ -33,7 +33,10 @@ def diagnose(cluster):
 def assert_reported(cluster, code):
     nodes = [node.inventory_entry() for node in cluster.nodes]
     assert list(
-        map(extract_code, health.find_problems({**cluster.coordinator.module_params(DATABASE), "nodes": nodes}))
+        map(
+            extract_error_code,
+            health.find_cluster_health_problems({**cluster.coordinator.module_params(DATABASE), "nodes": nodes}),
+        )
     ) == [code]
     [finding] = diagnose(cluster)
     assert finding.id in PROBLEMS[code].findings and finding.severity == PROBLEMS[code].severity

@@ -53,8 +53,8 @@ def test_cluster_restore_covers_all_shards_and_can_be_rolled_back(cluster, jobs,
 
 
 def test_rerun_completes_a_cluster_restore_that_was_killed(cluster, jobs, data):
-    # Sender.compare() first runs after the keys of one shard have been sent.
-    with mock.patch.object(Sender, "compare", kill_current_process):
+    # The comparison first runs after the keys of one shard have been sent.
+    with mock.patch.object(Sender, "compare_sampled_values_with_backup", kill_current_process):
         run_until_killed(jobs["feed1"].restore)
     client = cluster.client()
     with pytest.raises(redis.exceptions.NoPermissionError):

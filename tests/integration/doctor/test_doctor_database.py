@@ -38,7 +38,9 @@ def server():
 def test_doctor_reports_postgresql_login_and_certificate_problems(server, password, ca_file, findings):
     """The server's certificate expires in an hour."""
     options = f"sslmode=verify-full&sslrootcert={server.directory / ca_file}"
-    observed = postgres.observe(f"postgresql://app:{password}@{server.address}:{server.port}/postgres?{options}")
+    observed = postgres.probe_postgres_url(
+        f"postgresql://app:{password}@{server.address}:{server.port}/postgres?{options}"
+    )
     evidence = {"app": {"database": observed}, "machine": {"clock": {"now": time.time()}}}
     assert {each.id for each in evaluate_changes({"have": {"watch1": evidence}})[0]} == findings
     assert password not in str(observed)
@@ -47,7 +49,7 @@ def test_doctor_reports_postgresql_login_and_certificate_problems(server, passwo
 def test_doctor_reports_that_openssl_is_not_installed(server, monkeypatch):
     monkeypatch.setenv("PATH", "/nonexistent")
     options = f"sslmode=verify-full&sslrootcert={server.directory / 'ca.crt'}"
-    observed = postgres.observe(
+    observed = postgres.probe_postgres_url(
         f"postgresql://app:correct%2Fpassword@{server.address}:{server.port}/postgres?{options}"
     )
     assert (observed["login"], observed["missing_package"]) == ("accepted", "openssl")
@@ -55,5 +57,7 @@ def test_doctor_reports_that_openssl_is_not_installed(server, monkeypatch):
 
 def test_doctor_reports_postgresql_server_without_tls():
     with LocalPostgres() as server:
-        observed = postgres.observe(f"postgresql://app:x@{server.address}:{server.port}/postgres?sslmode=require")
+        observed = postgres.probe_postgres_url(
+            f"postgresql://app:x@{server.address}:{server.port}/postgres?sslmode=require"
+        )
     assert observed["login"] == "refused" and observed["why"] == Message("DOCTOR_DATABASE_NO_TLS")

@@ -4,7 +4,7 @@ import contextlib
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
 from local_deployment import Deployment
@@ -88,14 +88,14 @@ def fill(server):
 
 def assert_critical(deployment, code):
     verdict, found = deployment.health(), diagnose_deployment(deployment)
-    assert verdict.get("failed") and [extract_code(text) for text in verdict["health"]] == [code], verdict
+    assert verdict.get("failed") and [extract_error_code(text) for text in verdict["health"]] == [code], verdict
     assert found.critical and {name for name, _host in found.critical} <= set(PROBLEMS[code].findings), found.output
 
 
 def assert_warning(deployment, code, server):
     """The run's warnings come from the observation of each host."""
     observed = {each.name: {"__observed": {"instance": each.observe()}} for each in deployment.instances}
-    assert code in map(extract_code, health.compute_verdict(observed, strict=False)["warnings"])
+    assert code in map(extract_error_code, health.compute_verdict(observed, strict=False)["warnings"])
     found = diagnose_deployment(deployment)
     assert not deployment.health().get("failed") and not found.critical, found.output
     assert found.of("warning") & {(name, server.name) for name in PROBLEMS[code].findings}, found.output

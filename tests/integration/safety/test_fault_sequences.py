@@ -19,7 +19,7 @@ from unittest import mock
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from hypothesis import HealthCheck, Phase, event, given, note, settings, stateful
 from hypothesis import strategies as st
 from local_deployment import Deployment
@@ -239,7 +239,7 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
         with self.preserving_keys():
             failure = self.run_role()
             note(f"# {failure or 'converged'}")
-        event(f"converge: {extract_code(failure) if failure else 'success'}")
+        event(f"converge: {extract_error_code(failure) if failure else 'success'}")
         if not failure:
             self.accepted_config = self.deployment.variables["redis_config"]
             (primary,) = [member for member in self.members if member.is_primary()]

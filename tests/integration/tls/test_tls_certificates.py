@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import REISSUED
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from certificates import HOUR, Authority
 from local_deployment import Deployment
@@ -89,7 +89,7 @@ def test_loads_reissued_certificate_without_restart(deployment, interrupted):
         shutil.copyfile(pair["sslcert"], replica.host.path(f"{DIRECTORY}/redis.crt"))
         shutil.copyfile(pair["sslkey"], replica.host.path(f"{DIRECTORY}/redis.key"))
 
-    install = [] if interrupted else [Message("TLS_INSTALL_CERTIFICATE", strip_code(REISSUED))]
+    install = [] if interrupted else [Message("TLS_INSTALL_CERTIFICATE", strip_error_code(REISSUED))]
     assert replica.configure()["steps"] == [*install, Message("TLS_RELOAD_CERTIFICATES")]
     assert deployment.fetch_certificate(replica) == Path(pair["sslcert"]).read_text()
     assert deployment.connect(replica, deployment.client_pair).ping()

@@ -13,7 +13,7 @@ import instances
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import EXPIRED, OTHER_CA, ROTATION_REQUESTED
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from messages import Message
 from tls_fallback import TlsFallbackClient, build_connection_options
 from waiting import wait_for
@@ -77,8 +77,8 @@ def test_expired_and_rotated_certificates_are_replaced_without_restart(all_insta
         server.direct(seconds=30).ping()
 
     run = playbook.run({"redis_rotate_certificates": "feed"})
-    assert Message("TLS_INSTALL_CERTIFICATE", strip_code(EXPIRED)) in run.steps("feed1"), run.output
-    assert Message("TLS_INSTALL_CERTIFICATE", strip_code(ROTATION_REQUESTED)) in run.steps("feed2"), run.output
+    assert Message("TLS_INSTALL_CERTIFICATE", strip_error_code(EXPIRED)) in run.steps("feed1"), run.output
+    assert Message("TLS_INSTALL_CERTIFICATE", strip_error_code(ROTATION_REQUESTED)) in run.steps("feed2"), run.output
     assert server.direct(seconds=30).ping() and fetch_certificate(other, "feed.example.org") != previous
     # redis-py reconnects transparently, so compare the connection IDs.
     assert [client.client_id() for client in clients] == client_ids
@@ -121,7 +121,7 @@ def test_changes_ca_and_password_without_failed_requests(all_instances, primary,
     changed = {"redis_ca_dir": str(new_ca_dir), "redis_password": "another throw-away"}
     with TlsFallbackClient(primary, ssl_ca_certs=str(bundle)) as load:
         run = playbook.run(changed)
-        assert Message("TLS_INSTALL_CERTIFICATE", strip_code(OTHER_CA)) in run.steps("feed1"), run.output
+        assert Message("TLS_INSTALL_CERTIFICATE", strip_error_code(OTHER_CA)) in run.steps("feed1"), run.output
         assert link_statuses(all_instances, changed["redis_password"], str(bundle)) == {None, "up"}
         playbook.run(changed, name="app_env")
         issuer = application.run(f"openssl x509 -noout -issuer -in {DIRECTORY}/application.crt")

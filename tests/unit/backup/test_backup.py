@@ -124,10 +124,12 @@ def test_backup_job_result_includes_the_request_id(unit):
 
 def test_source_repository_secrets_are_private_and_temporary(unit):
     job = jobs.load_job(Job)
-    assert job.source({}) == (job.restic, "cache")
+    assert job.open_source_repository({}) == (job.restic, "cache")
     source = {"repository": "sftp:vault:/srv/other", "environment": {}, "series": "other", "known_hosts": "vault A"}
     with job.locked():
-        restic, series = job.source({"source": {**source, "repository.password": "geheim", "ssh.key": "geheim-key"}})
+        restic, series = job.open_source_repository(
+            {"source": {**source, "repository.password": "geheim", "ssh.key": "geheim-key"}}
+        )
         files = {path.name: path for path in (unit.state / "source").iterdir()}
         assert (restic.repository, series) == ("sftp:vault:/srv/other", "other")
         assert {name: path.read_text("utf-8") for name, path in files.items()} == {
@@ -145,7 +147,9 @@ def read_result(unit, operation):
 
 
 def test_backup_job_writes_a_private_result_file(unit, capsys):
-    jobs.run_operation("take", lambda job: {"text": "7 keys", "took": True, "snapshot": {"id": job.host}}, Job)
+    jobs.run_operation_and_write_result(
+        "take", lambda job: {"text": "7 keys", "took": True, "snapshot": {"id": job.host}}, Job
+    )
     assert capsys.readouterr().out == "cache: 7 keys\n"
     found = read_result(unit, "take")
     assert found.pop("at") > NOON
@@ -163,7 +167,7 @@ def test_failed_backup_job_exits_with_a_one_line_message(unit, error, unreachabl
         raise error
 
     with pytest.raises(SystemExit) as ended:
-        jobs.run_operation("verify", fail, Job)
+        jobs.run_operation_and_write_result("verify", fail, Job)
     assert ended.value.code == Message("BACKUP_FAILED", "cache", "verify", error)
     found = read_result(unit, "verify")
     assert (found["ok"], found["text"], found["unreachable"]) == (False, Message("BACKUP_FAILED", error), unreachable)

@@ -122,7 +122,9 @@ def test_backup_listing_returns_all_backups_and_the_selected_one(wanted, name):
     taken = {"short_id": "aaaa0003", "time": "2026-11-28T11:00:00Z", "tags": ["redis"]}
     restic = types.SimpleNamespace(snapshots=lambda series: [taken] if series == "cache" else [])
     job = types.SimpleNamespace(
-        locked=contextlib.nullcontext, request=lambda: {"from": wanted}, source=lambda _request: (restic, "cache")
+        locked=contextlib.nullcontext,
+        request=lambda: {"from": wanted},
+        open_source_repository=lambda _request: (restic, "cache"),
     )
     found = listing.main(job)
     assert found["text"] == Message("BACKUP_LIST", 1) and [each["id"] for each in found["snapshots"]] == ["aaaa0003"]
@@ -157,9 +159,9 @@ def test_detects_backup_that_is_much_smaller_than_the_previous_one(older, newer,
 
 def test_retention_keeps_the_last_good_and_the_newest_accepted_backup():
     found = list_hourly("keys=900 taken=1", "keys=800 taken=2", "keys=0 taken=3 accepted", "keys=0 taken=4")
-    assert retention.build_keep_options(found) == ["--keep-tag", "redis,keys=0,taken=3"]
+    assert retention.build_restic_keep_options(found) == ["--keep-tag", "redis,keys=0,taken=3"]
     found = list_hourly("keys=900", "keys=800 bytes=7", "keys=0 taken=3")
-    assert retention.build_keep_options(found)[1::2] == ["redis,keys=0,taken=3", "redis,keys=800,bytes=7"]
+    assert retention.build_restic_keep_options(found)[1::2] == ["redis,keys=0,taken=3", "redis,keys=800,bytes=7"]
 
 
 def test_backup_in_a_shared_repository_is_listed_once_as_available_locally():

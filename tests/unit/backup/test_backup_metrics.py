@@ -120,7 +120,7 @@ class Job(types.SimpleNamespace):
 
 
 def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
-    monkeypatch.setattr(metrics, "compute_longest_interval", {"hourly": 3600.0, "weekly": 604800.0}.get)
+    monkeypatch.setattr(metrics, "compute_longest_schedule_interval", {"hourly": 3600.0, "weekly": 604800.0}.get)
     taken = {"short_id": "2", "time": "2026-11-28T12:00:00Z", "tags": ["redis", "keys=70"]}
     file = tmp_path / "backup.prom"
     job = Job(tmp_path, [taken], str(file))
@@ -154,8 +154,10 @@ def test_backup_saves_job_state_if_metrics_are_disabled(tmp_path):
 def test_backup_metrics_report_the_highest_redis_latency_during_the_backup(tmp_path, monkeypatch):
     answers = {"persistence": {}, "memory": {"used_memory": 9}, "keyspace": {"db0": {"keys": 1}}}
     runs = []
-    monkeypatch.setattr(take, "_elect_source", lambda _job: Election(True, "replica", "redis2 is a replica"))
-    monkeypatch.setattr(take, "make_connector", lambda _job: lambda _number: types.SimpleNamespace(info=answers.get))
+    monkeypatch.setattr(take, "_elect_backup_source", lambda _job: Election(True, "replica", "redis2 is a replica"))
+    monkeypatch.setattr(
+        take, "make_database_connector", lambda _job: lambda _number: types.SimpleNamespace(info=answers.get)
+    )
     monkeypatch.setattr(rdb, "download_rdb", lambda *_: {"mean": 0.1, "worst": 0.25})
     monkeypatch.setattr(rdb, "require_free_space", lambda *_: None)
     monkeypatch.setattr(samples, "sample_keys", lambda *_: {})
@@ -168,7 +170,7 @@ def test_backup_metrics_report_the_highest_redis_latency_during_the_backup(tmp_p
     assert [runs[0][name] for name in ("ok", "took", "worst", "reachable")] == [True, True, 0.25, True]
     assert not (tmp_path / "copy").exists()
     # An instance that is not elected keeps its last measurement.
-    monkeypatch.setattr(take, "_elect_source", lambda _job: Election(False, "primary", "not elected"))
+    monkeypatch.setattr(take, "_elect_backup_source", lambda _job: Election(False, "primary", "not elected"))
     assert take.main(job)["text"] == Message("BACKUP_SKIPPED", "not elected") and "worst" not in runs[1]
 
 
@@ -224,7 +226,7 @@ def test_backup_interval_metric_is_the_longest_gap_between_timer_runs(monkeypatc
     monkeypatch.setenv("TZ", "Europe/Berlin")
     time.tzset()
     try:
-        assert calendars.compute_longest_interval("Mon 04:00") == seconds
+        assert calendars.compute_longest_schedule_interval("Mon 04:00") == seconds
     finally:
         monkeypatch.undo()
         time.tzset()
@@ -245,4 +247,4 @@ def test_backup_interval_metric_is_the_longest_gap_between_timer_runs(monkeypatc
     ],
 )
 def test_parses_real_systemd_analyze_output(calendar, seconds):
-    assert calendars.compute_longest_interval(calendar) == seconds
+    assert calendars.compute_longest_schedule_interval(calendar) == seconds

@@ -38,10 +38,12 @@ def test_selection_by_time_never_returns_a_cluster_backup_with_a_missing_shard()
     found = list_backups([*complete, *partial])
     assert found[0]["lacks"] == [SHARDS[1]] and filter_usable_backups(found) == found[1:]
     assert (
-        select_backup(found, "latest")["id"] == select_backup(found, str(later + 60))["id"] == sets.format_set_id(NOON)
+        select_backup(found, "latest")["id"]
+        == select_backup(found, str(later + 60))["id"]
+        == sets.format_cluster_backup_id(NOON)
     )
     # Its ID still selects it, and the restore then refuses it.
-    assert select_backup(found, sets.format_set_id(later))["lacks"] == [SHARDS[1]]
+    assert select_backup(found, sets.format_cluster_backup_id(later))["lacks"] == [SHARDS[1]]
     with raises(BackupFailed, "BACKUP_REPOSITORY_EMPTY"):
         select_backup(list_backups(partial), "latest")
 
@@ -67,11 +69,11 @@ def test_duplicate_shard_snapshot_counts_once():
 def test_several_slot_ranges_are_encoded_in_one_snapshot_tag():
     slots = ["0-5460", "7000", "9000-9001"]
     assert (
-        sets.format_slots_tag(slots) == "0-5460+7000+9000-9001"
-        and sets.parse_slots_tag({"slots": sets.format_slots_tag(slots)}) == slots
+        sets.format_slot_ranges_as_restic_tag(slots) == "0-5460+7000+9000-9001"
+        and sets.parse_slot_ranges_from_restic_tag({"slots": sets.format_slot_ranges_as_restic_tag(slots)}) == slots
     )
-    assert sets.parse_slots_tag({"slots": ""}) == [] and not sets.has_first_slot([])
-    assert sets.has_first_slot(slots) and not sets.has_first_slot(["1-5460"])
+    assert sets.parse_slot_ranges_from_restic_tag({"slots": ""}) == [] and not sets.includes_slot_zero([])
+    assert sets.includes_slot_zero(slots) and not sets.includes_slot_zero(["1-5460"])
 
 
 def test_recoverable_time_range_of_a_cluster_backup_is_the_range_that_all_shards_cover():
@@ -90,9 +92,9 @@ def test_recoverable_time_range_of_a_cluster_backup_is_the_range_that_all_shards
 def test_assigns_each_snapshot_to_one_shard_after_resharding():
     backup = list_backups([make_snapshot(str(number), slots) for number, slots in enumerate(SHARDS)])[0]
     now = (["0-4095"], ["4096-8191"], ["8192-12287"], ["12288-16383"])
-    found = [[part["id"] for part in sets.find_assigned_parts(backup, slots)] for slots in now]
+    found = [[part["id"] for part in sets.select_snapshots_for_shard_to_verify(backup, slots)] for slots in now]
     assert found == [["0"], ["1"], ["2"], []]
-    assert sets.find_assigned_parts({"id": "3810fb4c"}, ["0-16383"]) == []
+    assert sets.select_snapshots_for_shard_to_verify({"id": "3810fb4c"}, ["0-16383"]) == []
 
 
 def test_safety_backup_taken_before_a_restore_can_be_selected_only_by_id():

@@ -31,7 +31,9 @@ class FakeCluster:
         monkeypatch.setattr(shards.connection, "connect_to_first_address", self.connect)
         monkeypatch.setattr(shards.time, "sleep", self.sleep)
         monkeypatch.setattr(shards.time, "monotonic", lambda: self.slept)
-        monkeypatch.setattr(shards, "make_sync_probe", lambda *_: lambda node: int(node["host"][4:]) not in self.gone)
+        monkeypatch.setattr(
+            shards, "make_replica_sync_check", lambda *_: lambda node: int(node["host"][4:]) not in self.gone
+        )
 
     def sleep(self, seconds):
         self.slept += seconds
@@ -102,11 +104,11 @@ def test_backup_skips_a_cluster_node_without_slots(fake_cluster):
 def test_backup_waits_for_slot_migrations_on_all_nodes(fake_cluster):
     fake_cluster.marks = {2: "[9000->-id1]"}
     with raises(BackupFailed, "BACKUP_SLOTS_MIGRATING", "feed2"):
-        shards.wait_for_migrations(job(3))
+        shards.wait_for_slot_migrations(job(3))
     assert 900 <= fake_cluster.slept < 910
     # An unreachable node's migrations end when its replica is promoted.
     fake_cluster.gone = [2]
-    assert shards.wait_for_migrations(job(3)).moving == []
+    assert shards.wait_for_slot_migrations(job(3)).moving == []
 
 
 def test_shard_backup_is_repeated_if_slots_migrated_during_the_copy(fake_cluster):
@@ -118,7 +120,7 @@ def test_shard_backup_is_repeated_if_slots_migrated_during_the_copy(fake_cluster
             fake_cluster.slots = {1: "0-8000", 2: "8001-16383"}
         return len(copies)
 
-    found, more = shards.copy_without_migration(job(3), fake_cluster.client(3), copy)
+    found, more = shards.copy_shard_and_retry_if_slots_moved(job(3), fake_cluster.client(3), copy)
     assert found == 2 and more["slots"] == "0-8000" and len(more["cluster"]) == 4
 
     def moving():
@@ -126,7 +128,7 @@ def test_shard_backup_is_repeated_if_slots_migrated_during_the_copy(fake_cluster
         fake_cluster.slots = {1: f"0-{len(copies)}", 2: f"{len(copies) + 1}-16383"}
 
     with raises(BackupFailed, "BACKUP_SLOTS_MOVED", 3):
-        shards.copy_without_migration(job(3), fake_cluster.client(3), moving)
+        shards.copy_shard_and_retry_if_slots_moved(job(3), fake_cluster.client(3), moving)
 
 
 def test_backup_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch):
@@ -135,7 +137,7 @@ def test_backup_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch)
 
     monkeypatch.setattr(shards.connection, "connect_to_first_address", refuse)
     with raises(BackupFailed, "BACKUP_NODE_AUTH_FAILED", "feed1", "playbooks/redis.yml"):
-        shards.observe(job(3))
+        shards.query_slot_assignment(job(3))
 
 
 def test_safety_backup_before_a_restore_reads_from_all_primaries(fake_cluster):

@@ -32,7 +32,7 @@ def test_sampled_binary_keys_survive_json_serialization():
     ],
 )
 def test_sampled_keys_match_the_backup_only_if_value_and_expiry_time_are_equal(one, other, same):
-    assert samples.is_same_sample(one, other) is same
+    assert samples.has_same_digest_and_expiry(one, other) is same
 
 
 class Server:
@@ -93,13 +93,13 @@ def test_key_sampling_discards_keys_that_changed_during_the_backup():
     drawn = samples.sample_keys({0: server}.get, {0: 4})
     server.keys.update({b"a": (b"other", None), b"b": (b"x", 200)})
     del server.keys[b"c"]
-    assert set(samples.filter_unchanged_samples({0: server}.get, drawn)) == {(0, b"d")}
+    assert set(samples.select_unchanged_sampled_keys({0: server}.get, drawn)) == {(0, b"d")}
 
 
 def test_mismatch_message_lists_at_most_three_example_keys():
     drawn = {(0, b"a"): 1, (1, b"\xff"): 1, (2, b"c"): 1, (3, b"d"): 1}
-    assert samples.format_examples({(1, b"\xff"): 1}) == "\ufffd (db 1)"
-    assert len(samples.format_examples(drawn).split(", ")) == 3
+    assert samples.format_example_key_names({(1, b"\xff"): 1}) == "\ufffd (db 1)"
+    assert len(samples.format_example_key_names(drawn).split(", ")) == 3
 
 
 def test_key_checksum_ignores_the_element_order_of_hashes_and_sets():
@@ -123,7 +123,7 @@ class FakeTemporaryServer:
     version = "7.0.15"
 
     def __init__(self, servers, loaded=(None, 0)):
-        self.client, self.loaded = servers.get, lambda: loaded
+        self.client, self.count_loaded_and_expired_keys = servers.get, lambda: loaded
 
 
 def manifest(count=1000, after=None, sample=(), **more):
@@ -143,7 +143,10 @@ def manifest(count=1000, after=None, sample=(), **more):
     ],
 )
 def test_backup_verification_requires_every_key_to_be_loaded_or_expired(loaded, messages):
-    assert list(verify.find_differences(FakeTemporaryServer({0: Server(count=1000)}, loaded), manifest())) == messages
+    assert (
+        list(verify.find_differences_from_manifest(FakeTemporaryServer({0: Server(count=1000)}, loaded), manifest()))
+        == messages
+    )
 
 
 @pytest.mark.parametrize(
@@ -167,12 +170,15 @@ def test_backup_verification_requires_every_key_to_be_loaded_or_expired(loaded, 
     ],
 )
 def test_backup_verification_requires_key_counts_within_tolerance(has, overrides, messages):
-    assert list(verify.find_differences(FakeTemporaryServer({0: Server(count=has)}), manifest(**overrides))) == messages
+    assert (
+        list(verify.find_differences_from_manifest(FakeTemporaryServer({0: Server(count=has)}), manifest(**overrides)))
+        == messages
+    )
 
 
 def test_backup_verification_reports_database_missing_from_manifest():
     server = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 1000}, "db5": {"keys": 101}})
-    assert list(verify.find_differences(FakeTemporaryServer({0: server}), manifest())) == [
+    assert list(verify.find_differences_from_manifest(FakeTemporaryServer({0: server}), manifest())) == [
         Message("BACKUP_DATABASE_SIZE_MISMATCH", [5, 101, 0, 0])
     ]
 
@@ -186,22 +192,31 @@ def test_backup_verification_reports_changed_values():
     original = {b"a": (b"x", None), b"b": (b"x", 500), b"c": (b"x", None), b"d": (b"x", None)}
     sample = make_samples(original)
     assert (
-        list(verify.find_differences(FakeTemporaryServer({0: Server(original, 1000)}), manifest(sample=sample))) == []
+        list(
+            verify.find_differences_from_manifest(
+                FakeTemporaryServer({0: Server(original, 1000)}), manifest(sample=sample)
+            )
+        )
+        == []
     )
     changed = {**original, b"a": (b"y", None), b"b": (b"x", None)}
     del changed[b"c"]
-    [message] = verify.find_differences(FakeTemporaryServer({0: Server(changed, 1000)}), manifest(sample=sample))
+    [message] = verify.find_differences_from_manifest(
+        FakeTemporaryServer({0: Server(changed, 1000)}), manifest(sample=sample)
+    )
     assert message == Message("BACKUP_VALUE_MISMATCH", [3, 4], "a (db 0)")
 
 
 def test_backup_verification_ignores_sampled_keys_that_have_expired():
     sample = make_samples({b"a": (b"x", 1), b"b": (b"x", 10)})
-    [message] = verify.find_differences(FakeTemporaryServer({0: Server(count=1000)}), manifest(sample=sample))
+    [message] = verify.find_differences_from_manifest(
+        FakeTemporaryServer({0: Server(count=1000)}), manifest(sample=sample)
+    )
     assert message == Message("BACKUP_VALUE_MISMATCH", [1, 2], "b (db 0)")
 
 
 def test_backup_verification_ignores_value_differences_across_redis_versions():
     changed = FakeTemporaryServer({0: Server({b"a": (b"y", None)}, 1000)})
     recorded = manifest(sample=make_samples({b"a": (b"x", None)}))
-    assert len(list(verify.find_differences(changed, recorded))) == 1
-    assert list(verify.find_differences(changed, {**recorded, "redis": "7.2.4"})) == []
+    assert len(list(verify.find_differences_from_manifest(changed, recorded))) == 1
+    assert list(verify.find_differences_from_manifest(changed, {**recorded, "redis": "7.2.4"})) == []

@@ -28,7 +28,7 @@ def run(monkeypatch, tmp_path):
             return "backup 1 is intact"
 
         client = types.SimpleNamespace(info=lambda _section: {})
-        monkeypatch.setattr(verify.take, "make_connector", lambda _job: lambda _number: client)
+        monkeypatch.setattr(verify.take, "make_database_connector", lambda _job: lambda _number: client)
         monkeypatch.setattr(verify, "elect_instance_to_scan", lambda *_: Election(mine, "replica", "not elected"))
         monkeypatch.setattr(verify, "_verify_newest_backup", compare)
         monkeypatch.setattr(
@@ -107,7 +107,7 @@ def test_only_the_last_verified_snapshot_keeps_the_verified_tag(monkeypatch, cap
         tagged("3", "verified"),
         tagged("4", "redis"),
     ]
-    verify._mark_verified(job, snapshots, "3")
+    verify._tag_snapshot_as_verified(job, snapshots, "3")
     assert called == [
         ("tag", "--remove", "verified", "2"),
         ("tag", "--add", "verified", "--add", "verified=1795867200", "3"),
@@ -118,7 +118,7 @@ def test_only_the_last_verified_snapshot_keeps_the_verified_tag(monkeypatch, cap
 
     # An append-only repository rejects tag changes.
     restic.call = refuse
-    verify._mark_verified(job, snapshots, "3")
+    verify._tag_snapshot_as_verified(job, snapshots, "3")
     assert capsys.readouterr().out == Message("BACKUP_TAG_FAILED", "the repository refuses it")
 
 

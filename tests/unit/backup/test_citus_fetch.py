@@ -35,10 +35,10 @@ def fake_server(monkeypatch):
         def __exit__(self, *_):
             pass
 
-        def count(self):
+        def count_rows_and_find_missing_shards(self):
             return found.counted
 
-        def settle(self, addresses):
+        def reconfigure_restored_node(self, addresses):
             found.settled = addresses
 
     monkeypatch.setattr(fetch, "TemporaryServer", Trial)
@@ -186,7 +186,7 @@ def test_unreachable_repository_is_not_reported_as_corruption(run_verify, error,
 )
 def test_reports_why_the_temporary_postgresql_server_exited(tmp_path, log, why):
     (tmp_path / "log").write_text(log, "utf-8")
-    assert temporary_postgres._describe_exit(tmp_path / "log") == why
+    assert temporary_postgres._format_server_exit_error(tmp_path / "log") == why
 
 
 def test_temporary_postgresql_server_uses_the_limits_recorded_in_pg_control(monkeypatch):
@@ -196,7 +196,7 @@ def test_temporary_postgresql_server_uses_the_limits_recorded_in_pg_control(monk
     monkeypatch.setattr(
         temporary_postgres.subprocess, "run", lambda words, **_: subprocess.CompletedProcess(words, 0, shown, "")
     )
-    assert temporary_postgres._read_limits("/bin", "/data") == {
+    assert temporary_postgres._read_max_settings_from_controldata("/bin", "/data") == {
         "max_connections": "910",
         "max_prepared_transactions": "400",
     }
@@ -218,5 +218,7 @@ def test_counts_shards_by_table_and_detects_missing_shards(monkeypatch, tmp_path
     monkeypatch.setattr(
         temporary_postgres.client, "fetch_value", lambda _connection, query: 1 if "groupid" in query else 5
     )
-    found = temporary_postgres.TemporaryServer(str(tmp_path), "/bin", str(tmp_path), "chat").count()
+    found = temporary_postgres.TemporaryServer(
+        str(tmp_path), "/bin", str(tmp_path), "chat"
+    ).count_rows_and_find_missing_shards()
     assert found == {"group": 1, "tables": {"messages": 5, "notes_2026": 5}, "missing": ["messages_103"]}

@@ -30,7 +30,7 @@ def failure(code):
 def free_backup_lock(monkeypatch):
     """Make the cluster's backup lock available immediately."""
     monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
-    monkeypatch.setattr(retention, "_read_required_points", lambda _job: [])
+    monkeypatch.setattr(retention, "_read_restore_points_to_keep", lambda _job: [])
 
 
 def commands(job):

@@ -19,7 +19,7 @@ def test_restore_points_are_listed_newest_first_with_their_cluster():
         "db1": make_stanza("db1", {**FULL, "annotation": noted}, make_backup("20261129-120000F")),
         "test1": make_stanza("test1", {**FULL, "annotation": other}),
     }
-    listed = listing.list_points(found)
+    listed = listing.list_restore_points(found)
     assert [(each["name"], each["of"]) for each in listed] == [("evening", "db1"), ("noon", "test1"), ("noon", "db1")]
     assert listed[0]["nodes"] == record["nodes"]
 

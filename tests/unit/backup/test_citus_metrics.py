@@ -95,7 +95,7 @@ def test_backup_metrics_reflect_the_saved_job_state(change, name, value):
 
 def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
     monkeypatch.setattr(
-        metrics, "compute_longest_interval", {"weekly": 604800.0, "daily": 86400.0, "hourly": 3600.0}.get
+        metrics, "compute_longest_schedule_interval", {"weekly": 604800.0, "daily": 86400.0, "hourly": 3600.0}.get
     )
     file = tmp_path / "x.prom"
     job = Job(tmp_path, Repository("db1", make_stanza("db1", OLDER, NEWEST)), metrics=str(file))
@@ -119,7 +119,7 @@ def test_backup_succeeds_without_prometheus_client(tmp_path, monkeypatch, capsys
 
 
 def test_backup_interval_metric_is_omitted_for_a_disabled_schedule(tmp_path, monkeypatch):
-    monkeypatch.setattr(metrics, "compute_longest_interval", lambda calendar: 60.0 if calendar else 1 / 0)
+    monkeypatch.setattr(metrics, "compute_longest_schedule_interval", lambda calendar: 60.0 if calendar else 1 / 0)
     file = tmp_path / "x.prom"
     for verify, coordinates in (("weekly", True), ("", False)):
         metrics.record_job_results(

@@ -63,7 +63,7 @@ def cluster(monkeypatch, tmp_path):
     workers = [{"nodename": TWO, "nodeport": 5432}]
     monkeypatch.setattr(nodes, "query_all_nodes", found.on_all)
     monkeypatch.setattr(nodes, "connect_to_node", found.connect)
-    monkeypatch.setattr(point.client, "run", found.run)
+    monkeypatch.setattr(point.client, "execute_statement", found.run)
     monkeypatch.setattr(point.client, "fetch_rows", lambda *_words: workers)
     monkeypatch.setattr(point.client, "fetch_value", lambda *_words: found.version)
     monkeypatch.setattr(point.time, "sleep", lambda _seconds: None)
@@ -124,12 +124,12 @@ def test_restore_point_is_recorded_in_the_repository_only_after_a_running_backup
     assert list(job.load_state()["points"]) == ["noon"]
     job.pgbackrest.fails, job.pgbackrest.calls = {}, []
     assert (
-        point.store_points_as_annotations(job) is True
+        point.record_restore_points_in_repository(job) is True
         and list(read_annotations(job)[0]) == ["noon"]
         and job.load_state()["points"] == {}
     )
     # No points are pending.
-    assert point.store_points_as_annotations(job) is True and len(job.pgbackrest.calls) == 1
+    assert point.record_restore_points_in_repository(job) is True and len(job.pgbackrest.calls) == 1
 
 
 def test_restore_point_is_recorded_in_the_repository_only_once_a_backup_exists(tmp_path, cluster):

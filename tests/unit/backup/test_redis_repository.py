@@ -21,7 +21,9 @@ def clock(monkeypatch):
 
 def wait_for_creation(path, host, appears=False):
     restic = types.SimpleNamespace(repository_exists=lambda _seconds: appears)
-    return repository._wait_for_creation(types.SimpleNamespace(nodes=NODES, host=host, shown=path, restic=restic))
+    return repository._wait_for_repository_creation(
+        types.SimpleNamespace(nodes=NODES, host=host, shown=path, restic=restic)
+    )
 
 
 @pytest.mark.parametrize(

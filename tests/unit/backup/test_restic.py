@@ -171,12 +171,12 @@ def test_existence_check_fails_for_unreachable_repository(monkeypatch, tmp_path)
 
 def test_restic_init_tolerates_existing_repository(monkeypatch, tmp_path):
     again = "Fatal: create repository at /srv/backup failed: config file already exists\n\n"
-    assert fake_restic(monkeypatch, tmp_path, (0, "created", ""))[0].make() is True
-    assert fake_restic(monkeypatch, tmp_path, (1, "", again))[0].make() is False
+    assert fake_restic(monkeypatch, tmp_path, (0, "created", ""))[0].create_repository() is True
+    assert fake_restic(monkeypatch, tmp_path, (1, "", again))[0].create_repository() is False
     with raises(BackupFailed, "BACKUP_REPOSITORY_FULL"):
         fake_restic(monkeypatch, tmp_path, (1, "", "Fatal: create repository failed: no space left on device"))[
             0
-        ].make()
+        ].create_repository()
 
 
 # -- Command lines

@@ -70,7 +70,7 @@ def test_key_slot_matches_redis_py_for_random_bytes():
 
 def test_parses_shard_members_and_slot_ownership():
     expected = nodes.Shard("192.0.2.1 6379", ["192.0.2.1 6379", "192.0.2.2 6380"], ["0-5460"])
-    assert nodes.parse_shard(CLUSTER_NODES) == expected == nodes.parse_shard(REPLICA_VIEW)
+    assert nodes.parse_own_shard(CLUSTER_NODES) == expected == nodes.parse_own_shard(REPLICA_VIEW)
     ownership = nodes.parse_slot_ownership(CLUSTER_NODES)
     assert (len(ownership.own), ownership.giving, ownership.getting) == (5461, {7}, {9000})
     assert nodes.parse_slot_ownership(REPLICA_VIEW).own == set()
@@ -79,7 +79,7 @@ def test_parses_shard_members_and_slot_ownership():
 def test_instance_to_scan_for_the_cache_report_is_chosen_within_the_local_shard():
     where = [("a1", 1, 6379), ("a2", 2, 6379), ("b1", 2, 6380), ("b2", 3, 6380)]
     deployment = [{"host": host, "address": f"192.0.2.{n}", "port": port} for host, n, port in where]
-    assert [node["host"] for node in election.select_shard_nodes(deployment, nodes.parse_shard(CLUSTER_NODES))] == [
+    assert [node["host"] for node in election.select_shard_nodes(deployment, nodes.parse_own_shard(CLUSTER_NODES))] == [
         "a1",
         "b1",
     ]
@@ -194,9 +194,9 @@ def test_cache_warming_writes_only_keys_of_owned_slots():
     )
     assert slots.format_ranges() == ["0-5460"]
     source = types.SimpleNamespace(digest="x")
-    assert slots.digest(source) != Slots(connection(REPLICA_VIEW)).digest(source)
+    assert slots.build_checkpoint_id(source) != Slots(connection(REPLICA_VIEW)).build_checkpoint_id(source)
     alone = Slots(connection("", enabled="0"))
-    assert alone.owns_key(STRAY) and alone.digest(source) == "x" and alone.format_ranges() == ["0-16383"]
+    assert alone.owns_key(STRAY) and alone.build_checkpoint_id(source) == "x" and alone.format_ranges() == ["0-16383"]
     assert not alone.is_migration_error("MOVED 7 192.0.2.2:6379")
 
 
@@ -205,7 +205,7 @@ def test_cache_warming_writes_only_keys_of_owned_slots():
 
 def scan_result(*keys, slots, primary, seconds=1.0):
     tally = Tally(POLICY, Families(POLICY))
-    tally.add(keys)
+    tally.add_scanned_keys(keys)
     scan_stats = {
         "keys": len(keys),
         "pages": 1,

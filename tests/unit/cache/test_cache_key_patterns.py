@@ -4,7 +4,11 @@ import random
 import re
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families, Pattern, find_common_key
+from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import (
+    Families,
+    Pattern,
+    find_key_matching_both_patterns,
+)
 from messages import Message
 
 OVERLAPS = [
@@ -27,7 +31,7 @@ OVERLAPS = [
 @pytest.mark.parametrize(("one", "other", "overlaps"), OVERLAPS)
 def test_finds_a_key_that_matches_two_overlapping_patterns(one, other, overlaps):
     for first, second in ((one, other), (other, one)):
-        key = find_common_key(Pattern(first), Pattern(second))
+        key = find_key_matching_both_patterns(Pattern(first), Pattern(second))
         assert (key is not None) == overlaps
         if overlaps:
             for text in (first, second):
@@ -51,7 +55,7 @@ def test_key_pattern_overlap_check_agrees_with_a_brute_force_search():
             re.fullmatch(one.build_regex(), key.encode()) and re.fullmatch(other.build_regex(), key.encode())
             for key in keys
         )
-        assert (find_common_key(one, other) is not None) == has_common_key, texts
+        assert (find_key_matching_both_patterns(one, other) is not None) == has_common_key, texts
 
 
 @pytest.mark.parametrize(
@@ -66,7 +70,7 @@ def test_keys_are_assigned_to_the_key_family_whose_pattern_they_match():
     policy = {"families": {"one": {"key": "one:{id}"}, "page": {"key": "c:{a}:{b}:{limit}"}, "only": {"key": "only"}}}
     families = Families(policy)
     found = {
-        key: families.find_family(key)
+        key: families.find_family_matching_key(key)
         for key in (b"one:7", b"one:", b"one:7:8", b"c:1:2:3", b"only", b"onlyx", b"\xff")
     }
     assert found == {
@@ -115,7 +119,7 @@ def test_placeholders_without_values_stay_wildcards():
     ],
 )
 def test_detects_whether_a_pattern_can_match_several_keys(text, values, is_open):
-    assert Pattern(text).matches_many(values) is is_open
+    assert Pattern(text).can_match_multiple_keys(values) is is_open
 
 
 @pytest.mark.parametrize(
@@ -134,4 +138,4 @@ def test_invalid_pattern_error_names_the_placeholder(text, message):
 
 
 def test_no_key_matches_a_family_if_the_cache_policy_is_empty():
-    assert Families({"families": {}}).find_family(b"a") is None
+    assert Families({"families": {}}).find_family_matching_key(b"a") is None

@@ -248,7 +248,7 @@ def test_every_kind_of_cache_advice_has_a_test_case():
 
 def summarize_keys(*keys):
     tally = Tally(POLICY, Families(POLICY))
-    tally.add(keys)
+    tally.add_scanned_keys(keys)
     return tally.summary()
 
 
@@ -301,7 +301,7 @@ def test_cache_report_lists_the_twenty_most_frequent_undeclared_key_patterns():
 def test_key_family_declared_with_type_any_accepts_every_redis_data_type():
     policy = {"families": {"user_profile": {**FAMILY, "type": "any"}}}
     tally = Tally(policy, Families(policy))
-    tally.add(
+    tally.add_scanned_keys(
         [(b"user_profile:1", 1, 10, "string"), (b"user_profile:2", 1, 10, "hash"), (b"user_profile:3", 1, 1, "hash")]
     )
     family = tally.summary()["families"]["user_profile"]
@@ -311,7 +311,7 @@ def test_key_family_declared_with_type_any_accepts_every_redis_data_type():
 def test_cache_scan_tracks_a_bounded_number_of_undeclared_key_patterns():
     tally = Tally(POLICY, Families(POLICY))
     letters = str.maketrans("0123456789", "abcdefghij")
-    tally.add([(str(number).translate(letters).encode(), -1, 1, "string") for number in range(3000)])
+    tally.add_scanned_keys([(str(number).translate(letters).encode(), -1, 1, "string") for number in range(3000)])
     assert tally.summary()["unknown"]["keys"] == 3000 and len(tally._unknown.shapes) == 1000
 
 
@@ -328,7 +328,7 @@ def test_cache_scan_tracks_a_bounded_number_of_undeclared_key_patterns():
     ],
 )
 def test_key_names_in_the_report_are_escaped_truncated_and_reduced_to_patterns(key, shown, shape):
-    assert names.format_key(key) == shown and names.derive_pattern(key) == shape
+    assert names.format_key(key) == shown and names.replace_ids_with_placeholders(key) == shape
 
 
 # -- Choosing the instance to scan
@@ -395,9 +395,9 @@ def test_replica_counts_as_synced_only_if_login_works_and_its_link_is_up(monkeyp
 
     monkeypatch.setattr(connection, "connect_to_first_address", connect)
     monkeypatch.setattr(election, "is_reachable", lambda _node: True)
-    assert election.make_sync_probe("secret")(NODES[1]) == is_in_sync
+    assert election.make_replica_sync_check("secret")(NODES[1]) == is_in_sync
     monkeypatch.setattr(election, "is_reachable", lambda _node: False)
-    assert not election.make_sync_probe("secret")(NODES[1])
+    assert not election.make_replica_sync_check("secret")(NODES[1])
 
 
 def test_choosing_the_instance_to_scan_normalizes_ipv6_addresses():
@@ -451,11 +451,11 @@ def test_lists_the_announced_addresses_of_a_deployment():
 
 def test_slow_log_entries_omit_argument_values():
     entry = [1, 1000, 20000, [b"SET", b"user_profile:7", b"secret", b"EX", b"5"], b"192.0.2.1:1", b""]
-    assert facts._parse_slow_entry(entry) == {"at": 1000, "usec": 20000, "command": Text("set user_profile:7", 3)}
-    assert "secret" not in str(facts._parse_slow_entry(entry))
+    assert facts._parse_slow_log_entry(entry) == {"at": 1000, "usec": 20000, "command": Text("set user_profile:7", 3)}
+    assert "secret" not in str(facts._parse_slow_log_entry(entry))
     entry[3] = [b"EVAL", b"return 'secret'", b"0"]
-    assert facts._parse_slow_entry(entry)["command"] == Text("eval", 2)
-    assert "secret" not in str(facts._parse_slow_entry(entry))
+    assert facts._parse_slow_log_entry(entry)["command"] == Text("eval", 2)
+    assert "secret" not in str(facts._parse_slow_log_entry(entry))
 
 
 def test_cache_hit_count_excludes_lookups_made_by_the_report_scan():
@@ -540,7 +540,7 @@ def make_denying_client(error):
 def test_scan_falls_back_to_plain_commands_if_scripts_are_denied(error):
     client = make_denying_client(error)
     scan = key_scan.Scan(client, 20000)
-    assert list(scan.iter_pages(client)) == [[(b"a", 1000, 50, "string")]] and scan.by == "commands"
+    assert list(scan.iter_key_batches(client)) == [[(b"a", 1000, 50, "string")]] and scan.by == "commands"
 
 
 def test_report_tolerates_missing_slowlog_and_latency_commands():

@@ -28,7 +28,7 @@ def family(**more):
 
 
 def pack(row, existing="keep", chance=lambda: 0.5, **more):
-    return values.Packer(family(**more), existing, "sha", chance).pack(row)[0]
+    return values.Packer(family(**more), existing, "sha", chance).encode_row_as_write_command(row)[0]
 
 
 # -- Rows and commands
@@ -88,20 +88,22 @@ def test_cache_warming_skips_row_with_an_empty_value(value, kind):
 def test_key_is_built_from_all_placeholder_columns():
     row = {"user1": 7, "user2": "b", "limit": 50, "offset": 0, "value": "x"}
     key = "conversation:{user1}:{user2}:messages:{limit}:{offset}"
-    assert values.Packer(family(key=key)).key(row) == b"conversation:7:b:messages:50:0"
+    assert values.Packer(family(key=key)).build_key_for_row(row) == b"conversation:7:b:messages:50:0"
 
 
 def test_ttl_jitter_is_uniformly_distributed():
     packer = values.Packer(family(jitter=50), chance=random.Random(7).random)
-    ttls = [packer.draw_ttl_ms() for _each in range(10_000)]
+    ttls = [packer.compute_jittered_ttl_ms() for _each in range(10_000)]
     assert 50_000 <= min(ttls) < 50_100 and 99_900 < max(ttls) <= 100_000
     assert abs(sum(ttls) / len(ttls) - 75_000) < 500
-    assert values.Packer(family(jitter=0)).draw_ttl_ms() == 100_000
+    assert values.Packer(family(jitter=0)).compute_jittered_ttl_ms() == 100_000
 
 
 def test_estimated_memory_of_a_row_exceeds_its_command_size():
     for kind, value in (("string", "x" * 1000), ("hash", {str(n): "x" * 10 for n in range(100)})):
-        command, cost = values.Packer(family(type=kind), script="sha").pack({"user_id": 7, "value": value})
+        command, cost = values.Packer(family(type=kind), script="sha").encode_row_as_write_command(
+            {"user_id": 7, "value": value}
+        )
         assert cost > len(command)
 
 
@@ -129,21 +131,21 @@ def test_warming_checkpoint_applies_only_to_the_same_source_and_server_until_key
     now = [1000.0]
     checkpoints = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "one", lambda: now[0])
     assert checkpoints.get_resume_position("message", "a", 300) is None
-    checkpoints.save_position("message", "a", (7, 90))
+    checkpoints.save_resume_position("message", "a", (7, 90))
     now[0] = 1200
-    checkpoints.save_position("message", "a", (9, 120))
+    checkpoints.save_resume_position("message", "a", (9, 120))
     assert checkpoints.get_resume_position("message", "a", 300) == (9, 120)
     assert checkpoints.get_resume_position("message", "b", 300) is None, "another source"
     other = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "two", lambda: now[0])
     assert other.get_resume_position("message", "a", 300) is None, "the server has restarted"
     now[0] = 1301
     assert checkpoints.get_resume_position("message", "a", 300) is None, "the first keys have expired"
-    checkpoints.discard_position("message")
-    checkpoints.discard_position("message")
+    checkpoints.discard_resume_position("message")
+    checkpoints.discard_resume_position("message")
     assert json.loads((tmp_path / "checkpoint.json").read_text()) == {}
-    checkpoints.begin_family("message")
+    checkpoints.reset_progress_of_key_family("message")
     now[0] = 1400
-    checkpoints.save_position("message", "a", (7, 90))
+    checkpoints.save_resume_position("message", "a", (7, 90))
     assert checkpoint.read_json_file(tmp_path / "checkpoint.json")["message"]["began"] == 1301
 
 
@@ -151,15 +153,15 @@ def test_cache_warming_from_a_file_resumes_after_the_last_processed_row(tmp_path
     path = tmp_path / "rows.jsonl"
     path.write_text('{"a": 1}\n\nno json\n[1]\n{"a": "ä"}\n', encoding="utf-8")
     source = sources.File(path)
-    found = list(source.rows())
-    assert source.count() == (4, True)
+    found = list(source.iter_rows())
+    assert source.count_rows() == (4, True)
     assert [position[0] for _row, position in found] == [1, 3, 4, 5]
     assert [row for row, _ in found[:3]] == [
         {"a": 1},
         Message("CACHE_ROW_INVALID_JSON"),
         Message("CACHE_ROW_NOT_OBJECT"),
     ]
-    assert list(source.rows(found[2][1])) == found[3:]
+    assert list(source.iter_rows(found[2][1])) == found[3:]
 
 
 def query(sql, **more):
@@ -222,7 +224,7 @@ def test_query_with_trailing_comment_is_wrapped_as_a_subquery():
 )
 def test_detects_restart_or_failover_from_run_id_and_role(before, now, event):
     shape = lambda state: {"run_id": state[0], "primary": state[1]} if state else {}  # noqa: E731
-    assert watch.detect_trigger(shape(before), shape(now)) == event
+    assert watch.detect_restart_or_failover(shape(before), shape(now)) == event
 
 
 # -- Server replies
@@ -304,11 +306,11 @@ def write_rows(path, rows):
 def warm_family(tmp_path, replies, rows=2500, info=None, source=None, server=None, **more):
     source = source or sources.File(write_rows(tmp_path / "rows.jsonl", rows))
     server, checkpoints = server or Server(replies, info), checkpoint.Checkpoint(tmp_path / "checkpoint.json")
-    report = warm.create_report("user_profile")
+    report = warm.create_progress_report("user_profile")
     with mock.patch.object(redis_connection.socket, "create_connection", server.accept):
         connection = redis_connection.Connection("here", 6379)
         filling = warm.FamilyWarmer(connection, report, family(), {"memory": 0.9, "rate": 0}, checkpoints, **more)
-        report = filling.run(source)
+        report = filling.load_source_into_redis(source)
         if not server.sockets[-1].closed:
             assert connection.call("PING") == b"PONG", "an unread reply was left on the connection"
     return server, checkpoints, report
@@ -329,9 +331,9 @@ def run(tmp_path, server, families, sources_of=None, **more):
     found = iter(families.values())
     with (
         mock.patch.object(redis_connection.socket, "create_connection", server.accept),
-        mock.patch.object(sources, "open_source", lambda *_: next(found)),
+        mock.patch.object(sources, "open_row_source", lambda *_: next(found)),
     ):
-        return warm_job.run({**job, **more.pop("job", {})}, os.fspath(tmp_path), **more)
+        return warm_job.warm_all_key_families({**job, **more.pop("job", {})}, os.fspath(tmp_path), **more)
 
 
 class Rows:
@@ -342,7 +344,7 @@ class Rows:
     def __init__(self, count, error=None, meanwhile=None):
         self.size, self.error, self.meanwhile = count, error, meanwhile or {}
 
-    def rows(self, position=None):
+    def iter_rows(self, position=None):
         for number in range(position[0] if position else 0, self.size):
             self.meanwhile.get(number, int)()
             yield {"user_id": number, "value": "x"}, (number + 1,)
@@ -390,7 +392,7 @@ def test_warming_stops_on_fatal_errors_wrapped_in_redis_6_script_errors(tmp_path
     server = Server(lambda number: answer if number >= 500 else b":1")
     families = {"one": family(type="hash")}
     source = Rows(0)
-    source.rows = lambda _position: (({"user_id": n, "value": {"a": 1}}, (n + 1,)) for n in range(5000))
+    source.iter_rows = lambda _position: (({"user_id": n, "value": {"a": 1}}, (n + 1,)) for n in range(5000))
     [report] = run(tmp_path, server, {"one": source}, job={"families": families})["reports"]
     assert report["state"] == state and (state == "done") == (server.sent == 5000)
 
@@ -534,11 +536,11 @@ def test_warming_in_check_mode_reconnects_after_an_idle_connection_is_closed(mon
     monkeypatch.setattr(redis_connection, "IDLE_SECONDS", 0)
     server = Server(None)
     source = slow(server)
-    source.count = lambda: (3500, False)
+    source.count_rows = lambda: (3500, False)
     job = {"host": "here", "port": 6379, "password": "", "database": {}, "families": {"one": family()}}
     with (
         mock.patch.object(redis_connection.socket, "create_connection", server.accept),
-        mock.patch.object(sources, "open_source", lambda *_: source),
+        mock.patch.object(sources, "open_row_source", lambda *_: source),
     ):
         [estimate] = warm_job.preview_warming(job, {})
     assert (estimate["probed"], estimate["missing"], estimate["why"]) == (200, 200, "")
@@ -579,14 +581,18 @@ def test_unexpected_warming_error_is_logged_once_and_not_retried(tmp_path, monke
     def broken(*_, **_more):
         raise KeyError("evicted_keys")
 
-    monkeypatch.setattr(warm_job, "run", broken)
+    monkeypatch.setattr(warm_job, "warm_all_key_families", broken)
     signals = mock.Mock(stops=False)
-    assert not warm_program.warm_and_log({"deployment": "cache", "families": {"a": {}}}, os.fspath(tmp_path), signals)
+    assert not warm_program.warm_cache_and_log_result(
+        {"deployment": "cache", "families": {"a": {}}}, os.fspath(tmp_path), signals
+    )
     assert capsys.readouterr().out.splitlines() == [
         Message("CACHE_WARM_INTERNAL_ERROR", "cache", "KeyError", "evicted_keys")
     ]
     (tmp_path / "file").write_text("")
-    assert not warm_program.warm_and_log({"deployment": "cache"}, os.fspath(tmp_path / "file" / "redis"), signals)
+    assert not warm_program.warm_cache_and_log_result(
+        {"deployment": "cache"}, os.fspath(tmp_path / "file" / "redis"), signals
+    )
     assert capsys.readouterr().out == Message("CACHE_WARM_FAILED", "cache", tmp_path)
 
 
@@ -602,7 +608,7 @@ def test_background_warming_stops_at_its_timeout(tmp_path, monkeypatch, value):
             now[0] += 0.001
             yield {"user_id": number, "value": value}, (number + 1,)
 
-    source.rows = rows
+    source.iter_rows = rows
     one, two = run(tmp_path, Server(lambda _number: b"+OK"), {"one": source, "two": Rows(9)}, job={"seconds": 7})[
         "reports"
     ]
@@ -613,11 +619,13 @@ def test_background_warming_stops_at_its_timeout(tmp_path, monkeypatch, value):
 def test_automatic_warming_service_passes_the_timeout_to_the_warming_job(tmp_path, monkeypatch):
     job = {"deployment": "cache", "families": {"a": {"warm": {"after": ["restart"]}}}, "seconds": 60}
     found = []
-    monkeypatch.setattr(warm_program, "read_job", lambda: (job, os.fspath(tmp_path)))
+    monkeypatch.setattr(warm_program, "read_job_config", lambda: (job, os.fspath(tmp_path)))
     monkeypatch.setattr(warm_program, "Signals", lambda: mock.Mock(stops=False))
-    monkeypatch.setattr(warm_job, "run", lambda job, *_, **_more: found.append(job["seconds"]) or {"primary": False})
+    monkeypatch.setattr(
+        warm_job, "warm_all_key_families", lambda job, *_, **_more: found.append(job["seconds"]) or {"primary": False}
+    )
     monkeypatch.setattr(watch, "watch_for_restart_or_failover", lambda _job, _directory, fill, _stops: fill("restart"))
-    warm_program.warm_cache_on_events()
+    warm_program.warm_cache_after_restart_or_failover()
     assert found == [60]
 
 
@@ -729,7 +737,7 @@ def test_stopping_cache_warming_reads_no_data_file_on_the_controller(monkeypatch
 
 
 def test_cancelled_warming_has_its_own_error_code():
-    assert warm_job.make_stop_check({}, stops=lambda: True)() == Message("CACHE_WARM_CANCELLED")
+    assert warm_job.make_cancel_and_timeout_check({}, stops=lambda: True)() == Message("CACHE_WARM_CANCELLED")
 
 
 # -- Request validation and messages
@@ -781,7 +789,10 @@ def test_warming_acl_user_can_write_only_the_keys_of_the_families_it_warms():
 
 
 def test_progress_line_shows_the_current_family_and_counts():
-    reports = [{**warm.create_report("a"), "state": "done"}, {**warm.create_report("b"), "state": "filling", "read": 7}]
+    reports = [
+        {**warm.create_progress_report("a"), "state": "done"},
+        {**warm.create_progress_report("b"), "state": "filling", "read": 7},
+    ]
     assert cache_warm_report.describe_progress(reports) == Message("CACHE_WARM_PROGRESS", [1, 2, "b", 7, 0, 0])
     assert cache_warm_report.describe_progress([]) == Message("CACHE_WARM_START")
     reports[1].update(**{"from": 100}, written=4, kept=3)

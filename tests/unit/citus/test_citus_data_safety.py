@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import data_dir
 from ansible_collections.cistern.core.plugins.module_utils.citus.membership import EMPTY
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import apply, rollback, settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import plan_server_changes
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety
@@ -76,7 +76,7 @@ def test_missing_shard_blocks_maintenance_operations_but_not_provisioning():
 
 
 def assess(want, have, *confirm):
-    return refuse_unconfirmed_risks(plan(want, have), STEP_HAZARDS, {**want, "confirm": confirm}, have)
+    return refuse_unconfirmed_risks(plan_server_changes(want, have), STEP_HAZARDS, {**want, "confirm": confirm}, have)
 
 
 @pytest.mark.parametrize(
@@ -105,7 +105,7 @@ def test_unsafe_postgresql_setting_needs_confirmation_only_when_first_applied(na
 
 def test_refuses_a_data_directory_that_is_changed_or_missing_or_unconfigured(tmp_path):
     want, have = make_converged_state()
-    empty = data_directory.observe(tmp_path)
+    empty = data_directory.inspect_data_directory(tmp_path)
     with raises(Refused, "CITUS_DATA_DIR_CHANGED", "db1"):
         assess(want, {**have, "data": empty}, "db1")
     have.update(exists=False, running=None)
@@ -132,5 +132,5 @@ def test_config_rollback_restores_the_last_settings_that_were_in_effect(tmp_path
 
     monkeypatch.setattr(apply, "_start_and_wait_ready", start)
     with raises(RuntimeError, code, "could not map shared memory"):
-        apply.apply({"do": "start"}, want, have)
+        apply.apply_server_step({"do": "start"}, want, have)
     assert conf.read_text() == "good"

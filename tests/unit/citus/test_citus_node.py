@@ -11,13 +11,13 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
-    collect_notes,
+    collect_node_warnings,
     describe_step,
     format_nodes,
-    make_empty_state,
-    map_host_names,
-    plan,
-    predict_nodes,
+    make_empty_cluster_state,
+    map_endpoints_to_hosts,
+    plan_node_changes,
+    predict_node_states_after_plan,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.modules import citus_node
@@ -93,21 +93,21 @@ def test_citus_membership_plan_has_the_expected_steps_or_refusals(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as refused:
-            plan(want, have)
+            plan_node_changes(want, have)
         assert list(refused.value.args) == parse_expected_messages(case["refused"])
     else:
-        assert [describe_step(step, map_host_names(want)) for step in plan(want, have)] == parse_expected_messages(
-            case["steps"]
-        )
-    assert collect_notes(want, have) == parse_expected_messages(case.get("notes"))
+        assert [
+            describe_step(step, map_endpoints_to_hosts(want)) for step in plan_node_changes(want, have)
+        ] == parse_expected_messages(case["steps"])
+    assert collect_node_warnings(want, have) == parse_expected_messages(case.get("notes"))
     assert (want, have) == untouched
 
 
 def test_refused_cluster_change_lists_every_reason():
     reasons = ["[CITUS_NODE_UNREACHABLE] w1", "[CITUS_EXTENSION_MISSING] w2"]
     first, second = Message("CITUS_NODE_UNREACHABLE", "w1"), Message("CITUS_EXTENSION_MISSING", "w2")
-    assert citus_cluster.format_refusal(Refused(reasons[0])) == first
-    assert extract_messages(citus_cluster.format_refusal(Refused(*reasons))) == [
+    assert citus_cluster.format_refusal_reasons(Refused(reasons[0])) == first
+    assert extract_messages(citus_cluster.format_refusal_reasons(Refused(*reasons))) == [
         Message("CITUS_CHANGE_REFUSED"),
         first,
         second,
@@ -116,7 +116,10 @@ def test_refused_cluster_change_lists_every_reason():
 
 def test_new_cluster_registers_coordinator_and_all_workers():
     want, _have = load_case({})
-    steps = [describe_step(step, map_host_names(want)) for step in plan(want, make_empty_state(want))]
+    steps = [
+        describe_step(step, map_endpoints_to_hosts(want))
+        for step in plan_node_changes(want, make_empty_cluster_state(want))
+    ]
     assert steps == [
         Message("CITUS_COORDINATOR_SET_ADDRESS", SHORT["c"]),
         *[Message("CITUS_NODE_ADD", host) for host in ("w1", "w2", "w3")],
@@ -138,7 +141,8 @@ def test_diff_line_identifies_the_node_and_its_state():
 def test_diff_shows_added_and_removed_citus_nodes():
     want, have = load_case({"want": {"nodes": {"w3": {"state": "absent"}}}, "have": {"nodes": {"w1": None}}})
     before, after = (
-        format_nodes(nodes, map_host_names(want)).splitlines() for nodes in (have["nodes"], predict_nodes(want, have))
+        format_nodes(nodes, map_endpoints_to_hosts(want)).splitlines()
+        for nodes in (have["nodes"], predict_node_states_after_plan(want, have))
     )
     assert set(after) - set(before) == {diff_line("w1")}
     assert set(before) - set(after) == {diff_line("w3")}
@@ -151,13 +155,13 @@ def test_diff_shows_whether_nodes_are_active_and_may_hold_shards():
             "have": {"nodes": {"c": {"takes": True}, "w1": {"active": False}}},
         }
     )
-    assert format_nodes(have["nodes"], map_host_names(want)).splitlines() == [
+    assert format_nodes(have["nodes"], map_endpoints_to_hosts(want)).splitlines() == [
         diff_line("c", group=0),
         diff_line("w1", active=False),
         diff_line("w2"),
         diff_line("w3", named=False),
     ]
-    assert format_nodes(predict_nodes(want, have), map_host_names(want)).splitlines() == [
+    assert format_nodes(predict_node_states_after_plan(want, have), map_endpoints_to_hosts(want)).splitlines() == [
         diff_line("c", group=0),
         diff_line("w1"),
         diff_line("w2", takes=False),
@@ -167,15 +171,15 @@ def test_diff_shows_whether_nodes_are_active_and_may_hold_shards():
 
 def test_diff_shows_that_a_coordinator_without_shards_still_may_not_hold_shards():
     want, have = load_case({})
-    assert format_nodes(predict_nodes(want, have), map_host_names(want)).splitlines()[0] == diff_line(
-        "c", group=0, takes=False
-    )
+    assert format_nodes(predict_node_states_after_plan(want, have), map_endpoints_to_hosts(want)).splitlines()[
+        0
+    ] == diff_line("c", group=0, takes=False)
 
 
 def test_diff_shows_a_coordinator_with_a_changed_address_only_at_the_new_address():
     want, have = load_case({"have": {"nodes": {"c": None, "10.0.0.9 5432": COORDINATOR}}})
     workers = [diff_line(host) for host in ("w1", "w2", "w3")]
-    assert format_nodes(predict_nodes(want, have), map_host_names(want)).splitlines() == [
+    assert format_nodes(predict_node_states_after_plan(want, have), map_endpoints_to_hosts(want)).splitlines() == [
         diff_line("c", group=0),
         *workers,
     ]
@@ -199,7 +203,9 @@ class Module:
 def server(monkeypatch):
     """Fake a cluster in which w3 is being drained. Return (want, list of recorded actions)."""
     done = []
-    monkeypatch.setattr(citus_sql, "run", lambda _c, text, values=None: done.append((text.split("(")[0][-20:], values)))
+    monkeypatch.setattr(
+        citus_sql, "execute_statement", lambda _c, text, values=None: done.append((text.split("(")[0][-20:], values))
+    )
     monkeypatch.setattr(citus_moves, "start_rebalance", lambda *_args, **_more: done.append(("start", None)))
     monkeypatch.setattr(citus_moves, "cancel_rebalance", lambda _c: done.append(("stop", None)))
     monkeypatch.setattr(
@@ -207,7 +213,7 @@ def server(monkeypatch):
     )
     monkeypatch.setattr(citus_cluster, "find_rebalance_job", lambda _c: {"id": 7, "state": "running"})
     want, have = load_case({"want": {"nodes": {"w3": {"state": "absent"}}}})
-    monkeypatch.setattr(citus_node, "observe", lambda _c, _want: have)
+    monkeypatch.setattr(citus_node, "read_nodes_and_shard_balance", lambda _c, _want: have)
     drained = {**have["nodes"], SHORT["w3"]: {**have["nodes"][SHORT["w3"]], "takes": False}}
     monkeypatch.setattr(citus_cluster, "read_nodes", lambda _c: drained)
     return {**want, "timeout": 10, "poll": 1}, done
@@ -215,7 +221,7 @@ def server(monkeypatch):
 
 def fake_progress(monkeypatch, progress):
     now = {"job": 7, "state": "running", "done": 1, "total": 4, "message": "1 of 4", "failed": ""}
-    monkeypatch.setattr(citus_moves, "read_progress", lambda *_args: {**now, **progress})
+    monkeypatch.setattr(citus_moves, "read_rebalance_progress", lambda *_args: {**now, **progress})
 
 
 def test_citus_node_module_returns_progress_while_shards_move(monkeypatch, server):
@@ -266,5 +272,5 @@ def test_results_of_repeated_module_calls_are_merged_while_waiting_for_shard_mov
 
 def test_coordinator_of_new_cluster_holds_no_shards():
     want, _have = load_case({})
-    nodes = predict_nodes(want, make_empty_state(want))
+    nodes = predict_node_states_after_plan(want, make_empty_cluster_state(want))
     assert [endpoint for endpoint, node in nodes.items() if not node["takes"]] == [SHORT["c"]]

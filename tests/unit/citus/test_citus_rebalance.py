@@ -7,10 +7,10 @@ codes and values.
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import (
-    describe_distribution,
+    describe_shard_distribution,
     describe_step,
-    map_host_names,
-    plan,
+    map_endpoints_to_hosts,
+    plan_shard_rebalance,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
@@ -39,18 +39,18 @@ def test_citus_rebalance_plan_has_the_expected_steps_or_refusals(path):
         move.update({end: SHORT[move[end]] for end in ("from", "to")})
     if "refused" in case:
         with pytest.raises(Refused) as refused:
-            plan(want, have)
+            plan_shard_rebalance(want, have)
         assert list(refused.value.args) == parse_expected_messages(case["refused"])
     else:
-        assert [describe_step(step, map_host_names(want)) for step in plan(want, have)] == parse_expected_messages(
-            case["steps"]
-        )
+        assert [
+            describe_step(step, map_endpoints_to_hosts(want)) for step in plan_shard_rebalance(want, have)
+        ] == parse_expected_messages(case["steps"])
 
 
 def test_rebalance_reports_shard_count_and_size_per_node():
     want, have = make_balanced_state()
     have["shards"][SHORT["w2"]] = {"count": 0, "bytes": None}
-    found = describe_distribution(have, map_host_names(want))
+    found = describe_shard_distribution(have, map_endpoints_to_hosts(want))
     assert found == [
         Message("CITUS_NODE_SHARD_COUNT", *values) for values in (("w1", 8, "80 MB"), ("w2", 0), ("w3", 8, "80 MB"))
     ]
@@ -83,7 +83,7 @@ def test_rebalance_progress_shows_the_shard_being_copied(monkeypatch):
         "copied": 2**29,
     }
     fake_job(monkeypatch, "running", [task("done"), task("running"), task("blocked")], [copy])
-    now = citus_moves.read_progress(None, 7, {SHORT["w1"]: "w1", SHORT["w3"]: "w3"})
+    now = citus_moves.read_rebalance_progress(None, 7, {SHORT["w1"]: "w1", SHORT["w3"]: "w3"})
     assert (now["done"], now["total"], now["failed"]) == (1, 3, "")
     assert now["message"] == Message("CITUS_MOVE_PROGRESS", [1, 3], "messages", ["w1", "w3"], ["512 MB", "1024 MB"])
 
@@ -94,7 +94,7 @@ def test_rebalance_progress_shows_the_shard_being_copied(monkeypatch):
 )
 def test_rebalance_fails_when_a_shard_move_fails_repeatedly(monkeypatch, status, tries, failed):
     fake_job(monkeypatch, "running", [task(status, tries, "ERROR: no room")])
-    now = citus_moves.read_progress(None, 7, {})
+    now = citus_moves.read_rebalance_progress(None, 7, {})
     assert now["failed"] == failed
     assert status == "done" or now["message"] == Message("CITUS_MOVE_PROGRESS", [0, 1, tries], "no room")
 

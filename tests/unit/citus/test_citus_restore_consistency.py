@@ -28,7 +28,7 @@ class Cluster:
     def __init__(self, directory, monkeypatch):
         shutil.rmtree(directory, ignore_errors=True)
         self.steps, self._monkeypatch, self.lacks = Steps(), monkeypatch, []
-        monkeypatch.setattr(apply.Restore, "prove", lambda _restore: self.lacks)
+        monkeypatch.setattr(apply.Restore, "verify_restored_cluster", lambda _restore: self.lacks)
         self.nodes = {host: Node(directory / host, self.steps) for host in HOSTS}
 
     def play(self, to):

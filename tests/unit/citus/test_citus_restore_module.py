@@ -55,13 +55,13 @@ def programs(monkeypatch):
         return found.answer
 
     for which in (citus_backup, citus_restore):
-        monkeypatch.setattr(which.BackupJobRunner, "run", run)
+        monkeypatch.setattr(which.BackupJobRunner, "run_backup_operation", run)
     return found
 
 
 @pytest.fixture
 def phases(monkeypatch):
-    """Fake Restore. `taken` records the phases, `fails` is {phase: exception}, and prove() returns `problems`."""
+    """Fake Restore. `taken` records the phases, `fails` is {phase: exception}, and verification finds `problems`."""
     found = types.SimpleNamespace(taken=[], fails={}, problems=[], note="")
 
     class Restore:
@@ -73,7 +73,7 @@ def phases(monkeypatch):
                 found.taken.append((phase, *words))
                 if phase in found.fails:
                     raise found.fails[phase]
-                return {"prove": found.problems, "finish": found.note}.get(phase)
+                return {"verify_restored_cluster": found.problems, "finish": found.note}.get(phase)
 
             return take
 

@@ -13,7 +13,7 @@ NODE = {"version": "15", "cluster": "citus", "data_dir": "/srv/citus", "port": 5
 
 @pytest.fixture
 def cluster(monkeypatch, tmp_path):
-    """Return a healthy fake cluster with prove(). Each item added to its lists causes one failure."""
+    """Return a healthy fake cluster with verify_restored_cluster(). Each item added to its lists causes one failure."""
     found = types.SimpleNamespace(refused=[], prepared=[], errors=[], ran=[])
     clock = itertools.count()
 
@@ -29,18 +29,20 @@ def cluster(monkeypatch, tmp_path):
 
     monkeypatch.setattr(client, "connect_to_local_server", lambda _where: types.SimpleNamespace(close=lambda: None))
     monkeypatch.setattr(client, "fetch_rows", rows)
-    monkeypatch.setattr(client, "run", run)
+    monkeypatch.setattr(client, "execute_statement", run)
     monkeypatch.setattr(
         apply.citus_health, "find_failed_connections", lambda *_words: found.refused.pop() if found.refused else []
     )
     monkeypatch.setattr(apply.time, "sleep", lambda _seconds: None)
     monkeypatch.setattr(apply.time, "monotonic", lambda: next(clock))
-    found.prove = apply.Restore(NODE, types.SimpleNamespace(state=str(tmp_path)), {"point": "noon"}, {}).prove
+    found.verify_restored_cluster = apply.Restore(
+        NODE, types.SimpleNamespace(state=str(tmp_path)), {"point": "noon"}, {}
+    ).verify_restored_cluster
     return found
 
 
 def test_restore_verification_queries_every_table(cluster):
-    assert cluster.prove() == []
+    assert cluster.verify_restored_cluster() == []
     assert cluster.ran[0].endswith("recover_prepared_transactions()")
     assert cluster.ran[1:] == ["SELECT 1 FROM messages LIMIT 1", 'SELECT 1 FROM "order" LIMIT 1']
 
@@ -63,6 +65,6 @@ PROBLEMS = [
 @pytest.mark.parametrize(("what", "found", "why"), PROBLEMS)
 def test_restore_verification_retries_and_reports_only_persistent_problems(cluster, what, found, why):
     getattr(cluster, what).extend([found] * 5)
-    assert cluster.prove() == []
+    assert cluster.verify_restored_cluster() == []
     getattr(cluster, what).extend([found] * 999)
-    assert cluster.prove() == [why]
+    assert cluster.verify_restored_cluster() == [why]

@@ -45,7 +45,7 @@ def test_alternate_role_name_fits_the_postgresql_identifier_limit(role):
     ],
 )
 def test_database_role_that_the_app_uses_is_detected_from_the_stored_passwords(states, name, following, whole):
-    assert citus_roles.determine_rotation_state(ROLES, have(*states)) == {
+    assert citus_roles.determine_password_rotation_state(ROLES, have(*states)) == {
         "name": name,
         "next": following,
         "whole": whole,
@@ -53,7 +53,7 @@ def test_database_role_that_the_app_uses_is_detected_from_the_stored_passwords(s
 
 
 def test_no_database_role_counts_as_in_use_before_the_app_roles_exist():
-    assert citus_roles.determine_rotation_state(ROLES, {}) is None
+    assert citus_roles.determine_password_rotation_state(ROLES, {}) is None
 
 
 GIVE_A, GIVE_B = (Message("CITUS_PASSWORD_SET", name) for name in ROLES)
@@ -77,7 +77,9 @@ CREATE_A, CREATE_B = (Message("CITUS_ROLE_CREATE", name) for name in ROLES)
     ],
 )
 def test_password_change_is_planned_with_or_without_revoking_the_old_password(states, role, alone, steps):
-    assert [citus_roles.describe_step(step) for step in citus_roles.plan(ROLES, have(*states), role, alone)] == steps
+    assert [
+        citus_roles.describe_step(step) for step in citus_roles.plan_password_changes(ROLES, have(*states), role, alone)
+    ] == steps
 
 
 def test_matches_password_against_scram_hash():
@@ -85,9 +87,11 @@ def test_matches_password_against_scram_hash():
         "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY="
         ":wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU="
     )
-    assert citus_roles.is_password_match("pencil", kept)
-    assert not citus_roles.is_password_match("pencils", kept) and not citus_roles.is_password_match("pencil", None)
-    assert not citus_roles.is_password_match("pencil", "md5" + 32 * "0")
+    assert citus_roles.password_matches_scram_hash("pencil", kept)
+    assert not citus_roles.password_matches_scram_hash("pencils", kept) and not citus_roles.password_matches_scram_hash(
+        "pencil", None
+    )
+    assert not citus_roles.password_matches_scram_hash("pencil", "md5" + 32 * "0")
 
 
 @pytest.mark.parametrize(
@@ -102,8 +106,8 @@ def test_matches_password_against_scram_hash():
 )
 def test_restore_sets_the_current_application_password_on_restored_roles(monkeypatch, states, role, steps):
     taken = []
-    monkeypatch.setattr(citus_roles, "observe", lambda *_words: have(*states))
-    monkeypatch.setattr(citus_roles, "apply", lambda _connection, step, *_words: taken.append(step))
+    monkeypatch.setattr(citus_roles, "read_role_login_state", lambda *_words: have(*states))
+    monkeypatch.setattr(citus_roles, "apply_role_change", lambda _connection, step, *_words: taken.append(step))
     citus_roles.set_password(None, ROLES, role, "secret")
     assert [citus_roles.describe_step(step) for step in taken] == steps
 

@@ -8,7 +8,11 @@ import copy
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import drift
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, describe_step, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
+    collect_overridden_setting_warnings,
+    describe_step,
+    plan_server_changes,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.modules import citus_server
 from case_files import Cases
@@ -75,11 +79,13 @@ def test_postgresql_server_plan_has_the_expected_steps_or_refusals(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as refused:
-            plan(want, have)
+            plan_server_changes(want, have)
         assert list(refused.value.args) == parse_expected_messages(case["refused"])
     else:
-        assert [describe_step(step, want) for step in plan(want, have)] == parse_expected_messages(case["steps"])
-        assert collect_notes(want, have) == parse_expected_messages(case.get("notes"))
+        assert [describe_step(step, want) for step in plan_server_changes(want, have)] == parse_expected_messages(
+            case["steps"]
+        )
+        assert collect_overridden_setting_warnings(want, have) == parse_expected_messages(case.get("notes"))
     assert (want, have) == untouched
 
 

@@ -26,7 +26,7 @@ def megabytes(text):
 @pytest.mark.parametrize("clients", [1, 100, 1000])
 @pytest.mark.parametrize("nodes", range(1, 61))
 def test_max_connections_covers_clients_and_all_node_pools(nodes, clients):
-    found = citus_settings.compute_connections(cluster(nodes=nodes, clients=clients))
+    found = citus_settings.compute_connection_limits(cluster(nodes=nodes, clients=clients))
     pools, reserved = nodes * found["citus.max_shared_pool_size"], found["superuser_reserved_connections"]
     assert found["max_connections"] >= pools + clients + reserved
     assert found["citus.max_client_connections"] == clients
@@ -41,20 +41,20 @@ def test_max_connections_covers_clients_and_all_node_pools(nodes, clients):
     [(3, 100, 100, 910), (3, 10, 20, 180), (16, 100, 62, 1102), (60, 100, 20, 1390)],
 )
 def test_connection_pools_shrink_as_node_count_grows(nodes, clients, pool, most):
-    found = citus_settings.compute_connections(cluster(nodes=nodes, clients=clients))
+    found = citus_settings.compute_connection_limits(cluster(nodes=nodes, clients=clients))
     assert (found["citus.max_shared_pool_size"], found["max_connections"]) == (pool, most)
 
 
 def test_work_mem_is_larger_when_there_are_fewer_clients():
     """work_mem assumes that one in four connections sorts at a time."""
-    few = citus_settings.compute_baseline({"memory_mb": 1024, "cores": 2}, cluster(nodes=1, clients=1))
+    few = citus_settings.compute_default_settings({"memory_mb": 1024, "cores": 2}, cluster(nodes=1, clients=1))
     assert (few["max_connections"], few["work_mem"]) == (171, "6MB")
 
 
 @pytest.mark.parametrize(("nodes", "more"), [(1, 8), (9, 16), (17, 32)])
 def test_default_settings_change_only_when_the_node_count_doubles(nodes, more):
     few, many, next_one = (
-        citus_settings.compute_baseline(MACHINE, cluster(nodes=each)) for each in (nodes, more, more + 1)
+        citus_settings.compute_default_settings(MACHINE, cluster(nodes=each)) for each in (nodes, more, more + 1)
     )
     assert few == many != next_one
 
@@ -65,7 +65,7 @@ def test_default_settings_change_only_when_the_node_count_doubles(nodes, more):
 @pytest.mark.parametrize("memory", [256, 1024, 4096, 65536, 262144])
 @pytest.mark.parametrize("nodes", [1, 3, 60])
 def test_memory_settings_fit_in_host_memory(memory, nodes):
-    found = citus_settings.compute_baseline({"memory_mb": memory, "cores": 2}, cluster(nodes=nodes))
+    found = citus_settings.compute_default_settings({"memory_mb": memory, "cores": 2}, cluster(nodes=nodes))
     shared, once = megabytes(found["shared_buffers"]), megabytes(found["maintenance_work_mem"])
     # Memory used if one in four connections sorts at a time.
     sorting = megabytes(found["work_mem"]) * found["max_connections"] // 4
@@ -90,7 +90,7 @@ def test_memory_settings_fit_in_host_memory(memory, nodes):
     ],
 )
 def test_memory_settings_scale_with_host_memory(memory, sizes):
-    found = citus_settings.compute_baseline({"memory_mb": memory, "cores": 2}, cluster())
+    found = citus_settings.compute_default_settings({"memory_mb": memory, "cores": 2}, cluster())
     names = ("shared_buffers", "effective_cache_size", "maintenance_work_mem", "work_mem")
     assert tuple(megabytes(found[name]) for name in names) == sizes
 
@@ -101,7 +101,7 @@ def test_memory_settings_scale_with_host_memory(memory, sizes):
 @pytest.mark.parametrize("cores", [1, 2, 16, 128])
 @pytest.mark.parametrize("nodes", [1, 3, 60])
 def test_worker_processes_suffice_for_parallel_queries_and_shard_moves(cores, nodes):
-    found = citus_settings.compute_baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
+    found = citus_settings.compute_default_settings({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
     moves = found["citus.max_background_task_executors"]
     assert 1 <= found["max_parallel_workers_per_gather"] <= found["max_parallel_workers"]
     assert (
@@ -126,7 +126,7 @@ def test_worker_processes_suffice_for_parallel_queries_and_shard_moves(cores, no
     ],
 )
 def test_worker_process_settings_scale_with_cores_and_nodes(cores, nodes, queries, of_one, processes, slots):
-    found = citus_settings.compute_baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
+    found = citus_settings.compute_default_settings({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
     assert (found["max_parallel_workers"], found["max_parallel_workers_per_gather"]) == (queries, of_one)
     assert (found["max_worker_processes"], found["max_logical_replication_workers"]) == (processes, 12)
     assert found["max_replication_slots"] == found["max_wal_senders"] == slots
@@ -200,12 +200,12 @@ def test_renders_all_settings_for_4gb_2_core_host():
     ],
 )
 def test_output_plugin_libraries_setting_is_used_only_if_postgresql_supports_it(version, has):
-    found = citus_settings.compute_managed_settings(cluster(version=version))
+    found = citus_settings.compute_mandatory_settings(cluster(version=version))
     assert found.get("output_plugin_libraries") == ("pgoutput, test_decoding, citus" if has else None)
 
 
 def test_settings_controlled_by_the_role_use_the_node_address_and_certificate():
-    found = citus_settings.compute_managed_settings(cluster(port=6432))
+    found = citus_settings.compute_mandatory_settings(cluster(port=6432))
     assert found["port"] == 6432 and found["listen_addresses"] == "127.0.0.1, 10.0.0.1"
     assert found["citus.local_hostname"] == "10.0.0.1"
     assert found["citus.node_conninfo"] == (
@@ -214,16 +214,16 @@ def test_settings_controlled_by_the_role_use_the_node_address_and_certificate():
 
 
 def test_enables_archiving_only_with_archive_command():
-    assert not {"archive_mode", "archive_command"} & set(citus_settings.compute_managed_settings(cluster()))
-    found = citus_settings.compute_managed_settings(cluster(archive_command="pgbackrest archive-push %p"))
+    assert not {"archive_mode", "archive_command"} & set(citus_settings.compute_mandatory_settings(cluster()))
+    found = citus_settings.compute_mandatory_settings(cluster(archive_command="pgbackrest archive-push %p"))
     assert (found["archive_mode"], found["archive_command"]) == (True, "pgbackrest archive-push %p")
     assert {"archive_mode", "archive_command"} <= set(citus_inventory.ARCHIVE_SETTINGS)
 
 
 def test_inventory_may_override_default_settings_but_not_those_controlled_by_the_role():
     computed, baseline = (
-        citus_settings.compute_managed_settings(cluster()),
-        citus_settings.compute_baseline(MACHINE, cluster()),
+        citus_settings.compute_mandatory_settings(cluster()),
+        citus_settings.compute_default_settings(MACHINE, cluster()),
     )
     assert set(computed) <= set(citus_inventory.MANAGED_SETTINGS)
     assert not set(baseline) & set(citus_inventory.MANAGED_SETTINGS)
@@ -242,26 +242,32 @@ def test_inventory_config_variables_override_defaults_in_order_of_precedence():
         {"work_mem": "2MB", "max_wal_size": "2GB"},
         {"work_mem": "3MB", "search_path": ["chat", "public"]},
     ]
-    found = citus_settings.merge_layers(MACHINE, cluster(), layers)
+    found = citus_settings.merge_inventory_settings_over_defaults(MACHINE, cluster(), layers)
     assert (found["work_mem"], found["max_wal_size"], found["log_temp_files"]) == ("3MB", "2GB", 0)
     assert found["search_path"] == ["chat", "public"]
     assert found["random_page_cost"] == 1.1
 
 
 def test_null_removes_a_setting_and_a_higher_precedence_variable_can_set_it_again():
-    assert "log_temp_files" not in citus_settings.merge_layers(MACHINE, cluster(), [{"log_temp_files": None}])
-    found = citus_settings.merge_layers(MACHINE, cluster(), [{"log_temp_files": None}, {"log_temp_files": "1MB"}])
+    assert "log_temp_files" not in citus_settings.merge_inventory_settings_over_defaults(
+        MACHINE, cluster(), [{"log_temp_files": None}]
+    )
+    found = citus_settings.merge_inventory_settings_over_defaults(
+        MACHINE, cluster(), [{"log_temp_files": None}, {"log_temp_files": "1MB"}]
+    )
     assert found["log_temp_files"] == "1MB"
 
 
 def test_inventory_config_variables_cannot_override_settings_controlled_by_the_role():
-    found = citus_settings.merge_layers(MACHINE, cluster(), [{"port": 1, "wal_level": None, "ssl": False}])
+    found = citus_settings.merge_inventory_settings_over_defaults(
+        MACHINE, cluster(), [{"port": 1, "wal_level": None, "ssl": False}]
+    )
     assert (found["port"], found["wal_level"], found["ssl"]) == (5432, "logical", True)
 
 
 def test_merging_config_variables_does_not_modify_the_inputs():
     layer = {"work_mem": "1MB", "log_temp_files": None}
-    citus_settings.merge_layers(MACHINE, cluster(), [layer])
+    citus_settings.merge_inventory_settings_over_defaults(MACHINE, cluster(), [layer])
     assert layer == {"work_mem": "1MB", "log_temp_files": None}
 
 
@@ -310,11 +316,13 @@ def test_postgresql_conf_has_one_setting_per_line_sorted_by_name():
 
 def test_postgresql_conf_has_a_port_line_that_port_detection_can_parse():
     """find_current_port() parses this line to reach a server whose port is changing."""
-    lines = citus_settings.render_settings(citus_settings.merge_layers(MACHINE, cluster(port=6432), [])).splitlines()
+    lines = citus_settings.render_settings(
+        citus_settings.merge_inventory_settings_over_defaults(MACHINE, cluster(port=6432), [])
+    ).splitlines()
     assert "port = 6432" in lines
 
 
 def test_default_settings_log_slow_queries_and_lock_waits():
-    found = citus_settings.compute_baseline(MACHINE, cluster(nodes=3))
+    found = citus_settings.compute_default_settings(MACHINE, cluster(nodes=3))
     assert found["log_checkpoints"] is found["log_lock_waits"] is True
     assert all(found[name] not in (-1, "0", 0) for name in found if name.startswith("log_"))

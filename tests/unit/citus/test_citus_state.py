@@ -5,7 +5,7 @@ import hashlib
 import hmac
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.roles import is_password_match
+from ansible_collections.cistern.core.plugins.module_utils.citus.roles import password_matches_scram_hash
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import find_current_port
 
 PASSWORD = r'throw-away#1\of$molecule {für} "dich"'
@@ -43,24 +43,24 @@ def make_scram_hash(password, salt, iterations):
 @pytest.mark.parametrize("password", ["pencil", PASSWORD, "a" * 200, "16 letters: öäüß", " blanks "])
 def test_password_matches_its_generated_scram_hash(password, iterations):
     made = make_scram_hash(password, b"sixteen bytes ..", iterations)
-    assert is_password_match(password, made)
-    assert not is_password_match(f"{password} ", made)
+    assert password_matches_scram_hash(password, made)
+    assert not password_matches_scram_hash(f"{password} ", made)
 
 
 def test_password_matches_a_scram_hash_created_by_postgresql():
-    assert is_password_match(PASSWORD, VERIFIER)
-    assert not is_password_match(PASSWORD.replace("dich", "mich"), VERIFIER)
+    assert password_matches_scram_hash(PASSWORD, VERIFIER)
+    assert not password_matches_scram_hash(PASSWORD.replace("dich", "mich"), VERIFIER)
 
 
 def test_scram_hash_applies_saslprep_like_postgresql():
-    assert is_password_match(SPECIAL, SPECIAL_VERIFIER)
+    assert password_matches_scram_hash(SPECIAL, SPECIAL_VERIFIER)
 
 
 @pytest.mark.parametrize(
     "kept", [None, "", "md5a6343a68d964ca596d9752250d54bb8a", "pencil", "SCRAM-SHA-256$4096:", VERIFIER.split(":")[0]]
 )
 def test_malformed_or_non_scram_hash_never_matches(kept):
-    assert not is_password_match("pencil", kept)
+    assert not password_matches_scram_hash("pencil", kept)
 
 
 @pytest.mark.parametrize(

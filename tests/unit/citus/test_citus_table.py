@@ -10,7 +10,11 @@ import copy
 import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.observe import _parse_table
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import collect_notes, describe_step, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import (
+    collect_table_warnings,
+    describe_step,
+    plan_table_distribution,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_table_name
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
@@ -105,10 +109,10 @@ def test_table_distribution_plan_has_the_expected_steps_or_refusals(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as found:
-            plan(want, have)
+            plan_table_distribution(want, have)
         assert list(found.value.args) == parse_expected_messages(case["refused"])
     else:
-        steps = plan(want, have)
+        steps = plan_table_distribution(want, have)
         assert [describe_step(step) for step in steps] == parse_expected_messages(case["steps"])
         for step, (_code, values) in zip(steps, case["steps"]):
             if step["do"] == "distribute":
@@ -116,7 +120,7 @@ def test_table_distribution_plan_has_the_expected_steps_or_refusals(path):
                 assert list(filter(None, placement)) == values[2:]
         for name, value in case.get("settings", {}).items():
             assert [step["settings"][f"citus.{name}"] for step in steps] == value
-        assert collect_notes(want, have) == parse_expected_messages(case.get("notes"))
+        assert collect_table_warnings(want, have) == parse_expected_messages(case.get("notes"))
     assert (want, have) == untouched
 
 
@@ -127,7 +131,7 @@ def test_tables_are_colocated_with_the_first_table_of_their_group():
         "want": {"devices": {"column": "device_id"}, "others": {"column": "device_id", "colocate_with": "devices"}},
         "have": {name: {"columns": {"device_id": "text"}} for name in ("devices", "others")},
     }
-    steps = [step for step in plan(*load_case(case)) if step["do"] == "distribute"]
+    steps = [step for step in plan_table_distribution(*load_case(case)) if step["do"] == "distribute"]
     assert [(step["table"], step["with"], step["shards"], step["column"]) for step in steps] == [
         ("public.users", "none", 8, "user_id"),
         ("public.unread", "public.users", None, "user_id"),

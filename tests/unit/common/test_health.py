@@ -118,7 +118,7 @@ def test_healthy_sentinel_has_no_problems():
 
 def test_connection_check_logs_in_to_peers_as_the_replication_user():
     want = {"deployment": DEPLOYMENT, "users": [], "addresses": ["*"], "port": 6379, "password": "new"}
-    checks = redis_prove.list_instance_connections(want, {"running": {"masteruser": "replicator"}}, ["a", "b"])
+    checks = redis_prove.list_instance_connections_to_test(want, {"running": {"masteruser": "replicator"}}, ["a", "b"])
     # The instance itself and hosts outside this run are skipped.
     assert [(check["address"], check["user"], check["password"]) for check in checks] == [
         ("10.0.0.1", "replicator", "new")

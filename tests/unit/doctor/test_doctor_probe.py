@@ -57,7 +57,9 @@ def test_doctor_reports_the_numbers_of_invalid_env_file_lines(text, wrong):
 def test_doctor_checks_only_the_env_file_permissions_if_python_dotenv_is_missing(tmp_path, monkeypatch):
     monkeypatch.setattr(doctor_dotenv, "dotenv", None)
     (tmp_path / ".env").touch(0o600)
-    result = doctor_app.observe({"path": tmp_path / ".env", "values": {"REDIS_URL": "redis://h"}, "secrets": {}})
+    result = doctor_app.check_env_file_and_connections(
+        {"path": tmp_path / ".env", "values": {"REDIS_URL": "redis://h"}, "secrets": {}}
+    )
     assert result == {"exists": True, "mode": "0600", "missing_package": "python3-dotenv"}
 
 
@@ -78,8 +80,8 @@ def test_strips_credentials_from_urls():
     ],
 )
 def test_doctor_accepts_either_of_the_two_alternating_app_logins_in_the_database_url(url, same):
-    assert doctor_app._is_expected_value("DATABASE_URL", url, "postgresql://chat_app:x%20y@db1:5432/chat") is same
-    assert not doctor_app._is_expected_value("REDIS_PASSWORD", "//a_b:", "//a:")
+    assert doctor_app._has_expected_env_value("DATABASE_URL", url, "postgresql://chat_app:x%20y@db1:5432/chat") is same
+    assert not doctor_app._has_expected_env_value("REDIS_PASSWORD", "//a_b:", "//a:")
 
 
 # -- replies
@@ -122,7 +124,7 @@ def test_doctor_classifies_redis_replies_to_auth(replies, says):
 
 def test_doctor_probe_times_out_on_an_incomplete_redis_reply():
     with redis_queries.Connection(*answering(b"$100\r\nhalf", wait=60)) as connection, pytest.raises(socket.timeout):
-        connection.extend(0.3)
+        connection.reset_deadline(0.3)
         connection.call("PING")
 
 
@@ -139,18 +141,18 @@ def listener():
 
 @pytest.mark.parametrize("password", ["se%cret", "se@cret", "se/cret"])
 def test_invalid_database_url_does_not_leak_the_password(password, listener):
-    result = doctor_postgres.observe(f"postgresql://me:{password}@{listener}/chat")
+    result = doctor_postgres.probe_postgres_url(f"postgresql://me:{password}@{listener}/chat")
     assert result["why"] == Message("DOCTOR_DATABASE_URL_INVALID") and "cret" not in str(result)
 
 
 def test_doctor_checks_only_the_tcp_connection_without_psycopg2(listener, monkeypatch):
     monkeypatch.setattr(doctor_postgres, "psycopg2", None)
-    result = doctor_postgres.observe(f"postgresql://me:secret@{listener}/chat")
+    result = doctor_postgres.probe_postgres_url(f"postgresql://me:secret@{listener}/chat")
     assert (result["connects"], result["login"], result["missing_package"]) == (True, "", "python3-psycopg2")
 
 
 def test_doctor_reports_unreachable_database():
-    result = doctor_postgres.observe("postgresql://me:secret@127.0.0.1:1/chat")
+    result = doctor_postgres.probe_postgres_url("postgresql://me:secret@127.0.0.1:1/chat")
     assert not result["connects"] and result["why"] == "Connection refused" and "secret" not in str(result)
 
 
@@ -174,7 +176,7 @@ def test_doctor_masks_secrets_in_logs(line, shown):
 
 
 def test_doctor_collects_memory_disk_and_clock_state_of_the_host():
-    state = doctor_machine.observe(["/", "/of/nothing"])
+    state = doctor_machine.collect_machine_state(["/", "/of/nothing"])
     assert state["memory"]["total"] > 0 and state["disks"]["/"]["total"] > 0
     assert state["disks"]["/"]["exists"] and not state["disks"]["/of/nothing"]["exists"]
     assert state["clock"]["synchronized"] in (True, False, None)
@@ -189,7 +191,9 @@ def test_doctor_checks_directory_write_permission(tmp_path):
 
 
 def test_doctor_accepts_a_replica_as_a_cluster_startup_node(monkeypatch):
-    monkeypatch.setattr(doctor_app, "_probe_server", lambda end, *_who: {"connects": True, "role": "slave", "end": end})
+    monkeypatch.setattr(
+        doctor_app, "_probe_redis_server", lambda end, *_who: {"connects": True, "role": "slave", "end": end}
+    )
     found = doctor_app._probe_redis({"REDIS_CLUSTER_NODES": "192.0.2.1:6379,[2001:db8::1]:6380", "REDIS_PASSWORD": "x"})
     assert found["redis"]["2001:db8::1 6380"] == {"connects": True, "role": "", "end": ("2001:db8::1", 6380)}
     assert list(found["redis"]) == ["192.0.2.1 6379", "2001:db8::1 6380"]
@@ -197,5 +201,5 @@ def test_doctor_accepts_a_replica_as_a_cluster_startup_node(monkeypatch):
 
 def test_doctor_reads_the_replication_role_from_info_if_the_role_command_is_denied():
     answers = {"INFO": "# Replication\r\nrole:slave\r\nmaster_host:192.0.2.1\r\n"}
-    assert doctor_app._query_role(types.SimpleNamespace(query=lambda name, *_more: answers.get(name))) == "slave"
-    assert doctor_app._query_role(types.SimpleNamespace(query=lambda *_words: None)) == ""
+    assert doctor_app._query_role(types.SimpleNamespace(call_or_none=lambda name, *_more: answers.get(name))) == "slave"
+    assert doctor_app._query_role(types.SimpleNamespace(call_or_none=lambda *_words: None)) == ""

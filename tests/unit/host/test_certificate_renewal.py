@@ -81,11 +81,11 @@ def node(tmp_path):
 
 
 def renewal_reason(tls):
-    return host_certificate.observe(tls)["why"]
+    return host_certificate.check_certificate_and_ca_bundle(tls)["why"]
 
 
 def test_valid_certificate_needs_no_renewal(node):
-    assert host_certificate.observe(node()) == {"trusts": True, "why": ""}
+    assert host_certificate.check_certificate_and_ca_bundle(node()) == {"trusts": True, "why": ""}
 
 
 @pytest.mark.parametrize("missing", ["certificate", "key"])
@@ -116,7 +116,10 @@ def test_renews_certificate_of_the_previous_ca_during_rotation(node, tmp_path):
     tls = node(issuer=OTHER_CA)
     tls["ca_content"] = CA[1] + OTHER_CA[1]
     (tmp_path / "ca.crt").write_text(tls["ca_content"], encoding="utf-8")
-    assert host_certificate.observe(tls) == {"trusts": True, "why": Message("TLS_CERT_OTHER_CA")}
+    assert host_certificate.check_certificate_and_ca_bundle(tls) == {
+        "trusts": True,
+        "why": Message("TLS_CERT_OTHER_CA"),
+    }
 
 
 def test_ca_with_the_same_name_but_another_key_is_untrusted(node):
@@ -170,4 +173,4 @@ def test_detects_outdated_trusted_ca_file(node, tmp_path, on_disk):
     (tmp_path / "ca.crt").unlink()
     if on_disk is not None:
         (tmp_path / "ca.crt").write_text(on_disk, encoding="utf-8")
-    assert host_certificate.observe(tls) == {"trusts": False, "why": ""}
+    assert host_certificate.check_certificate_and_ca_bundle(tls) == {"trusts": False, "why": ""}

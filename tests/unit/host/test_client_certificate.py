@@ -19,7 +19,7 @@ def authority():
 
 def renewal_reason(client_files, authority, name="chat", **more):
     pair = {"certificate": client_files["sslcert"], "key": client_files["sslkey"]}
-    return certificate.find_client_renewal_reason(
+    return certificate.find_client_certificate_renewal_reason(
         {"client": pair, "authority": authority.pem(), "days_left": 30, **more}, name
     )
 
@@ -55,13 +55,16 @@ def test_client_certificate_moves_to_a_new_ca_only_after_servers_trust_it(author
     pair = {"certificate": client_files["sslcert"], "key": client_files["sslkey"]}
     tls = {"client": pair, "authority": another.pem(), "days_left": 30, "ca": str(trusted)}
     trusted.write_text(authority.pem())
-    assert (certificate.find_urgent_client_renewal_reason(tls), certificate.find_client_ca_change(tls)) == ("", "")
-    trusted.write_text(another.pem() + authority.pem())
-    assert (certificate.find_urgent_client_renewal_reason(tls), certificate.find_client_ca_change(tls)) == (
-        "",
-        certificate.OTHER_CA,
-    )
     assert (
-        certificate.find_urgent_client_renewal_reason({**tls, "client": {**pair, "key": "none"}})
+        certificate.find_reason_to_renew_client_certificate_now(tls),
+        certificate.detect_client_certificate_from_old_ca(tls),
+    ) == ("", "")
+    trusted.write_text(another.pem() + authority.pem())
+    assert (
+        certificate.find_reason_to_renew_client_certificate_now(tls),
+        certificate.detect_client_certificate_from_old_ca(tls),
+    ) == ("", certificate.OTHER_CA)
+    assert (
+        certificate.find_reason_to_renew_client_certificate_now({**tls, "client": {**pair, "key": "none"}})
         == certificate.CERTIFICATE_MISSING
     )

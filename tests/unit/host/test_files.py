@@ -22,7 +22,7 @@ def want(tmp_path):
 
 
 def observe_file(want):
-    return files.observe([want["path"]])[want["path"]]
+    return files.read_file_states([want["path"]])[want["path"]]
 
 
 @pytest.mark.parametrize(

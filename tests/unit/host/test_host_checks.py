@@ -108,7 +108,9 @@ def claims_of_monitoring(case):
 
 def check_monitoring(case, reported):
     claims = claims_of_monitoring(case)
-    return [text for host in reported for text in conflicts.find_conflicts(claims[host], reported[host])], []
+    return [
+        text for host in reported for text in conflicts.find_host_resource_conflicts(claims[host], reported[host])
+    ], []
 
 
 def test_yaml_test_cases_for_host_check_exist():
@@ -154,7 +156,7 @@ def test_host_check_collects_results_only_from_checked_hosts_that_responded():
 
 
 def test_host_check_finds_no_conflicts_if_no_ports_or_paths_are_needed():
-    assert conflicts.find_conflicts({}, {}) == []
+    assert conflicts.find_host_resource_conflicts({}, {}) == []
 
 
 # -- Required resources

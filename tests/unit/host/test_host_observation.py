@@ -35,7 +35,7 @@ def server(tmp_path):
 
 def test_listening_port_is_reported_with_its_process(server, tmp_path):
     process, port = server
-    [found] = ports.observe([port])
+    [found] = ports.list_listening_sockets([port])
     assert (found["port"], found["address"]) == (port, "127.0.0.1")
     assert found["process"]["pid"] == process.pid
     assert found["process"]["program"] == os.path.realpath(sys.executable)
@@ -47,16 +47,16 @@ def test_listening_port_is_reported_with_its_process(server, tmp_path):
 def test_free_port_has_no_listener():
     with socket.create_server(("127.0.0.1", 0)) as taken:
         free = taken.getsockname()[1]
-    assert ports.observe([free]) == []
+    assert ports.list_listening_sockets([free]) == []
 
 
 def test_lists_the_peers_connected_to_a_port():
     for family, address in ((socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "::1")):
         with socket.create_server((address, 0), family=family) as listening:
             port = listening.getsockname()[1]
-            assert ports.list_clients(port) == set()
+            assert ports.list_connected_clients(port) == set()
             with socket.create_connection((address, port)) as client:
-                assert ports.list_clients(port) == {client.getsockname()[:2]}
+                assert ports.list_connected_clients(port) == {client.getsockname()[:2]}
 
 
 def test_listener_with_an_unreadable_process_still_reports_its_user(server, monkeypatch):
@@ -64,7 +64,7 @@ def test_listener_with_an_unreadable_process_still_reports_its_user(server, monk
         raise PermissionError
 
     monkeypatch.setattr(processes, "_find_open_sockets", refused)
-    [found] = ports.observe([server[1]])
+    [found] = ports.list_listening_sockets([server[1]])
     assert found["process"] is None and found["user"]
 
 
@@ -79,7 +79,7 @@ def test_process_on_a_port_is_found_even_if_root_is_denied_access_to_its_proc_en
         return look(pid, sockets)
 
     monkeypatch.setattr(processes, "_find_open_sockets", refused)
-    [found] = ports.observe([server[1]])
+    [found] = ports.list_listening_sockets([server[1]])
     assert found["process"]["pid"] == server[0].pid
 
 
@@ -121,7 +121,7 @@ def test_reads_the_unit_of_a_process_from_its_cgroup(text, unit, tmp_path, monke
     ],
 )
 def test_parses_addresses_from_proc_net_tcp(text, address):
-    assert ports.decode_address(text) == address
+    assert ports.decode_proc_net_address(text) == address
 
 
 def test_finds_bind_addresses_that_the_machine_lacks():
@@ -171,7 +171,7 @@ def test_bind_name_that_resolves_to_no_local_address_is_unusable(monkeypatch):
     }
     monkeypatch.setattr(names, "resolve_host_names", lambda _names: answers)
     binds = [{"addresses": [*dns, "127.0.0.1"]}]
-    found = claims.observe(
+    found = claims.inspect_required_host_resources(
         {"ours": [], "ports": [], "directories": [], "units": [], "binds": binds, "clusters": None, "names": []}
     )
     assert found["unusable"] == ["nat.net", "gone.net"]
@@ -186,10 +186,10 @@ def test_observes_postgresql_clusters_from_their_configuration(tmp_path):
     )
     pattern = f"{tmp_path}/*/*/postgresql.conf"
     cluster = {"name": "15/main", "port": 5432, "directory": "/srv/data", "start": "auto"}
-    assert postgresql.observe(pattern) == [cluster]
+    assert postgresql.list_postgres_clusters(pattern) == [cluster]
     (directory / "conf.d/own.conf").write_text("port 5433\n", encoding="utf-8")
     (directory / "start.conf").write_text("# automatic\nmanual\n", encoding="utf-8")
-    assert postgresql.observe(pattern) == [{**cluster, "port": 5433, "start": "manual"}]
+    assert postgresql.list_postgres_clusters(pattern) == [{**cluster, "port": 5433, "start": "manual"}]
 
 
 def test_detects_unmanaged_unit_file_that_replaces_the_packaged_one(tmp_path):
@@ -201,7 +201,7 @@ def test_detects_unmanaged_unit_file_that_replaces_the_packaged_one(tmp_path):
     # A unit file written by the collection.
     file.write_text("# Written by Cistern\n" + file.read_text(encoding="utf-8"), encoding="utf-8")
     assert claims.find_custom_unit_file("redis-server@a.service", [str(tmp_path)]) is None
-    assert unit_overrides.observe("redis-server@a.service", [str(tmp_path)]) == {}
+    assert unit_overrides.find_custom_unit_overrides("redis-server@a.service", [str(tmp_path)]) == {}
     file.unlink()
     # An enabled unit links to the packaged file, and a masked unit links to /dev/null.
     file.symlink_to("/dev/null")
@@ -218,23 +218,23 @@ def test_systemd_unit_overrides_are_read_in_systemd_order_of_precedence(tmp_path
         return str(path)
 
     unit = "redis-server@a.service"
-    assert unit_overrides.observe(unit, directories) == {}
+    assert unit_overrides.find_custom_unit_overrides(unit, directories) == {}
     write(f"etc/{unit}.d/limits.conf", "LimitNOFILE=5", "Restart=no", "# ExecStart=/x", "Environment=User=x")
-    assert unit_overrides.observe(unit, directories) == {}
+    assert unit_overrides.find_custom_unit_overrides(unit, directories) == {}
     second = write("etc/redis-server@.service.d/second.conf", "ExecStart=/y \\", "  --z 1")
     package = {"path": "", "value": ""}
-    found = unit_overrides.observe(unit, directories)["ExecStart"]
+    found = unit_overrides.find_custom_unit_overrides(unit, directories)["ExecStart"]
     assert found == [package, {"path": second, "value": "/y    --z 1"}]
     # An empty assignment in a later drop-in resets the list.
     other = write(f"run/{unit}.d/zz.conf", "ExecStart=", "ExecStart=/z", "[Unit]", "User=nobody")
     write("etc/redis-.service.d/user.conf", "User=bob", "User=eve")
-    found = unit_overrides.observe(unit, directories)
+    found = unit_overrides.find_custom_unit_overrides(unit, directories)
     assert found["ExecStart"] == [{"path": other, "value": "/z"}]
     assert [each["value"] for each in found["User"]] == ["eve"]
     # A drop-in with the same name in /etc hides the one in /run.
     write(f"etc/{unit}.d/zz.conf", "User=")
     (tmp_path / "etc/redis-server@.service.d/second.conf").unlink()
-    assert unit_overrides.observe(unit, directories) == {}
+    assert unit_overrides.find_custom_unit_overrides(unit, directories) == {}
 
 
 def test_ignores_systemd_drop_ins_that_the_drop_in_of_the_role_overrides(tmp_path):
@@ -242,16 +242,16 @@ def test_ignores_systemd_drop_ins_that_the_drop_in_of_the_role_overrides(tmp_pat
     directory.mkdir()
     for name in ("a.conf", "cistern.conf"):
         (directory / name).write_text(f"[Service]\nExecStart=\nExecStart=/{name}\n", encoding="utf-8")
-    assert unit_overrides.observe("prometheus.service", [str(tmp_path)]) == {}
+    assert unit_overrides.find_custom_unit_overrides("prometheus.service", [str(tmp_path)]) == {}
     (directory / "override.conf").write_text("[Service]\nExecStart=\nExecStart=/o\n", encoding="utf-8")
-    [found] = unit_overrides.observe("prometheus.service", [str(tmp_path)])["ExecStart"]
+    [found] = unit_overrides.find_custom_unit_overrides("prometheus.service", [str(tmp_path)])["ExecStart"]
     assert found == {"path": f"{directory}/override.conf", "value": "/o"}
 
 
 def test_unit_file_that_replaces_the_packaged_one_counts_as_overriding_execstart(tmp_path):
     path = tmp_path / "redis-server.service"
     path.write_text("[Service]\nExecStart=/usr/bin/redis-server /etc/redis/redis.conf --hz 9\n", encoding="utf-8")
-    [found] = unit_overrides.observe("redis-server.service", [str(tmp_path)])["ExecStart"]
+    [found] = unit_overrides.find_custom_unit_overrides("redis-server.service", [str(tmp_path)])["ExecStart"]
     assert found["path"] == str(path)
 
 
@@ -279,7 +279,7 @@ def test_detects_overlapping_bind_addresses(wanted, listening, overlaps):
 
 
 def test_host_inspection_returns_nothing_if_no_ports_or_paths_are_requested():
-    assert claims.observe({}) == {} and claims.observe(None) == {}
+    assert claims.inspect_required_host_resources({}) == {} and claims.inspect_required_host_resources(None) == {}
 
 
 def test_full_host_inspection_finds_the_process_listening_on_a_requested_port(server):
@@ -292,7 +292,7 @@ def test_full_host_inspection_finds_the_process_listening_on_a_requested_port(se
         "clusters": [],
         "names": [],
     }
-    assert claims.observe(required)["listeners"]
+    assert claims.inspect_required_host_resources(required)["listeners"]
 
 
 def test_host_inspection_ignores_a_process_that_exits_while_being_inspected(monkeypatch):
@@ -324,7 +324,9 @@ def test_host_inspection_finds_the_port_and_directory_of_servers_enabled_at_boot
         (wants / name).write_text(f"[Service]\n{line}\n", encoding="utf-8")
     (tmp_path / "data").symlink_to("/srv/redis")
     claimed = [f"{tmp_path}/data"]
-    servers = at_boot.observe(["ours.service"], claimed, f"{tmp_path}/*.wants/*.service")
+    servers = at_boot.list_unmanaged_redis_units_enabled_at_boot(
+        ["ours.service"], claimed, f"{tmp_path}/*.wants/*.service"
+    )
     found = {each["unit"]: each for each in servers}
     assert sorted(found) == ["redis-sentinel.service", "redis-server@6379.service", "redis.service"]
     # Sentinel shares the server's working directory, but stores no data there.

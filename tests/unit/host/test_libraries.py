@@ -14,7 +14,7 @@ def custom_python(monkeypatch):
 
 
 def test_reports_library_missing_from_a_custom_python(custom_python):
-    [text] = libraries.check_libraries(["json", "nobody_has_this"], ["python3-nobody"])
+    [text] = libraries.check_python_libraries(["json", "nobody_has_this"], ["python3-nobody"])
     assert text == Message(
         "HOST_PYTHON_LIBRARY_MISSING",
         "ansible_python_interpreter",
@@ -26,7 +26,7 @@ def test_reports_library_missing_from_a_custom_python(custom_python):
 
 
 def test_accepts_custom_python_that_has_the_library(custom_python):
-    assert libraries.check_libraries(["json"], ["python3-json"]) == []
+    assert libraries.check_python_libraries(["json"], ["python3-json"]) == []
 
 
 def test_accepts_system_python_that_will_get_the_library_from_apt(monkeypatch, tmp_path):
@@ -35,10 +35,10 @@ def test_accepts_system_python_that_will_get_the_library_from_apt(monkeypatch, t
     monkeypatch.setattr(libraries, "SYSTEM", str(system))
     monkeypatch.setattr(libraries, "PACKAGED", "/packaged")
     monkeypatch.setattr(sys, "path", [*sys.path, "/packaged"])
-    assert libraries.check_libraries(["nobody_has_this"], ["python3-nobody"]) == []
+    assert libraries.check_python_libraries(["nobody_has_this"], ["python3-nobody"]) == []
     # Extensions built for another Python version cannot be imported.
     monkeypatch.setattr(libraries, "SYSTEM", str(tmp_path / "python3.1"))
-    assert libraries.check_libraries(["nobody_has_this"], ["python3-nobody"]) != []
+    assert libraries.check_python_libraries(["nobody_has_this"], ["python3-nobody"]) != []
 
 
 def test_apt_packages_for_missing_libraries_are_used_only_with_the_system_python(monkeypatch):

@@ -11,10 +11,12 @@ from ansible_collections.cistern.core.plugins.modules import citus_password
 from local_host import ModuleFailed, run_module
 
 
-@pytest.mark.parametrize(("failing", "changed"), [("observe", False), ("apply", True)])
+@pytest.mark.parametrize(("failing", "changed"), [("read_role_login_state", False), ("apply_role_change", True)])
 def test_failed_module_reports_changed_only_if_it_had_started_making_changes(monkeypatch, failing, changed):
-    monkeypatch.setattr(citus_password.citus_sql, "connect_with_lock", lambda _module: contextlib.nullcontext())
-    monkeypatch.setattr(citus_password.citus_roles, "observe", lambda *_args: {})
+    monkeypatch.setattr(
+        citus_password.citus_sql, "connect_with_advisory_lock", lambda _module: contextlib.nullcontext()
+    )
+    monkeypatch.setattr(citus_password.citus_roles, "read_role_login_state", lambda *_args: {})
     monkeypatch.setattr(citus_password.citus_roles, failing, mock.Mock(side_effect=OSError("connection lost")))
     arguments = {"phase": "replace", "database": "chat", "roles": ["a", "b"], "role": "a", "password": "secret"}
     with pytest.raises(ModuleFailed, match="connection lost") as failure:

@@ -17,7 +17,7 @@ def test_unit_start_error_includes_only_new_log_lines(monkeypatch, tmp_path):
     log.write_text("an old complaint\n")
     make_start_fail(monkeypatch, log, "Can't chdir to '/srv/data': Permission denied\n")
     with pytest.raises(RuntimeError) as error:
-        unit_start.run("start", "a.service", str(log))
+        unit_start.start_or_restart_unit("start", "a.service", str(log))
     assert str(error.value) == "systemctl start a.service failed\nCan't chdir to '/srv/data': Permission denied"
 
 
@@ -25,11 +25,11 @@ def test_unit_start_error_masks_secrets_from_the_log(monkeypatch, tmp_path):
     log = tmp_path / "server.log"
     make_start_fail(monkeypatch, log, ">>> 'requirepass hunter2 more'\n")
     with pytest.raises(RuntimeError) as error:
-        unit_start.run("start", "a.service", str(log))
+        unit_start.start_or_restart_unit("start", "a.service", str(log))
     assert "hunter2" not in str(error.value) and "requirepass" in str(error.value)
 
 
 def test_unit_start_error_without_a_log_is_the_systemctl_error(monkeypatch, tmp_path):
     make_start_fail(monkeypatch, tmp_path / "elsewhere", "x\n")
     with pytest.raises(RuntimeError, match="^systemctl start a.service failed$"):
-        unit_start.run("start", "a.service")
+        unit_start.start_or_restart_unit("start", "a.service")

@@ -48,7 +48,7 @@ def whoami(authority, default, tmp_path, monkeypatch):
         port = free.getsockname()[1]
     (tmp_path / "ca.crt").write_text(authority.pem())
     monkeypatch.setattr(trust, "find_ca_file", lambda *_endpoint: str(tmp_path / "ca.crt"))
-    chat = users.format_line({"name": "chat", "path": "", "digests": [], "rules": "+acl|whoami"})
+    chat = users.format_acl_user_line({"name": "chat", "path": "", "digests": [], "rules": "+acl|whoami"})
     pair = authority.certificate_for(tmp_path / "server", "redis1", address=HOST)
     text = CONF.format(
         port=port, pair=pair, ca=tmp_path / "ca.crt", default=f"{default} #{'0' * 64} ~* &* +@all", chat=chat

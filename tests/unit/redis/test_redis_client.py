@@ -80,8 +80,8 @@ def test_rejected_login_raises_redis_error(server):
 
 def test_misconf_loading_and_busy_errors_count_as_a_successful_login():
     for text in ("MISCONF cannot save", "LOADING Redis is loading the dataset in memory", "BUSY a script runs"):
-        assert redis_server.is_logged_in_error(RuntimeError(text))
-    assert not redis_server.is_logged_in_error(RuntimeError("NOAUTH Authentication required."))
+        assert redis_server.is_error_after_successful_login(RuntimeError(text))
+    assert not redis_server.is_error_after_successful_login(RuntimeError("NOAUTH Authentication required."))
 
 
 def start_client(server, *replies):

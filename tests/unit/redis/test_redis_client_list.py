@@ -54,13 +54,15 @@ def test_client_list_ignores_replicas_sentinels_and_connections_without_a_comman
     ],
 )
 def test_distinguishes_application_clients_from_health_checks(lists, found, looks, waited):
-    assert client_list.list_active_addresses(Server(*lists), "default") == found
+    assert client_list.list_client_addresses_of_user(Server(*lists), "default") == found
     assert len(waited) == looks - 1
 
 
 def test_client_list_is_filtered_by_port_whether_or_not_redis_reports_laddr(monkeypatch):
     """CLIENT LIST has no laddr before 6.2."""
     old = [" ".join(word for word in line.split() if word[:6] != "laddr=") for line in (WORKS, IDLE, CART)]
-    monkeypatch.setattr(ports, "list_clients", lambda port: {6379: {("10.0.0.5", 5005), ("fd00::7", 5007)}}[port])
+    monkeypatch.setattr(
+        ports, "list_connected_clients", lambda port: {6379: {("10.0.0.5", 5005), ("fd00::7", 5007)}}[port]
+    )
     for lines in ([WORKS, IDLE, CART], old):
         assert client_list.list_addresses_by_user(Server(lines), 6379) == {"default": ["10.0.0.5"], "cart": ["fd00::7"]}

@@ -18,9 +18,14 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, moves, placement
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import find_unknown_nodes
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    find_nodes_not_in_inventory,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe_step
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import NodesUnreachable, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import (
+    NodesUnreachable,
+    plan_cluster_changes,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import compare_clusters
 from case_files import Cases
 from simulated_cluster import Server, SimulatedCluster
@@ -80,7 +85,7 @@ def build_state(case):
 
 
 def guarded_plan(want, have, confirm=()):
-    steps = plan(want, have)
+    steps = plan_cluster_changes(want, have)
     hazards.refuse_unconfirmed_risks(steps, want, have, confirm)
     return steps
 
@@ -96,7 +101,7 @@ def test_cluster_plan_has_the_expected_steps_or_refusals(path):
     have = cluster.observe(want)
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     if "unknown_nodes" in case:
-        found = [[each.id, each.endpoint, each.lost, *each.slots] for each in find_unknown_nodes(want, have)]
+        found = [[each.id, each.endpoint, each.lost, *each.slots] for each in find_nodes_not_in_inventory(want, have)]
         assert found == case["unknown_nodes"]
     if "refused" in case:
         with messages.raises(Refused, *case["refused"]) as caught:
@@ -113,7 +118,7 @@ def test_cluster_plan_has_the_expected_steps_or_refusals(path):
             break
         for _command in cluster.take(steps):
             pass
-        steps = plan(want, cluster.observe(want))
+        steps = plan_cluster_changes(want, cluster.observe(want))
     assert not steps
 
 
@@ -123,7 +128,7 @@ def test_refuses_duplicate_node_ids():
     have = cluster.observe(want)
     have["nodes"][endpoint_of("r6")] = have["nodes"][endpoint_of("r5")]
     with messages.raises(Refused, "CLUSTER_DUPLICATE_NODE_ID", "r5", "r6", "nodes.conf"):
-        plan(want, have)
+        plan_cluster_changes(want, have)
 
 
 def test_slot_ownership_is_taken_from_what_each_node_reports_about_itself():
@@ -131,7 +136,7 @@ def test_slot_ownership_is_taken_from_what_each_node_reports_about_itself():
     want, cluster = build_state({})
     have = cluster.observe(want)
     have["nodes"][endpoint_of("r2")]["knows"]["r2"]["slots"] = ["5462-10922"]
-    [step] = plan(want, have)
+    [step] = plan_cluster_changes(want, have)
     assert (step["do"], step["slots"]) == ("assign", ["5461"])
 
 
@@ -140,29 +145,29 @@ def test_cluster_node_that_was_not_inspected_is_reported_as_unreachable():
     have = cluster.observe(want)
     del have["nodes"][endpoint_of("r4")]
     with messages.raises(NodesUnreachable, "CLUSTER_NODE_UNREACHABLE", "r4"):
-        plan(want, have)
+        plan_cluster_changes(want, have)
 
 
 def test_finds_no_unknown_cluster_nodes_before_any_server_runs():
     want, _cluster = build_state({})
-    assert find_unknown_nodes(want, {"nodes": {}}) == []
+    assert find_nodes_not_in_inventory(want, {"nodes": {}}) == []
 
 
 def test_weighted_slot_counts_add_up_to_16384():
-    assert moves.divide_slots({"a": 1, "b": 1, "c": 1}) == {"a": 5462, "b": 5461, "c": 5461}
-    assert moves.divide_slots({"a": 3, "b": 1}) == {"a": 12288, "b": 4096}
+    assert moves.divide_slots_by_weight({"a": 1, "b": 1, "c": 1}) == {"a": 5462, "b": 5461, "c": 5461}
+    assert moves.divide_slots_by_weight({"a": 3, "b": 1}) == {"a": 12288, "b": 4096}
 
 
 def test_rebalancing_moves_the_fewest_slots():
     """Slots move only to nodes below their share. Slots can have different weights."""
     owned = {"a": [0, 1, 2, 3, 4, 5], "b": [6, 7, 8], "c": []}
-    assert moves.compute_moves(owned, {"a": 3, "b": 3, "c": 3}) == [moves.Move("a", "c", [3, 4, 5])]
-    assert moves.compute_moves(owned, {"b": 5, "c": 4}) == [
+    assert moves.compute_slot_moves(owned, {"a": 3, "b": 3, "c": 3}) == [moves.Move("a", "c", [3, 4, 5])]
+    assert moves.compute_slot_moves(owned, {"b": 5, "c": 4}) == [
         moves.Move("a", "c", [0, 1, 2, 3]),
         moves.Move("a", "b", [4, 5]),
     ]
     weights = {0: 6, 1: 1, 2: 1, 3: 1}
-    assert moves.compute_moves({"a": [0, 1, 2, 3], "b": []}, {"a": 4.5, "b": 4.5}, weights.get) == [
+    assert moves.compute_slot_moves({"a": [0, 1, 2, 3], "b": []}, {"a": 4.5, "b": 4.5}, weights.get) == [
         moves.Move("a", "b", [1, 2, 3])
     ]
 
@@ -176,7 +181,7 @@ def test_replica_placement_is_optimal(seed):
     present = {str(n): rng.choice(["", *primaries]) for n in range(4, 8)}
 
     def cost(follows):
-        colocated = len(placement.find_colocated(nodes, follows, "machine"))
+        colocated = len(placement.find_replicas_in_failure_domain_of_primary(nodes, follows, "machine"))
         return colocated, sum(present[replica] != primary for replica, primary in follows.items())
 
     found = placement.assign_replicas(nodes, primaries, 1, present)

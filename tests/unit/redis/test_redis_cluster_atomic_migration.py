@@ -85,7 +85,7 @@ def mover(source, target):
         client=ends.get, connect=lambda endpoint, _seconds: ends[endpoint], hosts={SOURCE: "r1", TARGET: "r2"}
     )
     nodes.passwords = ["secret"]
-    return atomic.create_migrator(nodes, SOURCE, TARGET, IDS)
+    return atomic.create_slot_migrator(nodes, SOURCE, TARGET, IDS)
 
 
 @pytest.fixture(autouse=True)
@@ -157,10 +157,10 @@ def test_waits_for_a_migration_started_by_an_interrupted_run():
     server.task = status(slots="0-9 20", state="accumulate-buffer")
     assert tasks.list_open_slots(server) == [{"slot": 20, "state": "importing", "node": IDS[SOURCE]}]
     server.task["state"] = "accumulate-buffer"
-    assert tasks.wait_for_import(server)
+    assert tasks.wait_for_slot_import(server)
     assert server.task["state"] == "completed"
     assert tasks.list_open_slots(server) == []
-    assert not tasks.wait_for_import(server)
+    assert not tasks.wait_for_slot_import(server)
 
 
 def test_wait_for_a_stuck_migration_has_a_deadline(monkeypatch):
@@ -168,13 +168,13 @@ def test_wait_for_a_stuck_migration_has_a_deadline(monkeypatch):
     server = Server()
     server.task = status(state="wait-stream-eof")
     with messages.raises(TimeoutError, "CLUSTER_MIGRATION_TIMEOUT", "wait-stream-eof"):
-        tasks.wait_for_import(server)
+        tasks.wait_for_slot_import(server)
 
 
 def test_cancels_a_failed_migration_instead_of_waiting_for_retries():
     server = Server()
     server.task = status(state="failed")
-    assert tasks.wait_for_import(server)
+    assert tasks.wait_for_slot_import(server)
     assert server.task["state"] == "canceled"
 
 
@@ -185,4 +185,4 @@ def test_cancels_a_failed_migration_instead_of_waiting_for_retries():
 def test_no_slot_import_task_is_found_on_the_source_node_or_on_an_older_redis(task, supports_atomic):
     server = Server(supports_atomic)
     server.task = task
-    assert tasks.find_active_import(server) is None
+    assert tasks.find_active_slot_import(server) is None

@@ -11,7 +11,10 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, placement
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import NodesUnreachable, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import (
+    NodesUnreachable,
+    plan_cluster_changes,
+)
 from simulated_cluster import Server, SimulatedCluster
 
 STATES, SLOTS = 500, 40
@@ -244,7 +247,7 @@ class Scenario:
         """Simulate one module call, interrupted after `commands` commands. Return whether the cluster converged."""
         for _round in range(ROUNDS):
             have = self.cluster.observe(self.want)
-            steps = plan(self.want, have)
+            steps = plan_cluster_changes(self.want, have)
             hazards.refuse_unconfirmed_risks(steps, self.want, have)
             if not steps:
                 return True
@@ -315,8 +318,12 @@ class Scenario:
             self.want["nodes"], [each.endpoint for each in primaries], self.replicas, {}
         )
         for failure_domain in ("machine", "zone"):
-            colocated = placement.find_colocated(self.want["nodes"], follows, failure_domain)
-            assert len(colocated) <= len(placement.find_colocated(self.want["nodes"], possible, failure_domain))
+            colocated = placement.find_replicas_in_failure_domain_of_primary(
+                self.want["nodes"], follows, failure_domain
+            )
+            assert len(colocated) <= len(
+                placement.find_replicas_in_failure_domain_of_primary(self.want["nodes"], possible, failure_domain)
+            )
 
 
 @pytest.mark.parametrize("part", range(10))
@@ -327,7 +334,7 @@ def test_random_cluster_states_converge_to_the_declared_state(part):
         try:
             state.finish(commands)
             state.assert_matches_declaration()
-            assert not plan(state.want, state.cluster.observe(state.want))
+            assert not plan_cluster_changes(state.want, state.cluster.observe(state.want))
         except Exception as error:
             error.add_note(f"seed {seed}, interrupted after {commands} commands")
             raise

@@ -65,8 +65,8 @@ def test_rejects_redis_conf_line_with_malformed_quotes(line):
 
 
 def test_last_value_wins_and_directive_names_are_case_insensitive():
-    assert redis_conf.get_value("# port 1\nport 2\nPort 3\n", "port") == "3"
-    assert redis_conf.get_value("save 1 1\n", "port", "none") == "none"
+    assert redis_conf.get_directive_value("# port 1\nport 2\nPort 3\n", "port") == "3"
+    assert redis_conf.get_directive_value("save 1 1\n", "port", "none") == "none"
 
 
 def test_keeps_replicaof_and_user_lines_written_by_the_server():
@@ -74,7 +74,7 @@ def test_keeps_replicaof_and_user_lines_written_by_the_server():
         "port 1\nreplicaof 10.0.0.1 6379\nuser default on #abc ~* &* +@all\nuser app on #def ~* +get\nmaxmemory 5\n"
     )
     assert (
-        redis_conf.merge_server_lines("port 2\n", on_disk)
+        redis_conf.preserve_lines_written_by_redis("port 2\n", on_disk)
         == "port 2\nreplicaof 10.0.0.1 6379\nuser app on #def ~* +get\n"
     )
 
@@ -97,7 +97,10 @@ def test_last_line_of_redis_conf_needs_no_trailing_newline():
 
 def test_ignores_directive_without_a_value():
     text = "dir\ndir /a\ndir\nrequirepass\n"
-    assert redis_conf.get_value(text, "dir") == "/a" and redis_conf.get_value(text, "requirepass") is None
+    assert (
+        redis_conf.get_directive_value(text, "dir") == "/a"
+        and redis_conf.get_directive_value(text, "requirepass") is None
+    )
     assert redis_conf.mask_secrets(text) == text
 
 
@@ -125,15 +128,15 @@ def test_parses_the_primary_from_replicaof_and_slaveof(text, primary):
 )
 def test_replicaof_line_can_be_kept_replaced_or_removed(follow, more):
     on_disk = "replicaof 10.0.0.1 6379\nslaveof 10.0.0.2 6379\n"
-    assert sorted(redis_conf.merge_server_lines("port 2\n", on_disk, follow).splitlines(keepends=True)) == sorted(
-        ("port 2\n" + more).splitlines(keepends=True)
-    )
+    assert sorted(
+        redis_conf.preserve_lines_written_by_redis("port 2\n", on_disk, follow).splitlines(keepends=True)
+    ) == sorted(("port 2\n" + more).splitlines(keepends=True))
 
 
 def test_keeps_only_the_user_lines_of_acl_users_that_the_role_does_not_manage():
     kept = 'user app on\nuser "broken on\n'
     on_disk = f"user default on\nuser cistern-a on\n{kept}"
-    assert redis_conf.merge_server_lines("user cistern-a off\n", on_disk, ours=["cistern-a"]) == (
+    assert redis_conf.preserve_lines_written_by_redis("user cistern-a off\n", on_disk, ours=["cistern-a"]) == (
         f"user cistern-a off\n{kept}"
     )
 
@@ -142,10 +145,10 @@ def test_resolves_symlinks_in_configured_paths(tmp_path):
     (tmp_path / "data").mkdir()
     (tmp_path / "link").symlink_to(tmp_path / "data")
     text = f'dir {tmp_path}/link\ndbfilename dump.rdb\nappenddirname aof\nlogfile {tmp_path}//log\nunixsocket ""\n'
-    assert redis_conf.resolve_written_paths(text) == {
+    assert redis_conf.resolve_paths_redis_writes_to(text) == {
         f"{tmp_path}/link": f"{tmp_path}/data",
         f"{tmp_path}/link/dump.rdb": f"{tmp_path}/data/dump.rdb",
         f"{tmp_path}/link/aof": f"{tmp_path}/data/aof",
         f"{tmp_path}/log": f"{tmp_path}/log",
     }
-    assert redis_conf.resolve_written_paths("dbfilename dump.rdb\naclfile /a\n") == {"/a": "/a"}
+    assert redis_conf.resolve_paths_redis_writes_to("dbfilename dump.rdb\naclfile /a\n") == {"/a": "/a"}

@@ -100,11 +100,11 @@ def test_included_file_can_override_every_default_directive(mode, tmp_path):
     (tmp_path / "outer").write_text(f"include {tmp_path}/*.conf\n")
     (tmp_path / "inner.conf").write_text("".join(f"{old_names.get(name, name)} 7\n" for name in settings))
     lines = directives.format_config_lines(settings, schema.load_directives())
-    text = baseline.apply_includes(
+    text = baseline.comment_out_defaults_set_by_includes(
         render_default({**settings, **MANAGED, "include": f"{tmp_path}/outer"}), lines, aliases
     )
     assert conf.select_directives(text, settings) == ""
-    observed = host._replace(baseline_overrides=baseline.find_overrides(text, lines, aliases))
+    observed = host._replace(baseline_overrides=baseline.find_overridden_defaults(text, lines, aliases))
     assert observed.directives() == {**dict.fromkeys(settings, "7"), "save": ["7"]}
 
 

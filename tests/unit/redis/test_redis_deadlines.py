@@ -32,7 +32,7 @@ def test_restart_times_out_only_while_the_old_process_is_stopping(stuck_unit):
 def test_unit_stuck_in_shutdown_times_out_instead_of_counting_as_stopped(stuck_unit, monkeypatch):
     monkeypatch.setattr(observe, "SHUTDOWN_WAIT_SECONDS", 0)
     with raises(Refused, "REDIS_SHUTDOWN_TIMEOUT", UNIT, PID):
-        observe._observe_unit(UNIT)
+        observe._read_unit_state_after_shutdown(UNIT)
 
 
 def test_replica_synchronization_that_never_finishes_times_out(monkeypatch):

@@ -1,7 +1,7 @@
 """Validation of redis.conf directives, and rendering them as lines."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.redis.conf import split_arguments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
@@ -25,7 +25,7 @@ def test_directive_validation_reports_the_expected_errors(name, version):
     """The errors of a case are [CODE, directive, value, ...], sorted by directive."""
     case = CASES.read(name)
     found = sorted(redis.find_problems(case["config"], SCHEMA, version), key=lambda one: str(one.key))
-    assert [add_context(one.key, one.message) for one in found] == parse_expected_messages(case["errors"])
+    assert [add_context_to_message(one.key, one.message) for one in found] == parse_expected_messages(case["errors"])
 
 
 # Valid and invalid values of each type, including the bounds. The version is 7.2 unless a row ends with another.

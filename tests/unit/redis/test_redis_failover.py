@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import pause as redis_switchover_pause
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_and_check_data_safety
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe_step, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe_step, plan_switchover
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import map_endpoints_to_hosts
 from case_files import Cases
 from messages import Message, extract_messages, parse_expected_messages, raises
@@ -106,7 +106,7 @@ def test_switchover_waits_until_sentinel_knows_the_priorities_of_all_candidates(
     have["nodes"][r4] = {**have["nodes"][R3], "priority": 101, "run_id": "d"}
     for sentinel in have["sentinels"].values():
         sentinel["knows"][r4] = dict(sentinel["knows"][R3])
-    [waits] = [step for step in plan({**want, "target": R2}, have) if step["do"] == "wait_priorities"]
+    [waits] = [step for step in plan_switchover({**want, "target": R2}, have) if step["do"] == "wait_priorities"]
     assert waits["priorities"] == {R2: 100, R3: 1000100, r4: 101} and waits["by"] == SHORT["s3"]
 
 
@@ -169,16 +169,16 @@ class Servers:
         for words in commands:
             self._do(endpoint, words)
 
-    def sentinel(self, endpoint, *words):
+    def run_sentinel_command(self, endpoint, *words):
         self._do(endpoint, words)
 
-    def state(self, endpoint):
+    def query_instance_state(self, endpoint):
         return self.have["nodes"][endpoint]
 
     def query_reported_primary(self, _endpoint):
         return R1
 
-    def master(self, _endpoint):
+    def query_sentinel_master(self, _endpoint):
         return {"flags": "master", "failover_timeout": 1}
 
     def list_known_replicas(self, _endpoint):
@@ -214,7 +214,7 @@ def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, cha
     have = deep_merge(have, change)
     servers = Servers(deep_merge(have, now), fails)
     with pytest.raises(Failed) as failure:
-        redis_switchover.apply_steps(servers, plan({**want, "target": R2}, have), have, lambda _text: None)
+        redis_switchover.apply_steps(servers, plan_switchover({**want, "target": R2}, have), have, lambda _text: None)
     assert extract_messages(failure.value) == [error, Message("SWITCHOVER_PRIMARY_UNCHANGED")]
     assert (R1, "CLIENT PAUSE 3000 WRITE") in servers.done
     assert (R1, "CLIENT UNPAUSE") in servers.done
@@ -231,7 +231,10 @@ def test_switchover_keeps_writes_paused_if_it_times_out_while_a_failover_is_runn
     monkeypatch.setattr(redis_switchover, "FAILOVER_TIMEOUT_SECONDS", 0)
     want, have = usual()
     servers = Servers(have, {})
-    servers.master = lambda _endpoint: {"flags": "master,failover_in_progress", "failover_timeout": 86400}
+    servers.query_sentinel_master = lambda _endpoint: {
+        "flags": "master,failover_in_progress",
+        "failover_timeout": 86400,
+    }
     with raises(Failed, "SWITCHOVER_FAILOVER_TIMEOUT", "redis3"):
-        redis_switchover.apply_steps(servers, plan(want, have), have, lambda _text: None)
+        redis_switchover.apply_steps(servers, plan_switchover(want, have), have, lambda _text: None)
     assert (R1, "CLIENT UNPAUSE") not in servers.done

@@ -22,9 +22,12 @@ def directory(tmp_path):
 
 def test_included_file_is_expanded_in_place(directory):
     text = redis_include.expand_includes(f"maxclients 400\nINCLUDE {directory}/a.conf\nport 6380\n")
-    assert redis_conf.get_value(text, "maxclients") == "600" and redis_conf.get_value(text, "appendonly") == "yes"
     assert (
-        redis_conf.get_value(
+        redis_conf.get_directive_value(text, "maxclients") == "600"
+        and redis_conf.get_directive_value(text, "appendonly") == "yes"
+    )
+    assert (
+        redis_conf.get_directive_value(
             redis_include.expand_includes(f"include {directory}/local.conf\nmaxclients 7\n"), "maxclients"
         )
         == "7"
@@ -36,7 +39,9 @@ def test_include_glob_expands_in_order_and_may_match_nothing(directory):
     (directory / "z").mkdir()
     for number in (2, 1):
         (directory / "z" / f"{number}.conf").write_text(f"hz {number}0\n", encoding="utf-8")
-    assert redis_conf.get_value(redis_include.expand_includes(f"include {directory}/z/*.conf\n"), "hz") == "20"
+    assert (
+        redis_conf.get_directive_value(redis_include.expand_includes(f"include {directory}/z/*.conf\n"), "hz") == "20"
+    )
     assert redis_include.expand_includes(f"include {directory}/nobody/*.conf\n") == ""
 
 
@@ -116,7 +121,7 @@ def test_accepts_default_user_with_password_and_required_permissions():
 
 
 def test_temporary_acl_file_for_config_validation_keeps_all_users_and_allows_login():
-    text = redis_acl_file.adapt_for_temporary_server(
+    text = redis_acl_file.make_default_user_unrestricted(
         "# a comment\nuser default off +@all\nuser app on #aa ~app:* +@read\n"
     )
     assert text.split("\n") == [
@@ -161,9 +166,11 @@ def test_users_are_preserved_when_moving_to_or_from_an_acl_file(tmp_path):
     redis_acl_file.validate_no_users_lost("redis.conf", ["app", "default"], str(path))
     with raises(redis_acl_file.Unusable, "ACL_FILE_USERS_MISSING", "b, c", "redis.conf"):
         redis_acl_file.validate_no_users_lost("redis.conf", ["b", "app", "c"], str(path))
-    assert redis_acl_file.migrate_user_lines(conf, "", str(path)) == "port 6379\n"
+    assert redis_acl_file.adjust_user_lines_for_acl_file_change(conf, "", str(path)) == "port 6379\n"
     # In the other direction, the users of the ACL file move to redis.conf.
-    kept = redis_conf.merge_server_lines("", redis_acl_file.migrate_user_lines("port 6379\n", str(path), ""))
+    kept = redis_conf.preserve_lines_written_by_redis(
+        "", redis_acl_file.adjust_user_lines_for_acl_file_change("port 6379\n", str(path), "")
+    )
     assert kept == "user app on #aa +@read\n"
 
 

@@ -10,13 +10,17 @@ USERS = ["", "cistern-admin"]
 
 def test_acl_user_to_try_first_is_chosen_from_the_config_file_of_the_server(tmp_path, monkeypatch):
     monkeypatch.setattr(connection, "CONFIG_FILES", f"{tmp_path}/*.conf")
-    assert connection.list_login_users(6379) == USERS
+    assert connection.list_usernames_to_try(6379) == USERS
     (tmp_path / "redis.conf").write_text(DEFAULT_ON)
     (tmp_path / "sentinel.conf").write_text("port 26379\nuser default on\n")
     # Port 6390 belongs to another machine.
-    assert [connection.list_login_users(port) for port in (6379, 26379, 6390)] == [USERS] * 3
+    assert [connection.list_usernames_to_try(port) for port in (6379, 26379, 6390)] == [USERS] * 3
     (tmp_path / "other.conf").write_text(DEFAULT_OFF)
-    assert [connection.list_login_users(port)[0] for port in (6379, 26379, 7380, 6390)] == ["", "", *[USERS[1]] * 2]
+    assert [connection.list_usernames_to_try(port)[0] for port in (6379, 26379, 7380, 6390)] == [
+        "",
+        "",
+        *[USERS[1]] * 2,
+    ]
 
 
 class FakeConnection(connection.Connection):

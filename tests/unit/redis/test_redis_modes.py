@@ -39,7 +39,7 @@ def find_mode_literals(text):
         ('wanted = {"sentinel": 1, "replication": 2}', 1),
         ('mode = values.get("redis_mode", "standalone")', 1),
         ('if kind == "sentinel": pass', 0),
-        ("if modes.get_mode(mode).has_sentinels: pass", 0),
+        ("if modes.get_mode_by_name(mode).has_sentinels: pass", 0),
     ],
 )
 def test_source_scan_detects_hard_coded_redis_mode_names(text, found):
@@ -59,7 +59,7 @@ def test_mode_table_matches_the_choices_of_redis_mode():
 
 @pytest.mark.parametrize("name", ["", None, 5, [], {"sentinel": 1}, "Sentinel"])
 def test_unknown_redis_mode_has_all_feature_flags_off(name):
-    assert modes.get_mode(name) is modes.UNKNOWN and not any(modes.UNKNOWN)
+    assert modes.get_mode_by_name(name) is modes.UNKNOWN and not any(modes.UNKNOWN)
 
 
 def test_redis_mode_of_a_deployment_is_looked_up_by_name():

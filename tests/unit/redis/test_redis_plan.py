@@ -14,11 +14,16 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import (
     build_diffs,
     describe_step,
-    list_notices,
+    list_operator_warnings,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan, select_restart_steps
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.replication_risks import describe_recovery
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import (
+    plan_instance_changes,
+    select_restart_steps,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.replication_risks import (
+    describe_recovery_from_replica,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import determine_primary
 from case_files import Cases
 from converged_instance import SETTINGS, make_converged_instance
@@ -62,12 +67,14 @@ def test_warns_about_acl_file_risks_and_unmanaged_kernel_parameters():
     """The role manages neither the kernel of a container nor the contents of an ACL file."""
     want, have = make_converged_instance()
     want, have = {**want, "kernel": {"vm.overcommit_memory": 1}}, {**have, "kernel": {}, "risks": ["a risk"]}
-    assert list_notices(want, have) == ["a risk"]
-    assert list_notices(want, {**have, "container": True}) == [
+    assert list_operator_warnings(want, have) == ["a risk"]
+    assert list_operator_warnings(want, {**have, "container": True}) == [
         "a risk",
         Message("HOST_KERNEL_PARAMETER_UNMANAGED", ["vm.overcommit_memory", 1]),
     ]
-    assert list_notices(want, {**have, "container": True, "kernel": {"vm.overcommit_memory": "1"}}) == ["a risk"]
+    assert list_operator_warnings(want, {**have, "container": True, "kernel": {"vm.overcommit_memory": "1"}}) == [
+        "a risk"
+    ]
 
 
 def test_yaml_test_cases_for_instance_exist():
@@ -94,13 +101,13 @@ def test_redis_instance_plan_has_the_expected_steps_or_refusals(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with raises((Refused, redis_acl_file.Unusable), *case["refused"]):
-            safety.refuse_unconfirmed_risks(plan(want, have), STEP_HAZARDS, want, have)
+            safety.refuse_unconfirmed_risks(plan_instance_changes(want, have), STEP_HAZARDS, want, have)
     else:
-        steps = plan(want, have)
+        steps = plan_instance_changes(want, have)
         safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
         assert [describe_step(step) for step in steps] == parse_expected_messages(case["steps"])
         recovery = [Message("REDIS_PRIMARY_STALE", case["recovers_from"])] if "recovers_from" in case else []
-        assert describe_recovery(want, have) == recovery
+        assert describe_recovery_from_replica(want, have) == recovery
         assert any(step.get("carry") for step in steps) == case.get("snapshot", False)
         for step, (_code, *values) in zip(steps, case["steps"]):
             assert_lists_every_detail(values, step, want)
@@ -148,7 +155,7 @@ def test_diff_shows_changes_without_secrets():
 def test_warns_about_wrong_kernel_parameter_only_in_a_container():
     want, have = make_converged_instance()
     have = {**have, "risks": [], "kernel": {"vm.overcommit_memory": "0"}}
-    assert list_notices(want, have) == []
-    assert list_notices(want, {**have, "container": True}) == [
+    assert list_operator_warnings(want, have) == []
+    assert list_operator_warnings(want, {**have, "container": True}) == [
         Message("HOST_KERNEL_PARAMETER_UNMANAGED", ["vm.overcommit_memory", 0, 1])
     ]

@@ -5,7 +5,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal import observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe_step, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe_step, plan_server_removal
 from messages import Message, raises
 
 DROP_IN = "/etc/systemd/system/redis-server.service.d/cistern.conf"
@@ -39,7 +39,7 @@ def decision(primary, settled=True):
 
 
 def steps(want=None, **more):
-    return [describe_step(step) for step in plan({**WANT, **(want or {})}, have(**more))]
+    return [describe_step(step) for step in plan_server_removal({**WANT, **(want or {})}, have(**more))]
 
 
 STOPPED = [

@@ -19,8 +19,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
     describe_step,
     is_restore_target,
-    plan,
-    validate_capacity,
+    plan_restore,
+    validate_backup_fits_server,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import map_endpoints_to_hosts
 from case_files import Cases
@@ -96,7 +96,8 @@ def build_state(change=None):
 def describe_plan(want, have):
     sentinels = {endpoint: f"redis{endpoint[9]}" for endpoint in have["sentinels"]}
     return [
-        describe_step(step, want, map_endpoints_to_hosts(want["deployment"]), sentinels) for step in plan(want, have)
+        describe_step(step, want, map_endpoints_to_hosts(want["deployment"]), sentinels)
+        for step in plan_restore(want, have)
     ]
 
 
@@ -111,7 +112,7 @@ def test_redis_restore_plan_has_the_expected_steps_or_refusals(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with raises(Refused, *case["refused"]):
-            plan(want, have)
+            plan_restore(want, have)
     else:
         assert describe_plan(want, have) == parse_expected_messages(case["steps"])
     assert (want, have) == untouched
@@ -129,14 +130,14 @@ def test_redis_restore_plan_has_the_expected_steps_or_refusals(path):
     ],
 )
 def test_restore_resets_min_replicas_to_write_to_its_original_value(found, blocking_values, original):
-    steps = plan(*build_state({"have": {"settings": {REPLICAS: found}}}))
+    steps = plan_restore(*build_state({"have": {"settings": {REPLICAS: found}}}))
     assert [step["to"] for step in steps if step["do"] == "close"] == blocking_values
     assert [step["to"] for step in steps if step["do"] == "open"] == [original]
 
 
 def test_restore_resets_down_after_milliseconds_on_each_sentinel_to_its_previous_value():
     timeout = {"s1": 5000, "s2": 1000030000, "s3": 1000000001}
-    steps = plan(*build_state({"have": {"timeout": timeout}}))
+    steps = plan_restore(*build_state({"have": {"timeout": timeout}}))
     assert [step["endpoint"] for step in steps if step["do"] == "hold"] == [S1]
     found = [(step["endpoint"], step["to"]) for step in steps if step["do"] == "release"]
     assert found == [(S1, 5000), (S2, 30000), (S3, 1)]
@@ -159,15 +160,17 @@ def test_restore_runs_on_the_primary_or_on_the_host_where_a_restore_was_interrup
 def test_refuses_backup_that_exceeds_maxmemory_or_the_database_count():
     limit = 64 << 20
     settings = {"maxmemory": str(limit), "databases": "16"}
-    validate_capacity({"settings": settings}, {"memory": limit, "databases": 16})
+    validate_backup_fits_server({"settings": settings}, {"memory": limit, "databases": 16})
     with raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", [64, 64]):
-        validate_capacity({"settings": settings}, {"memory": limit + 1, "databases": 16})
+        validate_backup_fits_server({"settings": settings}, {"memory": limit + 1, "databases": 16})
     with raises(Refused, "RESTORE_TOO_FEW_DATABASES", [16, 16]):
-        validate_capacity({"settings": settings}, {"memory": limit, "databases": 17})
-    validate_capacity({"settings": {"maxmemory": "0", "databases": "17"}}, {"memory": 1 << 60, "databases": 17})
+        validate_backup_fits_server({"settings": settings}, {"memory": limit, "databases": 17})
+    validate_backup_fits_server(
+        {"settings": {"maxmemory": "0", "databases": "17"}}, {"memory": 1 << 60, "databases": 17}
+    )
     # Missing settings mean the server's defaults, not "unlimited".
     with raises(Refused, "RESTORE_TOO_FEW_DATABASES", 16):
-        validate_capacity({"settings": {}}, {"memory": 1 << 60, "databases": 17})
+        validate_backup_fits_server({"settings": {}}, {"memory": 1 << 60, "databases": 17})
 
 
 # -- Applying the steps to fake servers
@@ -258,12 +261,12 @@ class FakeDeployment:
         for words in commands:
             self.do(self.hosts[endpoint], words)
 
-    def sentinel(self, endpoint, *words):
+    def run_sentinel_command(self, endpoint, *words):
         if words[0] == "MASTER":
             return ["role-reported", "master"]
         return self.do(endpoint, words)
 
-    def look(self):
+    def query_deployment_state(self):
         follow = {**usual()[1]["nodes"][R2]}
         return {"nodes": {each: follow if each != R1 else {**follow, "role": "primary"} for each in self.nodes}}
 
@@ -310,7 +313,7 @@ class FakeDeployment:
 
     # The interface of Programs
 
-    def run(self, operation, request=None):
+    def run_backup_operation(self, operation, request=None):
         self.requests += [request] if request else []
         self.do("program", (operation, *([request["from"]] if request else ())))
         if operation == "fetch":
@@ -320,7 +323,7 @@ class FakeDeployment:
             return {"folder": str(directory)}
         return {"id": "4e00c3e7"}
 
-    def copy(self, path, name):
+    def copy_into_state_directory(self, path, name):
         assert Path(path) == self.dump and self.dump.exists() and name == "copy/dump.rdb"
 
     # Helpers for assertions
@@ -357,7 +360,7 @@ class Source:
     def __exit__(self, *_):
         self.world.do("source", ("end",))
 
-    def filter_keys(self, only, without):
+    def delete_excluded_keys(self, only, without):
         self.world.do("source", ("leave out", only, without))
 
 
@@ -373,11 +376,14 @@ def run_restore(tmp_path, monkeypatch):
         if before:
             before(world)
         programs = BackupJobRunner("cistern-redis-backup-redis", str(world.state))
-        programs.run, programs.copy = world.run, world.copy
+        programs.run_backup_operation, programs.copy_into_state_directory = (
+            world.run_backup_operation,
+            world.copy_into_state_directory,
+        )
         restore = restore_apply.Restore(world, programs, want, have, world.steps.append)
         world.way_back = lambda: restore.way_back
         try:
-            restore.take(plan(want, have))
+            restore.apply_steps(plan_restore(want, have))
         except Failed as error:
             return world, str(error)
         return world, None
@@ -609,7 +615,7 @@ def test_restore_rolls_back_if_the_server_role_changes_externally(run_restore):
 
 
 def make_unreachable(world):
-    world.look = lambda: {"nodes": {R1: {"answers": False}}}
+    world.query_deployment_state = lambda: {"nodes": {R1: {"answers": False}}}
 
 
 LOADED_ALL = {"role": "slave", "master_port": PORT, "master_link_status": "up", "master_replid": "id of source"}
@@ -717,7 +723,7 @@ def compare_with_backup(tmp_path):
         for endpoint in world.nodes:
             world.nodes[endpoint].keys = keys.get(world.hosts[endpoint], {0: dict.fromkeys("abcde", "1")})
         try:
-            restore.compare({"do": "compare"})
+            restore.compare_data_with_backup({"do": "compare"})
         except Failed as error:
             return str(error)
         return ""

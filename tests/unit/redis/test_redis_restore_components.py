@@ -53,14 +53,14 @@ class Servers:
         sentinel_state = {"answers": True, "primary": R1, "flags": ["master"], "replicas": [R2]}
         self.view = {"nodes": {R1: own, R2: other}, "sentinels": dict.fromkeys(sentinels, sentinel_state)}
 
-    def look(self):
+    def query_deployment_state(self):
         return self.view
 
     def connect(self, endpoint, seconds):
         self.connected.append((endpoint, seconds))
         return self
 
-    def sentinel(self, endpoint, *words):
+    def run_sentinel_command(self, endpoint, *words):
         assert words == ("MASTER", "cache")
         answer = self.answers[endpoint]
         if isinstance(answer, Exception):
@@ -76,7 +76,7 @@ def test_restore_reads_the_primary_settings_sentinel_timeouts_and_saved_progress
     servers = Servers(
         {S1: ["name", "cache", "down-after-milliseconds", "1000005000"], **answers}, sentinels=[S1, S2, S3, S4]
     )
-    found = restore_observe.observe(servers, R1, str(tmp_path), 0)
+    found = restore_observe.read_state_before_restore(servers, R1, str(tmp_path), 0)
     assert (found["primary"], found["settled"]) == (R1, True) and found["why"]
     assert found["settings"] == servers.running and [endpoint for endpoint, _seconds in servers.connected] == [R1]
     assert found["timeout"] == {S1: 1000005000, S2: None, S3: None, S4: None}
@@ -85,7 +85,7 @@ def test_restore_reads_the_primary_settings_sentinel_timeouts_and_saved_progress
 
 def test_no_settings_are_read_from_an_unreachable_instance(tmp_path):
     servers = Servers({}, own_answers=False)
-    found = restore_observe.observe(servers, R1, str(tmp_path), 0)
+    found = restore_observe.read_state_before_restore(servers, R1, str(tmp_path), 0)
     assert (found["settings"], servers.connected, found["timeout"], found["journal"]) == ({}, [], {}, None)
 
 
@@ -96,14 +96,14 @@ def test_restore_reenables_failover_only_after_sentinel_sees_the_server_as_prima
     class FakeSentinels:
         deployment, reported = {"name": "cache", "me": R1}, ["slave", "slave", "master"]
 
-        def sentinel(self, _endpoint, *words):
+        def run_sentinel_command(self, _endpoint, *words):
             commands.append(words[0])
             return ["role-reported", self.reported.pop(0)] if words[0] == "MASTER" else "OK"
 
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
     want = {"deployment": FakeSentinels.deployment}
     restore = apply.Restore(FakeSentinels(), None, want, {"journal": None}, None)
-    restore.release({"do": "release", "endpoint": S1, "to": 5000})
+    restore.resume_sentinel_failover({"do": "release", "endpoint": S1, "to": 5000})
     assert commands == ["MASTER", "MASTER", "MASTER", "SET"]
 
 
@@ -148,28 +148,28 @@ def test_backup_job_receives_its_request_and_returns_its_result(unit):
     if os.geteuid() == 0:
         os.chown(unit.state, 12345, 12346)
     owner = unit.state.stat()
-    assert unit.programs.run("fetch", {"from": "3810fb4c", "source": SOURCE}) == unit.found
+    assert unit.programs.run_backup_operation("fetch", {"from": "3810fb4c", "source": SOURCE}) == unit.found
     assert unit.started == [("start", "cistern-redis-backup-redis@fetch.service")]
     assert unit.request.pop("id") and unit.request == {"from": "3810fb4c", "source": SOURCE} and unit.mode == 0o600
     assert unit.owner == (owner.st_uid, owner.st_gid)
-    unit.programs.run("store")
+    unit.programs.run_backup_operation("store")
     assert unit.request == {}
 
 
 def test_failed_backup_job_raises_its_error_message(unit):
     unit.found, unit.failure = {"ok": False, "text": "the repository does not answer"}, RuntimeError("systemctl failed")
     with pytest.raises(Refused, match="^the repository does not answer$"):
-        unit.programs.run("list")
+        unit.programs.run_backup_operation("list")
     # The job failed, but systemctl reported success.
     unit.failure = None
     with pytest.raises(Refused, match="^the repository does not answer$"):
-        unit.programs.run("list")
+        unit.programs.run_backup_operation("list")
 
 
 def test_systemctl_timeout_fails_the_job_despite_a_successful_result(unit):
     unit.failure = RuntimeError("systemctl start x failed: Job timed out.")
     with pytest.raises(Refused, match=r"^systemctl start x failed: Job timed out\.$"):
-        unit.programs.run("list")
+        unit.programs.run_backup_operation("list")
 
 
 @pytest.mark.parametrize(
@@ -186,7 +186,7 @@ def test_result_file_of_an_earlier_backup_job_is_ignored(unit, failure, outcome,
     os.utime(earlier, (time.time() - seconds,) * 2)
     unit.found, unit.failure = None, failure
     with pytest.raises(Refused) as refused:
-        unit.programs.run("list", {"source": SOURCE})
+        unit.programs.run_backup_operation("list", {"source": SOURCE})
     assert str(refused.value) == outcome and SECRET not in str(refused.value)
 
 
@@ -195,7 +195,7 @@ def test_unread_backup_job_request_file_is_deleted(unit, failure):
     """The request can contain repository secrets, and the next job would execute it."""
     unit.found, unit.failure = None, failure
     with pytest.raises((Refused, KeyboardInterrupt)):
-        unit.programs.run("fetch", {"from": "3810fb4c", "source": SOURCE})
+        unit.programs.run_backup_operation("fetch", {"from": "3810fb4c", "source": SOURCE})
     assert [file for file in unit.state.iterdir() if SECRET in file.read_text("utf-8")] == []
     assert unit.request["source"] == SOURCE and not (unit.state / "request.json").exists()
 
@@ -222,22 +222,24 @@ def test_backup_job_is_rerun_if_its_result_belongs_to_another_request(unit, monk
 
     monkeypatch.setattr(systemd, "run_systemctl", start)
     if is_retried or first["ok"]:
-        assert unit.programs.run("fetch", {"from": "3810fb4c"})["text"] == ("second" if is_retried else "first")
+        assert unit.programs.run_backup_operation("fetch", {"from": "3810fb4c"})["text"] == (
+            "second" if is_retried else "first"
+        )
     else:
         with pytest.raises(Refused, match="^first$"):
-            unit.programs.run("fetch", {"from": "3810fb4c"})
+            unit.programs.run_backup_operation("fetch", {"from": "3810fb4c"})
 
 
 def test_error_for_missing_backup_setup_names_the_playbook_to_run(tmp_path, unit):
     programs = BackupJobRunner("cistern-redis-backup-redis", str(tmp_path / "none"))
     with raises(Refused, "BACKUP_NOT_INSTALLED", "/none", "playbooks/redis_backup.yml"):
-        programs.run("list", {"source": SOURCE})
+        programs.run_backup_operation("list", {"source": SOURCE})
     assert unit.started == [] and not (tmp_path / "none").exists()
 
 
 def test_safety_copy_of_the_current_data_has_private_permissions(tmp_path, unit):
     (tmp_path / "dump.rdb").write_bytes(b"REDIS")
-    unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/dump.rdb")
+    unit.programs.copy_into_state_directory(str(tmp_path / "dump.rdb"), "copy/dump.rdb")
     directory = unit.state / "copy"
     assert (directory / "dump.rdb").read_bytes() == b"REDIS" and (tmp_path / "dump.rdb").exists()
     assert (directory.stat().st_mode & 0o777, (directory / "dump.rdb").stat().st_mode & 0o777) == (0o700, 0o600)
@@ -247,9 +249,9 @@ def test_refuses_to_make_a_safety_copy_without_enough_disk_space(tmp_path, unit,
     (tmp_path / "dump.rdb").write_bytes(b"REDIS")
     free = [5 + (256 << 20), 4 + (256 << 20)]
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free.pop(0)))
-    unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/one.rdb")
+    unit.programs.copy_into_state_directory(str(tmp_path / "dump.rdb"), "copy/one.rdb")
     with raises(Refused, "BACKUP_NO_SPACE"):
-        unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/other.rdb")
+        unit.programs.copy_into_state_directory(str(tmp_path / "dump.rdb"), "copy/other.rdb")
     assert [file.name for file in (unit.state / "copy").iterdir()] == ["one.rdb"]
 
 
@@ -287,7 +289,7 @@ def test_arbitrary_bytes_survive_quoting_in_the_config_of_the_temporary_restore_
 def test_restore_filters_keys_by_include_and_exclude_patterns(key, include, exclude, is_removed):
     source = server.TemporaryServer.__new__(server.TemporaryServer)
     source.client = Client({0: [key.decode("utf-8", "surrogateescape")]})
-    source.filter_keys(include, exclude)
+    source.delete_excluded_keys(include, exclude)
     assert source.client.keys == {0: [] if is_removed else [key.decode("utf-8", "surrogateescape")]}
 
 
@@ -322,7 +324,7 @@ class Client:
 def test_restore_filters_keys_in_every_database():
     source = server.TemporaryServer.__new__(server.TemporaryServer)
     source.client = Client({0: ["a:1", "a:2", "b:1", "c:1", "a:3"], 12: ["b:2"], 3: ["a:4", "b:\udcff"]})
-    source.filter_keys([], ["a:[^:]+"])
+    source.delete_excluded_keys([], ["a:[^:]+"])
     assert source.client.keys == {0: ["b:1", "c:1"], 12: ["b:2"], 3: ["b:\udcff"]}
     # Later commands expect database 0.
     assert source.client.number == 0
@@ -331,7 +333,7 @@ def test_restore_filters_keys_in_every_database():
 def test_restore_does_not_scan_keys_without_key_filters():
     source = server.TemporaryServer.__new__(server.TemporaryServer)
     source.client = Client({0: ["a"]})
-    source.filter_keys([], [])
+    source.delete_excluded_keys([], [])
     assert {command for command, *_words in source.client.done} <= {"SELECT"}
 
 

@@ -67,7 +67,7 @@ def module(monkeypatch, tmp_path):
                 assert (unit, state) == ("cistern-redis-backup-redis", str(tmp_path))
                 self.state = state
 
-            def run(self, operation, request):
+            def run_backup_operation(self, operation, request):
                 run.requests.append((operation, request))
                 if programs:
                     raise programs
@@ -78,7 +78,7 @@ def module(monkeypatch, tmp_path):
             def __init__(self, servers, _programs, want, _have, report):
                 self.servers, self.want, self.report, self.way_back = servers, want, report, ""
 
-            def take(self, steps, _check_keys):
+            def apply_steps(self, steps, _check_keys):
                 for step in steps:
                     if take and step["do"] == "load":
                         raise take

@@ -16,9 +16,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards 
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
     describe_step,
-    get_skip_reason,
-    plan,
-    validate_capacity,
+    explain_why_host_skips_restore,
+    plan_cluster_restore,
+    validate_backup_fits_maxmemory,
 )
 from case_files import Cases
 
@@ -85,16 +85,16 @@ def test_cluster_restore_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, have = (merged(base, case.get(name, {})) for base, name in zip(usual(), ("want", "have")))
     untouched = copy.deepcopy((want, have))
-    skip_reason = get_skip_reason(want["me"], have, HOSTS)
+    skip_reason = explain_why_host_skips_restore(want["me"], have, HOSTS)
     if "idle" in case:
         assert skip_reason == (messages.Message(*case["idle"]) if case["idle"] else "")
     elif "refused" in case:
         with messages.raises(Refused, *case["refused"]):
-            plan(want, have)
+            plan_cluster_restore(want, have)
     else:
-        assert [describe_step(step, want) for step in plan(want, have)] == messages.parse_expected_messages(
-            case["steps"]
-        ) and not skip_reason
+        assert [
+            describe_step(step, want) for step in plan_cluster_restore(want, have)
+        ] == messages.parse_expected_messages(case["steps"]) and not skip_reason
     assert (want, have) == untouched
 
 
@@ -112,12 +112,12 @@ def test_refuses_shard_backup_that_exceeds_the_maxmemory_of_its_node():
     want, have = usual()
     size = 100 << 20
     have["nodes"][F1]["maxmemory"] = size
-    validate_capacity(want, have, [size, 9 * size])
+    validate_backup_fits_maxmemory(want, have, [size, 9 * size])
     with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", "feed1", [101, 100]):
-        validate_capacity(want, have, [size + (1 << 20), 0])
+        validate_backup_fits_maxmemory(want, have, [size + (1 << 20), 0])
     # The backup of a single server is spread across all shards.
     with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", 150):
-        validate_capacity({**want, "snapshot": {"id": "3810fb4c"}}, have, [3 * size])
+        validate_backup_fits_maxmemory({**want, "snapshot": {"id": "3810fb4c"}}, have, [3 * size])
 
 
 # -- Blocking writes
@@ -145,14 +145,14 @@ def test_unblocking_writes_after_a_restore_brings_back_the_original_acl_rules():
     nodes = Nodes()
     assert not users.is_write_blocked(nodes, F1)
     write_gate = users.WriteBlock(nodes, {F1: users.read_user_rules(nodes, F1)})
-    write_gate.close()
+    write_gate.revoke_write_permissions()
     assert [words for _endpoint, words in nodes.commands] == [
         f"ACL SETUSER cistern-restore reset on >{write_gate.password} ~* +@write +select +ping",
         "ACL SETUSER default -@write",
         "ACL SETUSER app clearselectors -@write",
     ]
     nodes.commands.clear()
-    assert write_gate.open() == []
+    assert write_gate.restore_write_permissions() == []
     assert [words for _endpoint, words in nodes.commands] == [
         "ACL SETUSER default reset on #a1 ~* &* +@all",
         "ACL SETUSER app reset on #b2 ~app:* -@all +get +set (~x +@write)",
@@ -163,7 +163,11 @@ def test_unblocking_writes_after_a_restore_brings_back_the_original_acl_rules():
 def test_unreachable_node_does_not_prevent_unblocking_writes_on_the_other_nodes():
     nodes = Nodes(gone=[F2])
     write_gate = users.WriteBlock(nodes, {endpoint: {"default": ["on"]} for endpoint in HOSTS})
-    assert write_gate.open() == [F2] and {endpoint for endpoint, _words in nodes.commands} == {F1, F3, F4}
+    assert write_gate.restore_write_permissions() == [F2] and {endpoint for endpoint, _words in nodes.commands} == {
+        F1,
+        F3,
+        F4,
+    }
     nodes.users.append("user cistern-restore on")
     assert users.is_write_blocked(nodes, F1) and "cistern-restore" not in users.read_user_rules(nodes, F1)
 
@@ -196,7 +200,7 @@ def sender(monkeypatch):
         nodes.observations += 1
         return usual()[1]
 
-    nodes.observe = observe
+    nodes.query_all_nodes = observe
     monkeypatch.setattr(restore_send.time, "sleep", lambda _seconds: None)
     return restore_send.Sender(nodes, "x")
 
@@ -204,7 +208,7 @@ def sender(monkeypatch):
 def test_cluster_restore_sends_each_key_to_the_owner_of_its_slot(sender):
     keys = [f"key:{number}" for number in range(50)] + ["a{tag}", "b{tag}", "\udcff\udcfe"]
     source = Source(keys)
-    assert sender.send(source, ["0-16383"]) == len(keys)
+    assert sender.copy_keys_to_cluster(source, ["0-16383"]) == len(keys)
     sent = dict(source.sent)
     assert sorted(sent) == [F1, F2] and sorted(sent[F1] + sent[F2]) == sorted(keys)
     for endpoint, first in ((F1, True), (F2, False)):
@@ -216,15 +220,23 @@ def test_cluster_restore_skips_keys_outside_the_slots_of_the_shard_backup(sender
     """A shard's backup can contain keys of a slot that had already migrated to another shard."""
     source = Source(["key:1", "key:2", "key:3"])
     slot = redis_slots.compute_key_slot(b"key:2")
-    assert sender.send(source, [str(slot)]) == 1 and [keys for _endpoint, keys in source.sent] == [["key:2"]]
+    assert sender.copy_keys_to_cluster(source, [str(slot)]) == 1 and [keys for _endpoint, keys in source.sent] == [
+        ["key:2"]
+    ]
 
 
 def test_cluster_restore_refreshes_slot_ownership_after_a_moved_reply(sender):
     source = Source(["key:1"], refuse=["Target instance replied with error: MOVED 5 192.0.2.12:6379"])
-    assert sender.send(source, ["0-16383"]) == 1 and len(source.sent) == 1 and sender.nodes.observations == 2
+    assert (
+        sender.copy_keys_to_cluster(source, ["0-16383"]) == 1
+        and len(source.sent) == 1
+        and sender.nodes.observations == 2
+    )
 
 
 def test_restore_fails_if_a_node_keeps_rejecting_keys(sender, monkeypatch):
     monkeypatch.setattr(restore_send, "RETRY_SECONDS", -1)
     with messages.raises(Failed, "RESTORE_KEY_TRANSFER_FAILED", "feed1", "IOERR"):
-        sender.send(Source(["key:1"], refuse=["IOERR error or timeout writing to target instance"]), ["0-16383"])
+        sender.copy_keys_to_cluster(
+            Source(["key:1"], refuse=["IOERR error or timeout writing to target instance"]), ["0-16383"]
+        )

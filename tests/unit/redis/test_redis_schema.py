@@ -1,7 +1,7 @@
 """Checks the directive schema against facts taken independently from the Redis and Valkey sources."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from messages import Message
@@ -44,7 +44,7 @@ def test_schema_lists_the_directives_that_need_a_restart(version, names):
 def is_known(name, version):
     found = redis.find_problems({name: "x"}, SCHEMA, version, together=False)
     unsupported = {"REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_REMOVED", "REDIS_DIRECTIVE_VALKEY_ONLY"}
-    return not any(extract_code(one.message) in unsupported for one in found)
+    return not any(extract_error_code(one.message) in unsupported for one in found)
 
 
 # Minimum and maximum, where they are narrower than the range of the type.

@@ -14,12 +14,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.descri
     build_diffs,
     describe_pending_restart,
     describe_step,
-    list_notices,
+    list_operator_warnings,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
     PHASES,
     list_monitors_to_query,
-    plan,
+    plan_sentinel_changes,
 )
 from case_files import Cases
 from deep_merge import deep_merge
@@ -110,9 +110,9 @@ def test_sentinel_plan_has_the_expected_steps_or_refusals(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with raises(Refused, *case["refused"]):
-            plan(want, have)
+            plan_sentinel_changes(want, have)
     else:
-        steps = plan(want, have)
+        steps = plan_sentinel_changes(want, have)
         assert [describe_step(step) for step in steps] == parse_expected_messages(case["steps"])
         for step, message in zip(steps, parse_expected_messages(case["steps"]), strict=True):
             # Matching values does not rule out additional settings or restart reasons.
@@ -125,7 +125,7 @@ def test_sentinel_plan_has_the_expected_steps_or_refusals(path):
         phases = [step["phase"] for step in steps]
         assert phases == sorted(phases, key=PHASES.index)
         assert list(dict.fromkeys(phases)) == case.get("phases", ["change"] if steps else [])
-    assert list_notices(want, have) == parse_expected_messages(case.get("notes"))
+    assert list_operator_warnings(want, have) == parse_expected_messages(case.get("notes"))
     assert list_monitors_to_query(want, have) == case["observed"] if "observed" in case else True
     assert (want, have) == untouched
 
@@ -136,7 +136,7 @@ def test_sentinel_announces_a_new_tls_port_only_after_its_restart():
     have["settings"] = conf.parse_config(running)["settings"]
     want["conf"]["content"] = running.replace("26379", "26380")
     restart = Message("UNIT_RESTART", ["tls-port", 26379, 26380], ["announce-port", 26379, 26380])
-    assert [describe_step(step) for step in plan(want, have)] == [restart]
+    assert [describe_step(step) for step in plan_sentinel_changes(want, have)] == [restart]
 
 
 # -- sentinel.conf
@@ -274,12 +274,12 @@ def test_masks_secrets_in_sentinel_conf():
 
 @pytest.mark.parametrize("password", ["a b", 'a"b', "a'b", "", "a\tb"])
 def test_rejects_passwords_that_sentinel_would_rewrite_without_quotes(password):
-    assert not conf.is_safe_unquoted(password)
+    assert not conf.is_password_safe_without_quotes(password)
 
 
 @pytest.mark.parametrize("password", ["a\\b", "#a", "ä$%{}", "a;b"])
 def test_accepts_passwords_that_need_no_quotes(password):
-    assert conf.is_safe_unquoted(password)
+    assert conf.is_password_safe_without_quotes(password)
 
 
 def test_sentinel_setting_diff_shows_old_and_new_values_without_secrets():
@@ -311,7 +311,7 @@ def test_initial_sentinel_conf_diff_includes_monitors():
     have = {**have, "text": None, "files": {**have["files"], want["conf"]["path"]: None}}
     [step] = [
         step
-        for step in plan(want, {**have, "first": True, "running_version": None, "users_on_disk": True})
+        for step in plan_sentinel_changes(want, {**have, "first": True, "running_version": None, "users_on_disk": True})
         if "monitors" in step
     ]
     [found] = build_diffs([step], want, have)
@@ -359,7 +359,11 @@ def test_pending_sentinel_restart_lists_its_reasons():
     ],
 )
 def test_sentinel_capabilities_depend_on_the_version(version, live, calls_from_bind, logs_passwords):
-    found = (conf.supports_live_config(version), conf.connects_from_bind_address(version), conf.logs_passwords(version))
+    found = (
+        conf.supports_runtime_config_changes(version),
+        conf.uses_bind_address_as_source_address(version),
+        conf.version_logs_passwords(version),
+    )
     assert found == (live, calls_from_bind, logs_passwords)
 
 

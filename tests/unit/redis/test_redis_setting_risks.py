@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import TEMPORARY_SAVE_POINT
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
 from converged_instance import SETTINGS, make_converged_instance
 from deep_merge import deep_merge
 from messages import extract_codes
@@ -36,7 +36,7 @@ def describe_refusals(old, change, running=True, keys=5, confirm=(), **observed)
         have["data"] |= {"has_data": bool(keys), "keys": keys, "memory_bytes": USED_BYTES}
     want, have = {**want, "confirm": confirm, "restart": False}, deep_merge(have, observed)
     try:
-        safety.refuse_unconfirmed_risks(plan(want, have), STEP_HAZARDS, want, have)
+        safety.refuse_unconfirmed_risks(plan_instance_changes(want, have), STEP_HAZARDS, want, have)
     except LosesData as error:
         return str(error)
     return ""

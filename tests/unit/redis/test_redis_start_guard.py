@@ -95,10 +95,10 @@ def test_refuses_to_start_stopped_instances_with_conflicting_data(first, second,
 def test_override_of_the_pre_start_data_check_applies_once_and_expires(tmp_path, monkeypatch):
     monkeypatch.setattr(state, "DIRECTORY", str(tmp_path))
     (tmp_path / "unit.override").touch()
-    assert [state.take_request("unit") for _ in range(2)] == [state.OVERRIDE, None]
+    assert [state.consume_start_override_file("unit") for _ in range(2)] == [state.OVERRIDE, None]
     monkeypatch.setattr(state, "OVERRIDE_LIFETIME_SECONDS", -1)
     (tmp_path / "unit.override").touch()
-    assert state.take_request("unit") is None
+    assert state.consume_start_override_file("unit") is None
 
 
 @pytest.mark.parametrize("port", ["6379@16379", "0@16379,,tls-port=6379,shard-id=s"], ids=["7.0", "7.2 with TLS"])
@@ -110,5 +110,5 @@ def test_cluster_primary_delays_its_start_for_the_replica_listed_in_nodes_conf(t
     )
     members = {name: [f"127.0.0.{number} 6379"] for number, name in enumerate("abc", 1)}
     peers = Peers("a", members, {"cluster-enabled": "yes", "dir": str(tmp_path), "replicaof": None})
-    monkeypatch.setattr(peers, "_query", lambda _host: None)
-    assert peers.observe() == ([], ["b"])
+    monkeypatch.setattr(peers, "_query_instance", lambda _host: None)
+    assert peers.query_other_instances() == ([], ["b"])

@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.module_utils.redis import trust
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import drift, tls_ports
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
-from ansible_collections.cistern.core.plugins.module_utils.redis.tls import detect_level
+from ansible_collections.cistern.core.plugins.module_utils.redis.tls import detect_tls_migration_level
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.certificates import find_client_certificate
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls import (
@@ -107,8 +107,8 @@ def test_deployments_that_share_a_sentinel_migrate_to_tls_together():
 
 def test_tls_is_detected_as_off_if_the_certificate_was_not_installed_by_the_role():
     settings = {"port": "0", "tls-port": "6380", "tls-replication": "yes", "tls-cert-file": "/etc/ssl/own.crt"}
-    assert detect_level(settings) == "off"
-    assert detect_level({**settings, "tls-cert-file": f"{trust.DIRECTORY}/cache/redis.crt"}) == "required"
+    assert detect_tls_migration_level(settings) == "off"
+    assert detect_tls_migration_level({**settings, "tls-cert-file": f"{trust.DIRECTORY}/cache/redis.crt"}) == "required"
 
 
 def test_tls_connection_to_loopback_uses_the_ca_of_the_deployment_on_this_machine(tmp_path, monkeypatch):
@@ -123,7 +123,7 @@ def test_tls_connection_to_loopback_uses_the_ca_of_the_deployment_on_this_machin
 
 def test_reports_blocked_tls_port_before_replication_switches_to_it(monkeypatch):
     closed = {("192.0.2.2", "7379")}
-    monkeypatch.setattr(tls_ports, "_is_unfiltered", lambda address, port: (address, str(port)) not in closed)
+    monkeypatch.setattr(tls_ports, "_is_port_not_firewalled", lambda address, port: (address, str(port)) not in closed)
     nodes = [{"address": f"192.0.2.{number}", "port": 7379, "other": f"192.0.2.{number} 6379"} for number in (1, 2)]
     want = {"port": 7379, "deployment": {"nodes": nodes}}
     running = {"port": "6379", "tls-port": "7379", "tls-cert-file": f"{trust.DIRECTORY}/cache/redis.crt"}
@@ -168,7 +168,10 @@ def test_tls_state_detection_ignores_the_default_redis_conf_of_the_package():
     want, settings = {"conf": {"path": "redis.conf"}}, {"port": "6379"}
     for text, found in (("# Written by Cistern\nport 6379\n", settings), ("port 6379\n", None)):
         assert (
-            drift._get_managed_settings(want, {"files": {"redis.conf": {"text": text}}, "on_disk": settings}) == found
+            drift._get_settings_if_written_by_cistern(
+                want, {"files": {"redis.conf": {"text": text}}, "on_disk": settings}
+            )
+            == found
         )
 
 
@@ -179,8 +182,8 @@ def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch
         raise Refused("nothing answers")
 
     monkeypatch.setattr(drift, "check_path_access", lambda want: [])
-    monkeypatch.setattr(drift, "observe", refuses)
-    monkeypatch.setattr(sentinel_drift.redis_sentinel_state, "observe", refuses)
+    monkeypatch.setattr(drift, "read_instance_state", refuses)
+    monkeypatch.setattr(sentinel_drift.redis_sentinel_state, "read_sentinel_state", refuses)
     pair = {"certificate": str(tmp_path / "none.crt"), "key": str(tmp_path / "none.key")}
     trusts = {"ca": str(tmp_path / "none.crt"), "ca_content": "another", "authority": ""}
     want = {"conf": {"content": ""}, "certificate": {**pair, **trusts, "client": pair, "names": []}}

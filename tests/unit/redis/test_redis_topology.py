@@ -35,7 +35,7 @@ class Sentinel:
 def test_parses_the_sentinel_view_of_a_deployment(monkeypatch):
     sentinel = Sentinel({"MASTER": flat(monitor("o_down,master")), "REPLICAS": [flat(monitor("slave"))]})
     monkeypatch.setattr(redis_server, "connect_remote", lambda *_words, **_more: sentinel)
-    state = topology.observe_sentinel(NODE, "cache", [])
+    state = topology.query_sentinel_state(NODE, "cache", [])
     assert sorted(state.pop("flags")) == ["master", "o_down"]
     assert state == {"answers": True, "primary": "10.0.0.2 6379", "replicas": ["10.0.0.2 6379"]}
 
@@ -43,7 +43,7 @@ def test_parses_the_sentinel_view_of_a_deployment(monkeypatch):
 def test_sentinel_that_does_not_monitor_the_deployment_still_counts_as_reachable(monkeypatch):
     sentinel = Sentinel({"MASTER": redis_server.RedisError("No such master")})
     monkeypatch.setattr(redis_server, "connect_remote", lambda *_words, **_more: sentinel)
-    state = topology.observe_sentinel(NODE, "cache", [])
+    state = topology.query_sentinel_state(NODE, "cache", [])
     assert state == {"answers": True, "primary": None, "flags": [], "replicas": []}
 
 
@@ -52,7 +52,7 @@ def test_unreachable_sentinel_reports_the_connection_error(monkeypatch):
         raise OSError("No route to host")
 
     monkeypatch.setattr(redis_server, "connect_remote", reach)
-    state = topology.observe_sentinel(NODE, "cache", [])
+    state = topology.query_sentinel_state(NODE, "cache", [])
     assert not state["answers"] and state["why"] == "No route to host" and state["primary"] is None
 
 
@@ -60,20 +60,22 @@ def test_topology_discovery_queries_peers_but_not_the_local_instance(monkeypatch
     addresses = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
     nodes = [{"host": address, "address": address, "port": 6379} for address in addresses]
     deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
-    monkeypatch.setattr(topology, "observe_node", lambda node, _passwords: {"answers": True, "why": node["address"]})
+    monkeypatch.setattr(
+        topology, "query_instance_state", lambda node, _passwords: {"answers": True, "why": node["address"]}
+    )
     unreachable = {"answers": False, "why": ANY}
     others = {
         "10.0.0.2 6379": {"answers": True, "why": "10.0.0.2"},
         "10.0.0.3 6379": {"answers": True, "why": "10.0.0.3"},
     }
-    assert topology.observe_deployment(deployment, [], "")["nodes"] == {"10.0.0.1 6379": unreachable, **others}
+    assert topology.query_deployment_state(deployment, [], "")["nodes"] == {"10.0.0.1 6379": unreachable, **others}
 
 
 def test_observed_node_state_comes_from_info(monkeypatch):
     info = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
     client = types.SimpleNamespace(info=lambda: info)
     monkeypatch.setattr(redis_server, "connect_remote", lambda *_words: client)
-    assert topology.observe_node(NODE, []) == topology.parse_node_state(info)
+    assert topology.query_instance_state(NODE, []) == topology.parse_node_state(info)
 
 
 def test_unreachable_instance_reports_the_connection_error(monkeypatch):
@@ -81,22 +83,22 @@ def test_unreachable_instance_reports_the_connection_error(monkeypatch):
         raise OSError("No route to host")
 
     monkeypatch.setattr(redis_server, "connect_remote", reach)
-    assert topology.observe_node(NODE, []) == {"answers": False, "why": "No route to host"}
+    assert topology.query_instance_state(NODE, []) == {"answers": False, "why": "No route to host"}
 
 
 def test_topology_discovery_reuses_the_known_state_of_the_local_instance(monkeypatch):
     nodes = [{"host": "a", "address": "10.0.0.1", "port": 6379}]
     deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
     own = {"answers": True, "role": "primary"}
-    assert topology.observe_deployment(deployment, [], "", own)["nodes"] == {"10.0.0.1 6379": own}
+    assert topology.query_deployment_state(deployment, [], "", own)["nodes"] == {"10.0.0.1 6379": own}
 
 
 def test_host_outside_the_deployment_queries_all_nodes_and_sentinels(monkeypatch):
     node = {"host": "a", "address": "10.0.0.1", "port": 6379}
     deployment = {"name": "cache", "me": None, "nodes": [node], "sentinels": [{**node, "port": 26379}]}
-    monkeypatch.setattr(topology, "observe_node", lambda _node, passwords: {"asked with": passwords})
-    monkeypatch.setattr(topology, "observe_sentinel", lambda _each, name, passwords: {name: passwords})
-    assert topology.observe_deployment(deployment, ["one", "other"], "new") == {
+    monkeypatch.setattr(topology, "query_instance_state", lambda _node, passwords: {"asked with": passwords})
+    monkeypatch.setattr(topology, "query_sentinel_state", lambda _each, name, passwords: {name: passwords})
+    assert topology.query_deployment_state(deployment, ["one", "other"], "new") == {
         "nodes": {"10.0.0.1 6379": {"asked with": ["one", "other"]}},
         "sentinels": {"10.0.0.1 26379": {"cache": ["new", "one", "other"]}},
     }
@@ -291,7 +293,7 @@ IN_SYNC = {"link": True, "loading": False, "syncs": False, "offset": 5000000}
 )
 def test_reports_why_a_replica_is_out_of_sync(replica_state, problems):
     nodes = {A: primary(**IN_SYNC), B: {**replica(A, **IN_SYNC), **replica_state}}
-    assert topology.find_sync_problems(DEPLOYMENT, {"nodes": nodes}, A) == problems
+    assert topology.find_replication_problems(DEPLOYMENT, {"nodes": nodes}, A) == problems
 
 
 @pytest.mark.parametrize(
@@ -299,7 +301,7 @@ def test_reports_why_a_replica_is_out_of_sync(replica_state, problems):
     [({A: UNREACHABLE}, A, "a"), ({A: replica(B)}, A, "a"), ({}, "10.0.0.9 6379", "10.0.0.9 6379"), ({}, None, None)],
 )
 def test_sync_check_reports_an_unavailable_primary(nodes, primary_endpoint, host):
-    found = topology.find_sync_problems(DEPLOYMENT, {"nodes": nodes}, primary_endpoint)
+    found = topology.find_replication_problems(DEPLOYMENT, {"nodes": nodes}, primary_endpoint)
     assert found == [Message("REDIS_PRIMARY_UNAVAILABLE", host)]
 
 
@@ -332,7 +334,7 @@ def test_stops_waiting_for_a_primary_after_30_seconds(clock):
 
 def test_polls_until_all_replicas_are_in_sync(clock):
     observations = [{"nodes": {A: UNREACHABLE}}, SETTLED]
-    topology.wait_in_sync(lambda: observations.pop(0), DEPLOYMENT, A, 5)
+    topology.wait_until_replicas_in_sync(lambda: observations.pop(0), DEPLOYMENT, A, 5)
     assert observations == []
 
 
@@ -341,5 +343,5 @@ def test_sync_timeout_names_each_replica_that_is_out_of_sync(clock):
     with raises(
         TimeoutError, "REDIS_SYNC_TIMEOUT", 5, ["REDIS_REPLICA_LINK_DOWN", "b", "REDIS_REPLICA_UNREACHABLE", "c"]
     ):
-        topology.wait_in_sync(lambda: late, DEPLOYMENT, A, 5)
+        topology.wait_until_replicas_in_sync(lambda: late, DEPLOYMENT, A, 5)
     assert 5 <= clock[0] < 6

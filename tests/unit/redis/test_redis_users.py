@@ -18,8 +18,8 @@ def test_acl_user_line_contains_the_password_hash(tmp_path):
     path.write_text("sesame\n")
     digest = "d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272"
     [user] = [{**user, "path": str(path)} for user in USERS]
-    assert redis_users.format_line(user) == f"user cistern-a on #{digest} +ping +info"
-    assert redis_users.parse_users("port 1\n" + redis_users.format_line(user)) == {
+    assert redis_users.format_acl_user_line(user) == f"user cistern-a on #{digest} +ping +info"
+    assert redis_users.parse_users("port 1\n" + redis_users.format_acl_user_line(user)) == {
         "cistern-a": ["on", "#" + digest, "+ping", "+info"]
     }
 
@@ -46,7 +46,9 @@ class Server:
 )
 def test_user_comparison_ignores_the_order_of_rules(wanted, steps):
     running = {redis_users.KEY + name: text for name, text in redis_users.read_users(Server()).items()}
-    assert redis_users.plan_changes({redis_users.KEY + "cistern-a": wanted, "maxmemory": "1"}, running) == steps
+    assert (
+        redis_users.plan_acl_user_changes({redis_users.KEY + "cistern-a": wanted, "maxmemory": "1"}, running) == steps
+    )
 
 
 @pytest.mark.parametrize(

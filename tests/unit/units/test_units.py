@@ -3,9 +3,9 @@
 `want` and `have` override usual(), a timer and a service without drift. `steps` are the expected codes and values.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply
-from ansible_collections.cistern.core.plugins.module_utils.units.observe import observe
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan, summarize_steps
+from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply_unit_step
+from ansible_collections.cistern.core.plugins.module_utils.units.observe import read_units_files_and_users
+from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes, summarize_steps
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, parse_expected_messages
@@ -55,7 +55,7 @@ def test_systemd_unit_plan_has_the_expected_steps(path):
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     want = {**want, "files": list(want["files"].values()), "units": list(want["units"].values())}
-    assert summarize_steps(plan(want, have)) == parse_expected_messages(case["steps"])
+    assert summarize_steps(plan_unit_changes(want, have)) == parse_expected_messages(case["steps"])
 
 
 def test_yaml_test_cases_for_unit_exist():
@@ -71,7 +71,7 @@ def written(names):
     }
     have = {"files": dict.fromkeys([each["path"] for each in want["files"]]), "users": [], "units": {}}
     have.update(swept=[], aside={})
-    return summarize_steps(plan(want, have))
+    return summarize_steps(plan_unit_changes(want, have))
 
 
 def test_five_or_more_file_writes_in_a_directory_are_reported_as_one_line():
@@ -100,13 +100,13 @@ def test_backing_up_an_unmanaged_file_does_not_overwrite_earlier_backups(tmp_pat
     lines = []
     for text in ("first", "second", "third"):
         path.write_text(text)
-        steps = plan(want, observe(want))
+        steps = plan_unit_changes(want, read_units_files_and_users(want))
         lines += summarize_steps(steps)
         for step in steps:
-            apply(step)
+            apply_unit_step(step)
     assert lines == [Message("FILE_RENAME", [path, f"{path}.before-cistern{end}"]) for end in ("", "-2", "-3")]
     assert sorted(each.read_text() for each in tmp_path.iterdir()) == ["first", "second", "third"]
-    assert plan(want, observe(want)) == []
+    assert plan_unit_changes(want, read_units_files_and_users(want)) == []
 
 
 def test_unmodified_package_conffile_is_overwritten_without_a_copy():
@@ -119,7 +119,7 @@ def test_unmodified_package_conffile_is_overwritten_without_a_copy():
         "remove_unlisted": [],
         "ownership_marker": "/nonexistent",
     }
-    assert summarize_steps(plan(want, observe(want))) == [Message("FILE_WRITE", path)]
+    assert summarize_steps(plan_unit_changes(want, read_units_files_and_users(want))) == [Message("FILE_WRITE", path)]
 
 
 def test_summary_line_for_several_file_writes_appears_in_place_of_the_first_write():

@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.units import validate as units_checks
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import describe_step, plan
+from ansible_collections.cistern.core.plugins.module_utils.units.plan import describe_step, plan_unit_changes
 from messages import Message, raises
 
 FILE = {"owner": "root", "group": "root", "mode": "0644", "absent": False}
@@ -26,7 +26,7 @@ def steps(text="a", mtime=50, swept=(), unit=None, **unit_state):
         "swept": list(swept),
         "aside": {},
     }
-    return [describe_step(step) for step in plan(want, have)]
+    return [describe_step(step) for step in plan_unit_changes(want, have)]
 
 
 RELOAD = Message("UNIT_RELOAD", "p.service")
@@ -66,27 +66,27 @@ def check(script):
 
 def test_config_validator_runs_when_its_files_change_or_its_unit_starts():
     want = {"checks": check(""), "units": [{**UNIT, "reloads": ["/etc/p/p.yml"]}]}
-    assert units_checks.select_checks(want, [{"do": "write", "path": "/etc/p/p.yml"}])
-    assert not units_checks.select_checks(want, [{"do": "write", "path": "/etc/q"}])
+    assert units_checks.select_validation_commands(want, [{"do": "write", "path": "/etc/p/p.yml"}])
+    assert not units_checks.select_validation_commands(want, [{"do": "write", "path": "/etc/q"}])
     # Unchanged files can have become invalid, for example after an upgrade.
-    assert units_checks.select_checks(want, [{"do": "start", "unit": "p.service"}])
+    assert units_checks.select_validation_commands(want, [{"do": "start", "unit": "p.service"}])
 
 
 def test_config_validator_sees_only_its_files_in_their_final_layout():
-    units_checks.validate_candidate_files(
+    units_checks.validate_files_before_install(
         check('test "$(cat $0)" = good && test ! -e $(dirname $0)/../q'), WANTED, False
     )
 
 
 def test_config_validator_error_masks_quoted_values():
     with raises(Refused, "FILE_VALIDATION_FAILED", "field 'x' in (hidden) of /etc/p/p.yml"):
-        units_checks.validate_candidate_files(
+        units_checks.validate_files_before_install(
             check("echo \"field 'x' in \\`a secret\\` of $0\" >&2; exit 1"), WANTED, False
         )
 
 
 def test_missing_config_validator_is_tolerated_only_in_check_mode():
     missing = [{"command": ["no-such-program"], "files": ["/etc/p/"]}]
-    units_checks.validate_candidate_files(missing, WANTED, True)
+    units_checks.validate_files_before_install(missing, WANTED, True)
     with raises(Refused, "FILE_VALIDATOR_MISSING", "no-such-program"):
-        units_checks.validate_candidate_files(missing, WANTED, False)
+        units_checks.validate_files_before_install(missing, WANTED, False)

@@ -27,17 +27,19 @@ def find_base_backup(node, backups, at):
     return max(candidates, key=lambda each: (not each.get("error"), each["at"]), default=None)
 
 
-def find_shrunk_points(points):
+def find_restore_points_after_size_drop(points):
     """Find the restore points created after a sharp drop in database size, and those that must not be expired.
 
     `points` belong to one cluster, newest first. See shrink.find_backups_after_size_drop() for the result.
     """
     return shrink.find_backups_after_size_drop(
-        points, lambda old, new: shrink.find_size_drop(_measure_restore_point(old), _measure_restore_point(new)), "name"
+        points,
+        lambda old, new: shrink.find_size_drop(_get_restore_point_sizes(old), _get_restore_point_sizes(new)),
+        "name",
     )
 
 
-def _measure_restore_point(point):
+def _get_restore_point_sizes(point):
     """Return the database sizes (total and per node) recorded with a restore point, to detect data loss.
 
     A node is compared only while its shard count is unchanged, so that a rebalance is not taken for a loss.

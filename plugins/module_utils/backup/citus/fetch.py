@@ -31,7 +31,7 @@ def main(job):
 def restore_and_verify(job, pgbackrest, request):
     """Restore a backup into the requested directory, recover it in a temporary server and return its row counts.
 
-    The directory is request["folder"]. See TemporaryServer.count() for the result.
+    The directory is request["folder"]. See count_rows_and_find_missing_shards() for the result.
     Without a restore point, recovery stops at the end of the backup.
     """
     directory, point = request["folder"], request["point"]
@@ -39,14 +39,14 @@ def restore_and_verify(job, pgbackrest, request):
     options += ["--target-action=promote"]
     options += [f"--type={'name' if point else 'immediate'}"]
     options += [f"--target={point}", f"--target-timeline={request['timeline']}"] if point else []
-    options += ["--delta"] if _prepare_directory(directory) else []
+    options += ["--delta"] if _prepare_restore_directory(directory) else []
     pgbackrest.call("restore", *options)
     try:
         with TemporaryServer(directory, job.binaries, job.path("trial"), job.deployment) as trial:
-            found = trial.count()
+            found = trial.count_rows_and_find_missing_shards()
             _check_restored_node(found, request.get("group"))
             if "addresses" in request:
-                trial.settle(request["addresses"])
+                trial.reconfigure_restored_node(request["addresses"])
     except (client.Error, client.Absent) as error:
         raise BackupFailed(
             f"[RESTORE_QUERY_FAILED] cannot query the restored server: {client.format_error(error)}"
@@ -68,7 +68,7 @@ def _check_restored_node(found, group):
         )
 
 
-def _prepare_directory(directory):
+def _prepare_restore_directory(directory):
     """Empty the restore directory, unless it holds an interrupted restore that `pgbackrest --delta` can resume.
 
     Return True if the restore can be resumed.

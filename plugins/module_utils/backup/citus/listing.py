@@ -17,8 +17,8 @@ def main(job):
     with open_repository(job, job.request()) as pgbackrest:
         found = pgbackrest.info()
     return {
-        "text": f"[BACKUP_LIST] the backup repository contains {len(list_points(found))} restore points",
-        "points": list_points(found),
+        "text": f"[BACKUP_LIST] the backup repository contains {len(list_restore_points(found))} restore points",
+        "points": list_restore_points(found),
         "backups": list_backups(found),
     }
 
@@ -39,7 +39,7 @@ def open_repository(job, request):
     yield PgBackRest(config, request.get("stanza") or job.stanza)
 
 
-def list_points(found):
+def list_restore_points(found):
     """Return the restore points recorded in the output of `pgbackrest info`, newest first.
 
     Each is {name, at, of, nodes}.

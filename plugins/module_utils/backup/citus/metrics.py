@@ -3,7 +3,7 @@
 from ...host import atomic
 from .. import shrink
 from ..errors import BackupFailed
-from ..metrics import compute_longest_interval, format_prometheus_metrics, log_write_errors
+from ..metrics import compute_longest_schedule_interval, format_prometheus_metrics, log_write_errors
 
 PREFIX = "cistern_citus_backup_"
 # The deployment label, which must match the label of the server metrics.
@@ -58,11 +58,16 @@ def record_job_results(job, **runs):
     if job.metrics:
         periods = {
             "period_seconds": min(
-                filter(None, (compute_longest_interval(job.full), compute_longest_interval(job.differential))),
+                filter(
+                    None,
+                    (compute_longest_schedule_interval(job.full), compute_longest_schedule_interval(job.differential)),
+                ),
                 default=None,
             ),
-            "verify_period_seconds": compute_longest_interval(job.verify) if job.verify else None,
-            "restore_point_period_seconds": compute_longest_interval(job.restore_point) if job.coordinates else None,
+            "verify_period_seconds": compute_longest_schedule_interval(job.verify) if job.verify else None,
+            "restore_point_period_seconds": compute_longest_schedule_interval(job.restore_point)
+            if job.coordinates
+            else None,
         }
         with log_write_errors(job.metrics):
             text = format_prometheus_metrics(
@@ -93,6 +98,6 @@ def compute_metric_values(facts, periods, coordinates):
         "restore_point_timestamp_seconds": point.get("made", 0) if coordinates else None,
         "restore_point_run_timestamp_seconds": point.get("at") if coordinates else None,
         "restore_point_success": int(point.get("ok", True)) if coordinates else None,
-        "restore_point_shrunk_ratio": shrink.compute_remaining_ratio(point.get("drop")) if coordinates else None,
+        "restore_point_shrunk_ratio": shrink.compute_remaining_data_ratio(point.get("drop")) if coordinates else None,
         **periods,
     }

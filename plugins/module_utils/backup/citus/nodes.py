@@ -35,7 +35,7 @@ def connect_to_node(local, address, port, database):
     )
 
 
-def connect_coordinator(job, local):
+def connect_to_coordinator(job, local):
     """Return a connection to the coordinator, which is `local` on the coordinator itself."""
     if job.coordinates:
         return local
@@ -51,7 +51,7 @@ def hold_cluster_backup_lock(job):
     with contextlib.ExitStack() as stack:
         local = stack.enter_context(job.database())
         try:
-            coordinator = connect_coordinator(job, local)
+            coordinator = connect_to_coordinator(job, local)
             stack.callback(coordinator.close)
             coordinator.autocommit = True
             _acquire_backup_lock(coordinator)
@@ -104,9 +104,9 @@ def pause_worker_commits(connection, database):
         for worker in workers if int(version.split(".")[0]) < LOCKS_ALL_NODES_SINCE else ():
             other = connect_to_node(connection, worker["nodename"], worker["nodeport"], database)
             stack.callback(other.close)
-            client.run(other, "SET LOCAL lock_timeout = '2s'")
+            client.execute_statement(other, "SET LOCAL lock_timeout = '2s'")
             # Each distributed transaction writes this table before it commits. Closing the connection unlocks it.
-            client.run(other, "LOCK TABLE pg_catalog.pg_dist_transaction IN EXCLUSIVE MODE")
+            client.execute_statement(other, "LOCK TABLE pg_catalog.pg_dist_transaction IN EXCLUSIVE MODE")
         yield
 
 

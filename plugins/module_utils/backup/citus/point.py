@@ -46,7 +46,7 @@ def main(job):
         request = job.request()
         requested_name = request.get("name")
         name = requested_name or time.strftime("cistern-%Y%m%dT%H%M%SZ", time.gmtime(at))
-        _validate_name(job, name)
+        _validate_restore_point_name(job, name)
         try:
             if requested_name:
                 # Reserve the name: even if this job fails, it may be in the WAL of some nodes.
@@ -56,8 +56,8 @@ def main(job):
             if job.deployment in request.get("confirm", ()):
                 record["accepted"] = True
             job.update_state(points={**job.load_state().get("points", {}), name: record})
-            is_listed = store_points_as_annotations(job)
-            drop = retention.publish_required_points(job)
+            is_listed = record_restore_points_in_repository(job)
+            drop = retention.write_restore_points_to_keep(job)
         except (BackupFailed, OSError):
             metrics.record_job_results(job, point={"ok": False, "at": at})
             raise
@@ -72,11 +72,11 @@ def main(job):
             f"{seconds:.1f} s{deferral}"
         ),
         "name": name,
-        "warning": retention.describe_shrink(job, name, drop) if drop else "",
+        "warning": retention.format_size_drop_warning(job, name, drop) if drop else "",
     }
 
 
-def _validate_name(job, name):
+def _validate_restore_point_name(job, name):
     """Raise BackupFailed if a restore point name is invalid or already in use.
 
     Names must be unique: recovery stops at the first restore point with the name, which could differ between nodes.
@@ -99,7 +99,7 @@ def create_restore_point(job, connection, name, at):
 
     Return {at, sizes: {stanza: [bytes, shards]}, nodes: {group: [stanza, timeline, LSN, timeline history]}}.
     """
-    client.run(connection, "SET lock_timeout = '2s'")
+    client.execute_statement(connection, "SET lock_timeout = '2s'")
     before = nodes.query_all_nodes(connection, POSITION_QUERY)
     stanzas = {(node["address"], node["port"]): node["stanza"] for node in job.nodes}
     unknown = [" ".join(map(str, each)) for each in before if each not in stanzas]
@@ -111,7 +111,7 @@ def create_restore_point(job, connection, name, at):
     nodes.retry_on_lock_timeout(lambda: _execute_create_restore_point(job, connection, name))
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
     sizes = nodes.query_all_nodes(connection, SIZES_QUERY)
-    _wait_archived(connection, nodes.query_all_nodes(connection, SWITCH_WAL_QUERY))
+    _wait_until_wal_archived(connection, nodes.query_all_nodes(connection, SWITCH_WAL_QUERY))
     return {
         "at": round(at),
         "sizes": {stanzas[each]: size for each, (_group, size) in sizes.items() if each in before},
@@ -129,7 +129,7 @@ def create_restore_point(job, connection, name, at):
 
 def _execute_create_restore_point(job, connection, name):
     with nodes.pause_worker_commits(connection, job.deployment) if job.pause_workers else contextlib.nullcontext():
-        client.run(connection, "SELECT pg_catalog.citus_create_restore_point(%s)", [name])
+        client.execute_statement(connection, "SELECT pg_catalog.citus_create_restore_point(%s)", [name])
 
 
 def parse_timeline_history(history):
@@ -138,7 +138,7 @@ def parse_timeline_history(history):
     return [[int(timeline), lsn] for timeline, lsn, *_why in lines]
 
 
-def _wait_archived(connection, segments):
+def _wait_until_wal_archived(connection, segments):
     until = time.monotonic() + ARCHIVE_SECONDS
     while True:
         waiting = nodes.query_all_nodes(connection, UNARCHIVED_QUERY)
@@ -154,7 +154,7 @@ def _wait_archived(connection, segments):
         time.sleep(0.5)
 
 
-def store_points_as_annotations(job):
+def record_restore_points_in_repository(job):
     """Store new restore points in the repository, as pgBackRest annotations of the newest full backup.
 
     Return False if there is no full backup yet or the stanza is locked.

@@ -13,28 +13,28 @@ from ...citus import client
 from ...host import atomic
 from .. import shrink
 from . import listing, nodes
-from .base_backup import find_base_backup, find_shrunk_points
+from .base_backup import find_base_backup, find_restore_points_after_size_drop
 
 REQUIRED_POINTS = "cistern_required_points.json"
 
 
-def publish_required_points(job):
+def write_restore_points_to_keep(job):
     """Write the list of restore points that must stay restorable to the coordinator's data directory.
 
     Return the newest point's drop in data size (see shrink.find_backups_after_size_drop()), or None.
     """
-    listed = [each for each in listing.list_points(job.pgbackrest.info()) if each["of"] == job.stanza]
+    listed = [each for each in listing.list_restore_points(job.pgbackrest.info()) if each["of"] == job.stanza]
     unlisted = [{"name": name, **record} for name, record in job.load_state().get("points", {}).items()]
     points = sorted([*listed, *unlisted], key=lambda each: each["at"], reverse=True)
     if not points:
         return None
-    shrunk, protected = find_shrunk_points(points)
+    shrunk, protected = find_restore_points_after_size_drop(points)
     required = [each for each in points if each["name"] in protected or each in (points[0], *listed[:1])]
     atomic.write_atomically(os.path.join(job.data_dir, REQUIRED_POINTS), json.dumps(required), 0o600, durable=True)
     return shrunk.get(points[0]["name"])
 
 
-def describe_shrink(job, name, drop):
+def format_size_drop_warning(job, name, drop):
     return (
         f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe_size_drop(drop)}. Data may have been lost, so "
         f"backups and WAL from {drop['from']} onwards do not expire. If the data was deleted on purpose, run "
@@ -48,7 +48,7 @@ def expire_old_backups(job):
     Return '', or a warning if nothing was deleted because the coordinator has not yet listed the restore points to
     keep.
     """
-    required = _read_required_points(job)
+    required = _read_restore_points_to_keep(job)
     if not required:
         return (
             "[BACKUP_EXPIRY_DEFERRED] old backups are not deleted until the coordinator has published the list of "
@@ -78,10 +78,10 @@ def build_retention_options(keep, backups, required, stanza):
     return [f"--repo1-retention-full={full}", *([f"--repo1-retention-diff={differential}"] if differential else [])]
 
 
-def _read_required_points(job):
+def _read_restore_points_to_keep(job):
     with job.database() as local:
         try:
-            with contextlib.closing(nodes.connect_coordinator(job, local)) as coordinator:
+            with contextlib.closing(nodes.connect_to_coordinator(job, local)) as coordinator:
                 return json.loads(
                     client.fetch_value(coordinator, "SELECT pg_catalog.pg_read_file(%s)", [REQUIRED_POINTS])
                 )

@@ -23,7 +23,7 @@ def take_backup(job):
             job.pgbackrest.call("backup", f"--type={KINDS[job.operation]}", "--no-expire-auto")
         if job.coordinates:
             with job.locked("point.lock"):
-                point.store_points_as_annotations(job)
+                point.record_restore_points_in_repository(job)
         deferred = retention.expire_old_backups(job)
     except (BackupFailed, OSError) as error:
         metrics.record_job_results(

@@ -60,7 +60,7 @@ class TemporaryServer:
             command = [os.path.join(self._binaries, "postgres"), "-D", self.directory, "-c", f"config_file={path}"]
             self._server = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/")
         try:
-            self._wait_promoted()
+            self._wait_until_promoted()
         except BaseException:
             self.__exit__()
             raise
@@ -90,14 +90,14 @@ class TemporaryServer:
             "archive_mode": "on",
             "archive_command": "",
             "wal_level": "logical",
-            **_read_limits(self._binaries, self.directory),
+            **_read_max_settings_from_controldata(self._binaries, self.directory),
         }
         return "".join(f"{name} = '{value}'\n" for name, value in settings.items())
 
-    def _wait_promoted(self):
+    def _wait_until_promoted(self):
         while True:
             if self._server.poll() is not None:
-                raise BackupFailed(_describe_exit(self._log))
+                raise BackupFailed(_format_server_exit_error(self._log))
             with contextlib.suppress(client.Error, client.Absent), self.database("postgres") as connection:
                 if not client.fetch_value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
                     return
@@ -108,7 +108,7 @@ class TemporaryServer:
         where = {"port": PORT, "socket_dir": self._work, "user": USER, "database": name or self._database}
         return contextlib.closing(client.connect_to_local_server(where))
 
-    def settle(self, addresses):
+    def reconfigure_restored_node(self, addresses):
         """Prepare a restored node for use: reset recovery settings, disable subscriptions, update node addresses.
 
         `addresses` is {group: [address, port]}. The Citus catalogs are updated directly, because the Citus functions
@@ -116,7 +116,7 @@ class TemporaryServer:
         """
         with self.database("postgres") as connection:
             for name in RECOVERY_SETTINGS:
-                client.run(connection, f"ALTER SYSTEM RESET {name}")
+                client.execute_statement(connection, f"ALTER SYSTEM RESET {name}")
             databases = client.fetch_rows(
                 connection, "SELECT datname AS name FROM pg_catalog.pg_database WHERE datallowconn"
             )
@@ -124,25 +124,25 @@ class TemporaryServer:
             with self.database(row["name"]) as connection:
                 _disable_subscriptions(connection)
         with self.database() as connection:
-            client.run(connection, "SET session_replication_role = replica")
+            client.execute_statement(connection, "SET session_replication_role = replica")
             known = client.fetch_rows(
                 connection, "SELECT nodeid, groupid, nodename, nodeport FROM pg_catalog.pg_dist_node"
             )
             wanted = {int(group): tuple(each) for group, each in addresses.items()}
             if all(wanted.get(row["groupid"]) == (row["nodename"], row["nodeport"]) for row in known):
                 return
-            client.run(connection, "DELETE FROM pg_catalog.pg_dist_poolinfo")
+            client.execute_statement(connection, "DELETE FROM pg_catalog.pg_dist_poolinfo")
             # Use temporary names first, because two nodes may have swapped addresses.
-            client.run(connection, "UPDATE pg_catalog.pg_dist_node SET nodename = 'restored-' || nodeid")
+            client.execute_statement(connection, "UPDATE pg_catalog.pg_dist_node SET nodename = 'restored-' || nodeid")
             for group, (address, port) in wanted.items():
-                client.run(
+                client.execute_statement(
                     connection,
                     "UPDATE pg_catalog.pg_dist_node SET nodename = %s, nodeport = %s WHERE groupid = %s"
                     " AND noderole = 'primary'",
                     [address, port, group],
                 )
 
-    def count(self):
+    def count_rows_and_find_missing_shards(self):
         """Count the rows of each restored table, and list the shards that are missing from this node.
 
         Return {group, tables: {name: rows}, missing: [shard name, ...]}.
@@ -175,12 +175,12 @@ def _disable_subscriptions(connection):
     in_db = "subdbid = (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database())"
     query = f"SELECT subname, pg_catalog.quote_ident(subname) AS name FROM pg_catalog.pg_subscription WHERE {in_db}"
     for row in client.fetch_rows(connection, query):
-        client.run(connection, f"ALTER SUBSCRIPTION {row['name']} DISABLE")
+        client.execute_statement(connection, f"ALTER SUBSCRIPTION {row['name']} DISABLE")
         if row["subname"].startswith("citus_"):
-            client.run(connection, f"ALTER SUBSCRIPTION {row['name']} SET (slot_name = NONE)")
+            client.execute_statement(connection, f"ALTER SUBSCRIPTION {row['name']} SET (slot_name = NONE)")
 
 
-def _read_limits(binaries, directory):
+def _read_max_settings_from_controldata(binaries, directory):
     """Return the max_* settings from pg_controldata. PostgreSQL refuses to run recovery with lower values."""
     names = {
         "max_connections": "max_connections",
@@ -198,7 +198,7 @@ def _read_limits(binaries, directory):
     }
 
 
-def _describe_exit(log):
+def _format_server_exit_error(log):
     with open(log, encoding="utf-8", errors="replace") as file:
         lines = re.findall(r"(?:FATAL|PANIC|ERROR):  (.*)", file.read())
     lines = [line for line in lines if "the database system is" not in line]

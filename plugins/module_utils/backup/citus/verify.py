@@ -39,7 +39,7 @@ def _verify_newest_restore_point(job, directory):
     backups = listing.list_backups(found).get(job.stanza, [])
     if not backups:
         raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] this node has no backup yet")
-    for point in listing.list_points(found):
+    for point in listing.list_restore_points(found):
         for node in point["nodes"].values():
             backup = find_base_backup(node, backups, point["at"]) if node[0] == job.stanza else None
             if backup:

@@ -52,8 +52,11 @@ def copy_aof(job, directory):
     name = f"{job.aof['file']}.manifest"
     shutil.copyfile(os.path.join(source, name), os.path.join(to, name))
     # The last command may be incomplete.
-    _run_check_aof("--fix", os.path.join(to, name))
-    return {**_read_time_range(os.path.join(to, manifest[-1])), "aof_bytes": sum(map(_get_file_size, _list_files(to)))}
+    _run_redis_check_aof("--fix", os.path.join(to, name))
+    return {
+        **_read_aof_time_range(os.path.join(to, manifest[-1])),
+        "aof_bytes": sum(map(_get_file_size, _list_files(to))),
+    }
 
 
 def _read_manifest(directory, name):
@@ -70,7 +73,7 @@ def _get_file_size(path):
     return os.path.getsize(path)
 
 
-def _read_time_range(path):
+def _read_aof_time_range(path):
     """Return the first and last timestamp of an AOF file as {aof_since, aof_until}, or {} if it has none."""
     times: list = []
     with open(path, "rb") as file:
@@ -85,7 +88,7 @@ def validate_aof(directory):
     """Raise Damaged if the backup directory contains a corrupt AOF."""
     path = _find_manifest_path(directory)
     if path:
-        _run_check_aof(path)
+        _run_redis_check_aof(path)
 
 
 def truncate_aof(directory, moment):
@@ -93,7 +96,7 @@ def truncate_aof(directory, moment):
     path = _find_manifest_path(directory)
     if not path:
         raise BackupFailed("[BACKUP_AOF_MISSING] this backup has no append-only file")
-    _run_check_aof("--truncate-to-timestamp", str(int(moment)), path)
+    _run_redis_check_aof("--truncate-to-timestamp", str(int(moment)), path)
     return os.path.basename(path).removesuffix(".manifest")
 
 
@@ -103,7 +106,7 @@ def _find_manifest_path(directory):
     return os.path.join(to, names[0]) if names else None
 
 
-def _run_check_aof(*words):
+def _run_redis_check_aof(*words):
     done = subprocess.run([CHECK, *words], input="y\n", capture_output=True, text=True, errors="replace", check=False)
     if done.returncode:
         lines = [line for line in (done.stdout + done.stderr).splitlines() if line.strip()]

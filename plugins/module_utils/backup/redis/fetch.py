@@ -3,14 +3,14 @@
 import os
 import shutil
 
-from ...host.codes import add_context
+from ...host.codes import add_context_to_message
 from ..errors import BackupFailed, Damaged
 from ..timestamps import format_timestamp
 from . import aof, rdb
 from .listing import list_backups, select_backup
 from .take import DUMP
 from .temporary_server import TemporaryServer
-from .verify import download_snapshot, find_differences
+from .verify import download_snapshot, find_differences_from_manifest
 
 DIRECTORY = "restore"
 
@@ -18,7 +18,7 @@ DIRECTORY = "restore"
 def main(job):
     with job.locked():
         request = job.request()
-        restic, series = job.source(request)
+        restic, series = job.open_source_repository(request)
         found, moment = select_backup(list_backups(restic.snapshots(series)), request["from"]), request.get("moment")
         if "part" in request:
             found = _find_shard_snapshot(found, request["part"])
@@ -27,9 +27,9 @@ def main(job):
         try:
             manifest = download_snapshot(restic, found, directory)
             with TemporaryServer(directory, manifest["memory"]) as shadow:
-                problems = list(find_differences(shadow, manifest))
+                problems = list(find_differences_from_manifest(shadow, manifest))
             if problems:
-                raise Damaged(add_context(f"backup {found['id']}", "; ".join(problems)))
+                raise Damaged(add_context_to_message(f"backup {found['id']}", "; ".join(problems)))
             if moment:
                 manifest = _recover_to_time(directory, manifest, moment)
         except BaseException:

@@ -30,12 +30,12 @@ class Job(job.Job):
         if self.has_slots:
             self.restic.timeout = REPOSITORY_LOCK_SECONDS
 
-    def at(self, node):
+    def copy_for_remote_node(self, node):
         """Return a copy of this backup job that connects to another Redis Cluster node, with the cluster's password."""
         there = {"host": node["host"], "addresses": [node["address"]], "port": node["port"], "aof": {}}
         return _RemoteNodeJob({**self.declared, **there}, self._credentials, self.state)
 
-    def source(self, request):
+    def open_source_repository(self, request):
         """Return the restic client for the repository to restore from, and the restic host name of its snapshots.
 
         The repository is the one that the restore request names, by default the deployment's own.

@@ -17,7 +17,7 @@ def main(job):
     """Run the `list` operation: return all Redis backups, newest first, and the one that was requested."""
     with job.locked():
         request = job.request()
-        restic, series = job.source(request)
+        restic, series = job.open_source_repository(request)
         found = list_backups(restic.snapshots(series))
         wanted = select_backup(found, request["from"]) if request.get("from") else None
     return {
@@ -49,7 +49,12 @@ def select_backup(found, wanted):
     covering = [each for each in regular if each.get("aof_since", until + 1) <= until <= each.get("aof_until", 0)]
     before = [each for each in regular if each["at"] <= until]
     if covering:
-        return {**covering[-1], "moment": int(until), "shrunk": None, "baseline": _find_baseline(before)}
+        return {
+            **covering[-1],
+            "moment": int(until),
+            "shrunk": None,
+            "baseline": _find_last_backup_before_size_drop(before),
+        }
     if not before:
         raise BackupFailed(
             f"[RESTORE_TIME_TOO_EARLY] no backup was taken at or before {wanted}; the oldest is from "
@@ -58,7 +63,7 @@ def select_backup(found, wanted):
     return before[0]
 
 
-def _find_baseline(earlier):
+def _find_last_backup_before_size_drop(earlier):
     """Return {id, keys} of the newest backup that was not taken after a sharp drop in data size, or None.
 
     A point-in-time restore compares its key count with this backup's, to detect data loss.
@@ -74,7 +79,7 @@ def list_backups(snapshots):
     ID. `kept` marks a safety backup taken before a restore, which can be selected only by ID. `shrunk` is set after a
     sharp drop in data size. The shard snapshots of a Redis Cluster are combined into one backup.
     """
-    return _sort_and_mark_shrunk(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
+    return _sort_backups_and_flag_size_drops(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
 
 
 def merge_backup_listings(listings, preferred=None):
@@ -85,30 +90,32 @@ def merge_backup_listings(listings, preferred=None):
     """
     hosts = sorted(listings, key=lambda host: host == preferred)
     unique = {each["was"]: {**each, "stored_on": host} for host in hosts for each in listings[host]}
-    return _sort_and_mark_shrunk(unique.values())
+    return _sort_backups_and_flag_size_drops(unique.values())
 
 
-def _sort_and_mark_shrunk(backups):
+def _sort_backups_and_flag_size_drops(backups):
     found = sorted(backups, key=lambda each: (each["at"], each.get("taken", 0)), reverse=True)
-    shrunk = find_shrunk_backups(found)[0]
+    shrunk = find_backups_with_size_drop(found)[0]
     return [{**each, "shrunk": shrunk.get(each["id"])} for each in found]
 
 
-def find_shrunk_backups(found):
+def find_backups_with_size_drop(found):
     """Find the backups taken after a sharp drop in data size, and the backups that must not be expired.
 
     See shrink.find_backups_after_size_drop() for the result.
     """
-    return shrink.find_backups_after_size_drop(filter_usable_backups(found), _find_drop_between_backups)
+    return shrink.find_backups_after_size_drop(filter_usable_backups(found), _find_size_drop_between_backups)
 
 
-def _find_drop_between_backups(older, newer):
+def _find_size_drop_between_backups(older, newer):
     # INFO omits empty databases.
     emptied = dict.fromkeys(older.get("databases", ()), 0) if "databases" in newer else {}
-    return shrink.find_size_drop(_measure_backup(older, {}), _measure_backup(newer, emptied))
+    return shrink.find_size_drop(
+        _get_backup_size_and_key_counts(older, {}), _get_backup_size_and_key_counts(newer, emptied)
+    )
 
 
-def _measure_backup(backup, emptied):
+def _get_backup_size_and_key_counts(backup, emptied):
     """Return a backup's size and its key counts (total, per database and per shard), for detecting data loss.
 
     A shard is compared only while its slots are unchanged, so that a rebalance is not taken for a loss.
@@ -137,13 +144,13 @@ def _parse_snapshot(snapshot):
         "verified": float(tags.get(VERIFIED, 0)),
         "kept": KEPT in (snapshot.get("tags") or []),
         ACCEPTED: ACCEPTED in (snapshot.get("tags") or []),
-        **({"databases": _parse_databases(tags["databases"])} if "databases" in tags else {}),
+        **({"databases": _parse_key_counts_tag(tags["databases"])} if "databases" in tags else {}),
         **{name: int(tags[name]) for name in NUMBERS if name in tags},
         **{name: tags[name] for name in ("redis", "host", "set", sets.SLOTS) if name in tags},
     }
 
 
-def _parse_databases(tag):
+def _parse_key_counts_tag(tag):
     """Parse a snapshot tag such as "0:5000+3:20" into key counts by database number (a string)."""
     return {number: int(keys) for number, keys in re.findall(r"(\d+):(\d+)", tag)}
 

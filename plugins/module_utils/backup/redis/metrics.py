@@ -6,7 +6,7 @@ Every instance reports all backups in the repository, so the metrics survive the
 from ...host import atomic
 from .. import shrink
 from ..errors import BackupFailed
-from ..metrics import compute_longest_interval, format_prometheus_metrics, log_write_errors
+from ..metrics import compute_longest_schedule_interval, format_prometheus_metrics, log_write_errors
 from .listing import filter_usable_backups, list_backups
 
 PREFIX = "cistern_redis_backup_"
@@ -43,8 +43,8 @@ def record_job_results(job, run=None, verify=None):
     job.update_state(**facts)
     if job.metrics:
         periods = {
-            "period_seconds": compute_longest_interval(job.schedule),
-            "verify_period_seconds": compute_longest_interval(job.verify),
+            "period_seconds": compute_longest_schedule_interval(job.schedule),
+            "verify_period_seconds": compute_longest_schedule_interval(job.verify),
         }
         with log_write_errors(job.metrics):
             atomic.write_atomically(job.metrics, format_metrics(job.deployment, facts, periods), 0o644)
@@ -61,7 +61,7 @@ def format_metrics(deployment, facts, periods):
         "timestamp_seconds": newest.get("at"),
         "keys": newest.get("keys"),
         "previous_keys": previous.get("keys"),
-        "shrunk_ratio": shrink.compute_remaining_ratio(newest.get("shrunk")) if newest else None,
+        "shrunk_ratio": shrink.compute_remaining_data_ratio(newest.get("shrunk")) if newest else None,
         "bytes": newest.get("bytes"),
         "snapshots": len(snapshots),
         "verified_timestamp_seconds": max([0, *own, *(each.get("verified", 0) for each in snapshots)]),

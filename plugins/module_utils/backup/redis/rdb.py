@@ -37,7 +37,7 @@ def download_rdb(job, client, path):
         command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
     ) as copier:
         try:
-            latencies = _monitor_transfer(copier, client, path)
+            latencies = _monitor_rdb_download(copier, client, path)
             output = copier.stdout.read() if copier.stdout else ""
         finally:
             copier.kill()
@@ -49,7 +49,7 @@ def download_rdb(job, client, path):
     return latencies
 
 
-def _monitor_transfer(copier, client, path):
+def _monitor_rdb_download(copier, client, path):
     """Measure PING latency until the RDB download ends, and raise BackupFailed if the download stalls.
 
     See download_rdb() for the result.

@@ -16,7 +16,7 @@ def main(job):
     with job.locked():
         text = f"[BACKUP_REPOSITORY_EXISTS] repository {job.shown} exists"
         known = job.load_state().get("repository") == job.shown
-        if not known and not _wait_for_creation(job) and job.restic.make():
+        if not known and not _wait_for_repository_creation(job) and job.restic.create_repository():
             text = f"[BACKUP_CREATE_REPOSITORY] created repository {job.shown}"
         elif not job.restic.repository_exists():
             raise BackupFailed(
@@ -28,7 +28,7 @@ def main(job):
     return {"text": text}
 
 
-def _wait_for_creation(job):
+def _wait_for_repository_creation(job):
     """Wait for a host listed earlier in the inventory to create the restic repository.
 
     Return True if the repository then exists, and False if this host must create it.
@@ -38,7 +38,7 @@ def _wait_for_creation(job):
     position = list(dict.fromkeys(machines.values())).index(machines[job.host])
     # A directory may be local or a shared mount. On the root file system, it is local.
     is_directory = job.shown.startswith("/")
-    if is_directory and _find_device(job.shown) == _find_device("/"):
+    if is_directory and _get_filesystem_device_id(job.shown) == _get_filesystem_device_id("/"):
         return False
     until = time.monotonic() + (DELAY_PER_HOST_SECONDS * position if is_directory else CREATION_TIMEOUT_SECONDS)
     while position and time.monotonic() < until:
@@ -54,7 +54,7 @@ def _wait_for_creation(job):
     return False
 
 
-def _find_device(path):
+def _get_filesystem_device_id(path):
     """Return the device ID of a path, or of its nearest existing parent."""
     while not os.path.exists(path):
         path = os.path.dirname(path)

@@ -1,22 +1,22 @@
 """Protect backups from expiry after a sharp drop in the amount of data, and warn about the drop. Does no I/O."""
 
 from .. import shrink
-from .listing import filter_usable_backups, find_shrunk_backups
+from .listing import filter_usable_backups, find_backups_with_size_drop
 
 
-def build_keep_options(found):
+def build_restic_keep_options(found):
     """Return `restic forget` options that keep the backups from before and after a sharp drop in data size.
 
     `found` is the result of listing.list_backups(). The newest backup whose drop the operator marked as intended is
     also kept. Without it, the same drop would be reported again for later backups.
     """
-    protected = find_shrunk_backups(found)[1]
+    protected = find_backups_with_size_drop(found)[1]
     accepted = [each for each in filter_usable_backups(found) if each.get("accepted")][:1]
     required = [each for each in found if each["id"] in protected] + accepted
-    return [word for each in required for word in ("--keep-tag", _build_keep_tag(each))]
+    return [word for each in required for word in ("--keep-tag", _build_restic_keep_tag(each))]
 
 
-def _build_keep_tag(backup):
+def _build_restic_keep_tag(backup):
     """Return the `restic forget --keep-tag` value that matches one backup.
 
     restic keeps snapshots by tag, not by ID. It requires all tags of a comma-separated list.
@@ -26,7 +26,7 @@ def _build_keep_tag(backup):
     return ",".join(["redis", *(f"{name}={backup[name]}" for name in ("keys", "bytes", "taken") if name in backup)])
 
 
-def describe_shrink(deployment, backup):
+def format_size_drop_warning(deployment, backup):
     """Return a warning if the backup has far less data than an earlier one, otherwise ''."""
     drop = (backup or {}).get("shrunk")
     if not drop:

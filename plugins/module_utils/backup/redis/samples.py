@@ -34,16 +34,16 @@ def compute_key_digest(client, key):
     return (found, round(time.time() + ttl_ms / 1000, 1) if ttl_ms >= 0 else 0) if found else ("", 0)
 
 
-def filter_unchanged_samples(connect, drawn):
+def select_unchanged_sampled_keys(connect, drawn):
     """Return the sampled keys whose value and expiry have not changed since sampling, so the backup must match them."""
     return {
         (number, key): was
         for (number, key), was in drawn.items()
-        if is_same_sample(compute_key_digest(connect(number), key), was)
+        if has_same_digest_and_expiry(compute_key_digest(connect(number), key), was)
     }
 
 
-def is_same_sample(one, other):
+def has_same_digest_and_expiry(one, other):
     """Whether two samples of a key have the same value hash, and expiry times within 2 seconds of each other."""
     return one[0] == other[0] and bool(one[0]) and abs(one[1] - other[1]) < 2
 
@@ -57,7 +57,7 @@ def deserialize_samples(listed):
     return {(number, key.encode("latin-1")): (digest, expires) for number, key, digest, expires in listed}
 
 
-def format_examples(drawn, count=3):
+def format_example_key_names(drawn, count=3):
     """Return a few random key names for an error message."""
     names = sorted(f"{key.decode('utf-8', 'replace')} (db {number})" for number, key in drawn)
     return ", ".join(random.sample(names, min(count, len(names))))

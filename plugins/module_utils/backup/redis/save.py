@@ -16,7 +16,7 @@ def main(job):
         moment, keys = int(time.time()), 0
         try:
             for node in shards.find_primaries(job):
-                manifest, _snapshot = take.create_snapshot(job.at(node), KEPT, set=moment)
+                manifest, _snapshot = take.create_snapshot(job.copy_for_remote_node(node), KEPT, set=moment)
                 keys += manifest["keys"]
                 take.delete_local_copy(job)
         except (OSError, redis.RedisError) as error:
@@ -24,5 +24,5 @@ def main(job):
         finally:
             take.delete_local_copy(job)
         metrics.record_job_results(job)
-    name = sets.format_set_id(moment)
+    name = sets.format_cluster_backup_id(moment)
     return {"text": f"[RESTORE_SAVE_CURRENT_DATA] saved the current {keys} keys as backup {name}", "id": name}

@@ -9,17 +9,17 @@ SLOTS = "slots"
 _COMMA = "+"
 
 
-def format_slots_tag(ranges):
+def format_slot_ranges_as_restic_tag(ranges):
     """Join hash slot ranges, such as ["0-5460", "7000"], into the value of a restic tag."""
     return _COMMA.join(ranges)
 
 
-def parse_slots_tag(tagged):
+def parse_slot_ranges_from_restic_tag(tagged):
     """Return the hash slot ranges recorded in the restic tags or the manifest of a shard's snapshot."""
     return [text for text in tagged[SLOTS].split(_COMMA) if text]
 
 
-def format_set_id(moment):
+def format_cluster_backup_id(moment):
     """Format a cluster backup's Unix time as eight hex digits, so that it looks like a restic snapshot ID."""
     return f"{moment:08x}"
 
@@ -33,18 +33,18 @@ def merge_shard_snapshots(found):
     sets: dict = {}
     for each in found:
         sets.setdefault(each.get("set", each["id"]), []).append(each)
-    return [_merge_cluster_backup(parts) if "set" in parts[0] else parts[0] for parts in sets.values()]
+    return [_build_cluster_backup_entry(parts) if "set" in parts[0] else parts[0] for parts in sets.values()]
 
 
-def _merge_cluster_backup(copies):
+def _build_cluster_backup_entry(copies):
     parts, uncovered = [], set(range(redis_slots.COUNT))
     # A slot that migrated between two snapshots is complete in the later one.
     for each in sorted(copies, key=lambda copy: (copy["at"], copy["was"]), reverse=True):
-        own = uncovered & set(redis_slots.expand_ranges(parse_slots_tag(each)))
+        own = uncovered & set(redis_slots.expand_ranges(parse_slot_ranges_from_restic_tag(each)))
         if own:
             uncovered -= own
             parts.append({**each, SLOTS: redis_slots.convert_to_ranges(own)})
-    name = format_set_id(int(copies[0]["set"]))
+    name = format_cluster_backup_id(int(copies[0]["set"]))
     return {
         "id": name,
         "was": name,
@@ -82,12 +82,12 @@ def _aggregate_shard_statistics(parts):
     }
 
 
-def has_first_slot(ranges):
+def includes_slot_zero(ranges):
     """Whether the hash slot ranges include slot 0. The shard that owns slot 0 runs the cluster-wide backup tasks."""
     return bool(ranges) and 0 in redis_slots.expand_ranges(ranges)
 
 
-def find_assigned_parts(backup, ranges):
+def select_snapshots_for_shard_to_verify(backup, ranges):
     """Return the snapshots of a Redis Cluster backup that the shard with the hash slots `ranges` must test-restore.
 
     A snapshot is assigned to the shard that now owns its first slot, so that exactly one shard tests it.

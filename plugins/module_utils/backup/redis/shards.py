@@ -14,9 +14,9 @@ from ...redis.election import (
     Election,
     elect_instance_to_scan,
     is_synchronized,
-    make_sync_probe,
+    make_replica_sync_check,
     normalize_endpoint,
-    observe_shard,
+    query_shard_members,
     select_shard_nodes,
 )
 from ..errors import BackupFailed
@@ -44,7 +44,7 @@ def elect_backup_source(job, client):
     """Decide whether this instance is the one that backs up its shard, and return the decision as an Election."""
     until = time.monotonic() + FAILOVER_SECONDS
     while True:
-        shard, replication = observe_shard(client), client.info("replication")
+        shard, replication = query_shard_members(client), client.info("replication")
         if replication["role"] == "master" or is_synchronized(replication) or time.monotonic() > until:
             break
         time.sleep(1)
@@ -52,11 +52,11 @@ def elect_backup_source(job, client):
         return Election(
             False, "primary", f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} serves no slots, so it has no keys to back up"
         )
-    in_sync = make_sync_probe(job.cluster_password, job.user)
+    in_sync = make_replica_sync_check(job.cluster_password, job.user)
     return elect_instance_to_scan(replication, job.host, select_shard_nodes(job.nodes, shard), in_sync)
 
 
-def observe(job):
+def query_slot_assignment(job):
     """Query CLUSTER NODES on all nodes, and return the slot assignment and the hosts with migrating slots.
 
     Unreachable nodes are skipped, because a promoted replica has no open migrations.
@@ -87,11 +87,11 @@ def _parse_shard_slots(text):
     return sorted(each["slots"] for each in known_nodes.values() if each["slots"])
 
 
-def wait_for_migrations(job):
+def wait_for_slot_migrations(job):
     """Wait until no slot is migrating, and return the cluster state."""
     until = time.monotonic() + MIGRATION_TIMEOUT_SECONDS
     while True:
-        found = observe(job)
+        found = query_slot_assignment(job)
         if not found.moving:
             return found
         if time.monotonic() > until:
@@ -102,22 +102,22 @@ def wait_for_migrations(job):
         time.sleep(5)
 
 
-def copy_without_migration(job, client, copy):
+def copy_shard_and_retry_if_slots_moved(job, client, copy):
     """Call `copy()` to download the shard's data, and retry if hash slots migrated meanwhile.
 
     Return (result of `copy()`, additional manifest fields).
     """
     for _try in range(TRIES):
-        before = wait_for_migrations(job)
+        before = wait_for_slot_migrations(job)
         found = copy()
-        after = observe(job)
+        after = query_slot_assignment(job)
         if not after.moving and after.shards == before.shards:
-            slots = observe_shard(client).slots
+            slots = query_shard_members(client).slots
             if not slots:
                 raise BackupFailed(
                     f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} no longer owns any slots; other shards back up its keys"
                 )
-            return found, {sets.SLOTS: sets.format_slots_tag(slots), "cluster": after.text.splitlines()}
+            return found, {sets.SLOTS: sets.format_slot_ranges_as_restic_tag(slots), "cluster": after.text.splitlines()}
     raise BackupFailed(
         f"[BACKUP_SLOTS_MOVED] slots migrated during each of {TRIES} backup attempts; the next job will retry"
     )
@@ -125,7 +125,7 @@ def copy_without_migration(job, client, copy):
 
 def find_primaries(job):
     """Return the inventory's Redis Cluster nodes that own hash slots. Raises BackupFailed if an owner is not listed."""
-    known_nodes = cluster_nodes.parse_cluster_nodes(wait_for_migrations(job).text.splitlines())[0]
+    known_nodes = cluster_nodes.parse_cluster_nodes(wait_for_slot_migrations(job).text.splitlines())[0]
     serving = {each["endpoint"] for each in known_nodes.values() if each["slots"]}
     found = [node for node in job.nodes if normalize_endpoint(node["address"], node["port"]) in serving]
     if len(found) < len(serving):

@@ -19,10 +19,10 @@ def main(job):
         if not os.path.exists(path):
             raise BackupFailed(f"[BACKUP_DUMP_MISSING] {path} does not exist")
         try:
-            open_database = take.make_connector(job)
+            open_database = take.make_database_connector(job)
             client = open_database(0)
             keys = count_keys(client)
-            drawn = samples.filter_unchanged_samples(open_database, samples.sample_keys(open_database, keys))
+            drawn = samples.select_unchanged_sampled_keys(open_database, samples.sample_keys(open_database, keys))
             at = time.time()
             manifest = take.write_manifest(job, client, path, at, (keys, count_keys(client)), drawn)
             snapshot = take.upload_snapshot(job, manifest, at, KEPT)

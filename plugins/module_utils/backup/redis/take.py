@@ -6,7 +6,7 @@ import shutil
 import time
 
 from ...host import atomic
-from ...host.codes import strip_code
+from ...host.codes import strip_error_code
 from ...redis import connection
 from ...redis.cluster import slots as redis_slots
 from ...redis.connection import redis
@@ -37,12 +37,12 @@ def main(job):
         try:
             request = job.request() if job.operation == "now" else {}
             set_fields = {"set": _choose_cluster_backup_time(job, request)} if job.has_slots else {}
-            election = _elect_source(job)
+            election = _elect_backup_source(job)
             job.clean()
             text, latency = (
                 _take_backup(job, start, set_fields, job.deployment in request.get("confirm", ()))
                 if election.mine
-                else (f"[BACKUP_SKIPPED] backup skipped on this instance: {strip_code(election.why)}", {})
+                else (f"[BACKUP_SKIPPED] backup skipped on this instance: {strip_error_code(election.why)}", {})
             )
         except (BackupFailed, OSError, redis.RedisError) as error:
             metrics.record_job_results(
@@ -53,7 +53,7 @@ def main(job):
             delete_local_copy(job)
         run = {"ok": True, "at": start, "seconds": time.time() - start, "took": election.mine, "reachable": True}
         newest = metrics.record_job_results(job, run={**run, **latency})
-    warning = retention.describe_shrink(job.deployment, newest) if election.mine else ""
+    warning = retention.format_size_drop_warning(job.deployment, newest) if election.mine else ""
     return {"text": text, "took": election.mine, "snapshot": newest, "warning": warning}
 
 
@@ -79,10 +79,10 @@ def _find_unused_cluster_backup_id(job, moment):
     return max((each + 1 for each in complete if moment <= each < moment + REPEAT_SECONDS), default=moment)
 
 
-def _elect_source(job):
+def _elect_backup_source(job):
     if job.has_slots:
-        return shards.elect_backup_source(job, make_connector(job)(0))
-    replication = make_connector(job)(0).info("replication")
+        return shards.elect_backup_source(job, make_database_connector(job)(0))
+    replication = make_database_connector(job)(0).info("replication")
     election = elect_instance_to_scan(replication, job.host, job.nodes)
     if election.mine and election.role == "primary" and job.sentinels:
         # If the first candidate is down, the next one takes the backup.
@@ -91,13 +91,13 @@ def _elect_source(job):
     if election.mine and election.role == "primary" and job.sentinels:
         # Sentinel would see the SYNC client as a replica and never forget it.
         raise BackupFailed(
-            f"[BACKUP_NO_REPLICA_AVAILABLE] {strip_code(election.why)}; "
+            f"[BACKUP_NO_REPLICA_AVAILABLE] {strip_error_code(election.why)}; "
             "a primary monitored by Sentinel is never backed up directly, so wait until a replica is in sync"
         )
     return election
 
 
-def make_connector(job):
+def make_database_connector(job):
     """Return a function that connects to a database of the instance by number."""
     password = job.secret("redis.password").rstrip("\n")
 
@@ -111,7 +111,7 @@ def make_connector(job):
 
 
 def _take_backup(job, begun, set_fields, is_accepted):
-    if make_connector(job)(0).info("persistence").get("loading"):
+    if make_database_connector(job)(0).info("persistence").get("loading"):
         raise BackupFailed("[BACKUP_SERVER_LOADING] the server is still loading its data")
     tags = [MANUAL if job.operation == "now" else SCHEDULED, *([ACCEPTED] if is_accepted else [])]
     unused = (
@@ -127,39 +127,45 @@ def _take_backup(job, begun, set_fields, is_accepted):
     if not job.has_slots:
         _apply_retention(job)
     # The other shards may not join a repeated run, so it must not wait for them.
-    elif job.operation != "now" and unused == set_fields and sets.has_first_slot(sets.parse_slots_tag(manifest)):
+    elif (
+        job.operation != "now"
+        and unused == set_fields
+        and sets.includes_slot_zero(sets.parse_slot_ranges_from_restic_tag(manifest))
+    ):
         text += _apply_cluster_retention(job, manifest["set"])
     return text, {"worst": manifest["latency"]["worst"]}
 
 
 def create_snapshot(job, *tags, **more):
     """Back up the instance to the repository. Return (manifest, snapshot ID)."""
-    open_database = make_connector(job)
+    open_database = make_database_connector(job)
     client = open_database(0)
     os.makedirs(job.path("copy"), mode=0o700, exist_ok=True)
     path = job.path("copy", DUMP)
     rdb.require_free_space(path, client.info("memory")["used_memory"])
 
-    def copy():
+    def copy_rdb_and_aof():
         before = count_keys(client)
         drawn = samples.sample_keys(open_database, before)
         at = time.time()
         latency = rdb.download_rdb(job, client, path)
         keys = (before, count_keys(client))
-        drawn = samples.filter_unchanged_samples(open_database, drawn)
+        drawn = samples.select_unchanged_sampled_keys(open_database, drawn)
         return at, keys, drawn, {"latency": latency, **aof.copy_aof(job, job.path("copy"))}
 
     if job.has_slots:
-        (at, keys, drawn, found), shard_fields = shards.copy_without_migration(job, client, copy)
+        (at, keys, drawn, found), shard_fields = shards.copy_shard_and_retry_if_slots_moved(
+            job, client, copy_rdb_and_aof
+        )
         more.update(shard_fields)
-        tags += (FIRST,) if sets.has_first_slot(sets.parse_slots_tag(shard_fields)) else ()
+        tags += (FIRST,) if sets.includes_slot_zero(sets.parse_slot_ranges_from_restic_tag(shard_fields)) else ()
     else:
-        at, keys, drawn, found = copy()
+        at, keys, drawn, found = copy_rdb_and_aof()
     manifest = write_manifest(job, client, path, at, keys, drawn, **found, **more)
     return manifest, upload_snapshot(job, manifest, at, *tags)
 
 
-def _describe_server(client):
+def _collect_server_metadata(client):
     state, memory, server = client.info("replication"), client.info("memory"), client.info("server")
     return {
         "role": "primary" if state["role"] == "master" else "replica",
@@ -179,7 +185,7 @@ def write_manifest(job, client, path, at, keys, drawn, **more):
         "host": job.host,
         "at": at,
         "seconds": round(time.time() - at, 1),
-        **_describe_server(client),
+        **_collect_server_metadata(client),
         "keyspace": dict(zip(("before", "after"), keys)),
         "sample": samples.serialize_samples(drawn),
         **more,
@@ -214,7 +220,7 @@ def _apply_retention(job, *tags):
     Manual backups are kept for a week. These are always kept: the last verified backup, backups taken before a restore,
     and the backups from before and after a sharp drop in data size.
     """
-    protected = retention.build_keep_options(list_backups(job.restic.snapshots(job.series)))
+    protected = retention.build_restic_keep_options(list_backups(job.restic.snapshots(job.series)))
     rules = [word for name, count in job.keep.items() for word in (f"--keep-{name}", str(count))]
     for tag, keep, more in ((MANUAL, MANUAL_KEEP, []), (SCHEDULED, rules, ["--prune"])):
         tag_filter = ",".join(("redis", tag, *tags))
@@ -227,7 +233,7 @@ def _apply_cluster_retention(job, moment):
 
     Return a warning to append to the job's message, or ''.
     """
-    until, name = time.monotonic() + SET_COMPLETION_TIMEOUT_SECONDS, sets.format_set_id(moment)
+    until, name = time.monotonic() + SET_COMPLETION_TIMEOUT_SECONDS, sets.format_cluster_backup_id(moment)
     while True:
         lacks = next(each["lacks"] for each in list_backups(job.restic.snapshots(job.series)) if each["id"] == name)
         if not lacks:

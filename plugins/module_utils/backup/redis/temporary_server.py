@@ -6,7 +6,7 @@ import subprocess
 import time
 import typing
 
-from ...redis.connection import redis, select_resp2
+from ...redis.connection import build_resp2_option, redis
 from ..errors import BackupFailed, Damaged
 from .take import DUMP
 
@@ -36,7 +36,7 @@ class TemporaryServer:
 
     def __enter__(self):
         lines = (
-            f"port 0\nunixsocket {self._socket}\nunixsocketperm 700\ndir {self._directory}\ndbfilename "
+            f"port 0\nunixsocket {self._socket_path}\nunixsocketperm 700\ndir {self._directory}\ndbfilename "
             f'{DUMP}\nsave ""\n'
         )
         self._server: typing.Any = subprocess.Popen(
@@ -69,7 +69,7 @@ class TemporaryServer:
         return f"appendonly yes\nappenddirname {directory}\nappendfilename {name}\nauto-aof-rewrite-percentage 0\n"
 
     @property
-    def _socket(self):
+    def _socket_path(self):
         return os.path.join(self._directory, "socket")
 
     def _wait_until_loaded(self):
@@ -81,7 +81,7 @@ class TemporaryServer:
                     f"[BACKUP_LOAD_FAILED] the temporary server cannot load the backup: {_summarize_log(output)}"
                 )
             try:
-                if os.path.exists(self._socket) and not self.client(0).info("persistence")["loading"]:
+                if os.path.exists(self._socket_path) and not self.client(0).info("persistence")["loading"]:
                     self.version = self.client(0).info("server")["redis_version"]
                     return
             except redis.RedisError:
@@ -96,11 +96,11 @@ class TemporaryServer:
         if number not in self._clients:
             # Digests are comparable with those of the source server only if both connections use the same protocol.
             self._clients[number] = redis.Redis(
-                unix_socket_path=self._socket, db=number, socket_timeout=60, **select_resp2(redis)
+                unix_socket_path=self._socket_path, db=number, socket_timeout=60, **build_resp2_option(redis)
             )
         return self._clients[number]
 
-    def loaded(self):
+    def count_loaded_and_expired_keys(self):
         """Return how many keys the server loaded from the RDB file, and how many it skipped as expired.
 
         Before Redis 7.0, which lacks these counters, return (None, 0).

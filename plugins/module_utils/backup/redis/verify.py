@@ -5,7 +5,7 @@ import os
 import shutil
 import time
 
-from ...host.codes import add_context, strip_code
+from ...host.codes import add_context_to_message, strip_error_code
 from ...redis.connection import redis
 from ...redis.election import elect_instance_to_scan
 from ..errors import BackupFailed, Damaged, NotReachable
@@ -26,16 +26,21 @@ def main(job):
         try:
             job.clean()
             if job.has_slots:
-                election, run_verification = shards.elect_backup_source(job, take.make_connector(job)(0)), _verify_shard
+                election, run_verification = (
+                    shards.elect_backup_source(job, take.make_database_connector(job)(0)),
+                    _verify_shard,
+                )
             else:
                 election, run_verification = (
-                    elect_instance_to_scan(take.make_connector(job)(0).info("replication"), job.host, job.nodes),
+                    elect_instance_to_scan(
+                        take.make_database_connector(job)(0).info("replication"), job.host, job.nodes
+                    ),
                     _verify_newest_backup,
                 )
             text = (
                 run_verification(job)
                 if election.mine
-                else f"[BACKUP_SKIPPED] backup verification skipped on this instance: {strip_code(election.why)}"
+                else f"[BACKUP_SKIPPED] backup verification skipped on this instance: {strip_error_code(election.why)}"
             )
         except (BackupFailed, OSError, redis.RedisError) as error:
             # Only corruption counts as a failed verification. Other errors show in the age of the last success.
@@ -54,7 +59,7 @@ def _verify_newest_backup(job):
     newest = select_backup(list_backups(found), "latest")
     manifest = _verify_snapshot(job, newest)
     _check_repository(job)
-    _mark_verified(job, found, newest["id"])
+    _tag_snapshot_as_verified(job, found, newest["id"])
     return (
         f"[BACKUP_VERIFY] backup {newest['id']} is intact: {manifest['keys']} keys, {len(manifest['sample'])} values "
         "compared"
@@ -64,12 +69,12 @@ def _verify_newest_backup(job):
 def _verify_shard(job):
     """Test-restore this shard's part of the newest Redis Cluster backup."""
     newest = select_backup(list_backups(job.restic.snapshots(job.series)), "latest")
-    slots = shards.observe_shard(take.make_connector(job)(0)).slots
-    own = sets.find_assigned_parts(newest, slots)
+    slots = shards.query_shard_members(take.make_database_connector(job)(0)).slots
+    own = sets.select_snapshots_for_shard_to_verify(newest, slots)
     manifests = [_verify_snapshot(job, part) for part in own]
-    if sets.has_first_slot(slots):
+    if sets.includes_slot_zero(slots):
         _check_repository(job)
-    _mark_shards_verified(job, newest["id"], own)
+    _tag_shard_snapshots_as_verified(job, newest["id"], own)
     keys, values = sum(each["keys"] for each in manifests), sum(len(each["sample"]) for each in manifests)
     which = "1 shard" if len(own) == 1 else f"{len(own)} shards"
     return f"[BACKUP_VERIFY_SHARD] verified {which} of backup {newest['id']}: {keys} keys, {values} values compared"
@@ -80,9 +85,9 @@ def _verify_snapshot(job, snapshot):
     shutil.rmtree(job.path("verify"), ignore_errors=True)
     manifest = download_snapshot(job.restic, snapshot, job.path("verify"))
     with TemporaryServer(job.path("verify"), manifest["memory"]) as shadow:
-        problems = list(find_differences(shadow, manifest))
+        problems = list(find_differences_from_manifest(shadow, manifest))
     if problems:
-        raise Damaged(add_context(f"backup {snapshot['id']}", "; ".join(problems)))
+        raise Damaged(add_context_to_message(f"backup {snapshot['id']}", "; ".join(problems)))
     return manifest
 
 
@@ -114,9 +119,9 @@ def download_snapshot(restic, snapshot, directory):
     return manifest
 
 
-def find_differences(shadow, manifest):
+def find_differences_from_manifest(shadow, manifest):
     """Yield a message for each difference between the restored data and what the backup's manifest file recorded."""
-    loaded, expired = shadow.loaded()
+    loaded, expired = shadow.count_loaded_and_expired_keys()
     if loaded is not None and loaded + expired != manifest["keys"]:
         yield (
             f"[BACKUP_KEY_COUNT_MISMATCH] {loaded} keys were loaded and {expired} had expired, but the backup should "
@@ -139,16 +144,16 @@ def find_differences(shadow, manifest):
         (number, key): original
         for (number, key), original in sampled.items()
         if not (original[1] and original[1] < now + 2)
-        and not samples.is_same_sample(samples.compute_key_digest(shadow.client(number), key), original)
+        and not samples.has_same_digest_and_expiry(samples.compute_key_digest(shadow.client(number), key), original)
     }
     if wrong and shadow.version == manifest["redis"]:
         yield (
             f"[BACKUP_VALUE_MISMATCH] {len(wrong)} of {len(sampled)} sampled values differ from the originals: "
-            f"{samples.format_examples(wrong)}"
+            f"{samples.format_example_key_names(wrong)}"
         )
 
 
-def _mark_verified(job, snapshots, verified):
+def _tag_snapshot_as_verified(job, snapshots, verified):
     """Tag a restic snapshot as `verified` and untag the others. Failures (append-only repository) are only logged."""
     try:
         _remove_verified_tag(job, [each for each in snapshots if each["short_id"] != verified])
@@ -161,7 +166,7 @@ def _mark_verified(job, snapshots, verified):
         )
 
 
-def _mark_shards_verified(job, name, parts):
+def _tag_shard_snapshots_as_verified(job, name, parts):
     """Tag the shard snapshots of a cluster backup as verified.
 
     The previously verified backup keeps its tags until all snapshots of this one are tagged.

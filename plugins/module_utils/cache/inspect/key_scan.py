@@ -66,7 +66,7 @@ class Scan:
         self._page_seconds = page * 5e-6
         self._measured_at = self._stats = None
 
-    def iter_pages(self, client):
+    def iter_key_batches(self, client):
         """Yield the keys of the client's database as lists of (key, TTL in milliseconds or -1, bytes, type)."""
         scan_start = next_page_at = time.perf_counter()
         cursor = 0
@@ -75,7 +75,7 @@ class Scan:
             cursor, keys = self._scan_page(client, cursor)
             self.keys += len(keys)
             self.pages += 1
-            self._measure_server_time(page_start)
+            self._measure_server_time_per_scan_page(page_start)
             yield keys
             if not cursor:
                 break
@@ -84,9 +84,9 @@ class Scan:
             next_page_at = max(next_page_at, page_start - MAX_CATCH_UP_SECONDS) + pause
             time.sleep(max(MIN_PAUSE_FACTOR * self._page_seconds, next_page_at - time.perf_counter()))
         self.seconds += time.perf_counter() - scan_start
-        self._measure_server_time(None)
+        self._measure_server_time_per_scan_page(None)
 
-    def _measure_server_time(self, now):
+    def _measure_server_time_per_scan_page(self, now):
         """Periodically measure the server time that one SCAN page takes, from INFO commandstats."""
         if now is not None and self._measured_at is not None and now - self._measured_at < MEASURE_INTERVAL_SECONDS:
             return

@@ -2,7 +2,7 @@
 
 import heapq
 
-from ..key_names import derive_pattern, format_key
+from ..key_names import format_key, replace_ids_with_placeholders
 
 BIGGEST, SAMPLES, SHAPES, SHAPES_KEPT = 5, 3, 20, 1000
 TENTHS = 10
@@ -14,11 +14,11 @@ class Tally:
     """Counts scanned keys, their memory use and their policy violations per key family (keys that share a pattern)."""
 
     def __init__(self, policy, families):
-        self._find_family = families.find_family
+        self._find_family = families.find_family_matching_key
         self._families = {name: _FamilyStats(family) for name, family in policy["families"].items()}
         self._unknown = _UnknownKeyStats()
 
-    def add(self, page):
+    def add_scanned_keys(self, page):
         for key, ttl, size, kind in page:
             name = self._find_family(key)
             if name is None:
@@ -54,7 +54,7 @@ class _KeyStats:
         if ttl < 0:
             self.without += 1
 
-    def record_sample(self, violation, key):
+    def record_violating_key(self, violation, key):
         found = self.samples.setdefault(violation, [])
         if len(found) < SAMPLES:
             found.append(key)
@@ -80,12 +80,12 @@ class _FamilyStats(_KeyStats):
         self.count(key, ttl, size)
         self.types[kind] = self.types.get(kind, 0) + 1
         if kind != self.family["type"] and self.family["type"] != "any":
-            self.record_sample("wrong_type", key)
+            self.record_violating_key("wrong_type", key)
         if ttl < 0:
-            self.record_sample("without_ttl", key)
+            self.record_violating_key("without_ttl", key)
         elif ttl > self.limit + TOLERANCE:
             self.over += 1
-            self.record_sample("over_ttl", key)
+            self.record_violating_key("over_ttl", key)
         else:
             self.tenths[min(TENTHS - 1, ttl * TENTHS // self.limit)] += 1
 
@@ -110,7 +110,7 @@ class _UnknownKeyStats(_KeyStats):
 
     def add(self, key, ttl, size):
         self.count(key, ttl, size)
-        name = derive_pattern(key)
+        name = replace_ids_with_placeholders(key)
         # Limit the memory that keys without a common pattern can use.
         if name not in self.shapes and len(self.shapes) >= SHAPES_KEPT:
             return

@@ -9,10 +9,10 @@ import os
 import time
 
 from ...host import atomic
-from ...host.codes import add_context
+from ...host.codes import add_context_to_message
 from ...redis import connection
 from ...redis.connection import redis
-from ...redis.election import elect_instance_to_scan, observe_shard, select_shard_nodes
+from ...redis.election import elect_instance_to_scan, query_shard_members, select_shard_nodes
 from . import metrics
 from .survey import scan_databases
 
@@ -21,17 +21,17 @@ PRIMARY_RATE_DIVISOR = 4
 
 
 def main(_operation, _arguments):
-    job = read_job()
+    job = read_job_config()
     try:
-        message = run(job)
+        message = scan_keys_and_write_metrics(job)
     except redis.ConnectionError as error:
         remove_file_if_exists(job["file"])
         # Other alerts cover a server that is down.
         message = f"[CACHE_SERVER_UNAVAILABLE] no metrics were written: {error}"
-    print(add_context(job["policy"]["deployment"], message), flush=True)
+    print(add_context_to_message(job["policy"]["deployment"], message), flush=True)
 
 
-def read_job():
+def read_job_config():
     text = _read_credential("job.json")
     job = json.loads("\n".join(line for line in text.splitlines() if not line.startswith("#")))
     return {**job, "password": _read_credential("redis.password").rstrip("\n")}
@@ -42,14 +42,14 @@ def _read_credential(name):
         return file.read()
 
 
-def run(job):
+def scan_keys_and_write_metrics(job):
     """Scan the keys and write the metrics file, if this instance is the one chosen for scans. Return a log message."""
 
-    def connect(number):
+    def connect_to_database(number):
         return connection.connect_to_first_address(job["addresses"], job["port"], job["password"], job["user"], number)
 
-    client = connect(0)
-    shard = observe_shard(client)
+    client = connect_to_database(0)
+    shard = query_shard_members(client)
     nodes = select_shard_nodes(job["nodes"], shard)
     election = elect_instance_to_scan(client.info("replication"), job["host"], nodes)
     if not election.mine:
@@ -57,7 +57,10 @@ def run(job):
         return f"[CACHE_SCAN_SKIPPED] key scan skipped on this instance: {election.why}"
     # Use plain commands, so that the user needs no permission to run scripts.
     found = scan_databases(
-        connect, job["policy"], job["rate"] / (PRIMARY_RATE_DIVISOR if election.role == "primary" else 1), "commands"
+        connect_to_database,
+        job["policy"],
+        job["rate"] / (PRIMARY_RATE_DIVISOR if election.role == "primary" else 1),
+        "commands",
     )
     # The shard label must not depend on which instance is scanned or is the primary.
     name = min([job["host"], *(node["host"] for node in nodes)]) if shard else ""

@@ -51,12 +51,12 @@ zcard zcount zincrby zrange zrangebyscore zrank zrem zrevrange zscan zscore
 KEYED = set(_KEYED.split())
 
 
-def sample_info(client):
+def read_info_with_timestamp(client):
     """Run INFO ALL and return its output with the current Unix time, as {at, info}."""
     return {"at": time.time(), "info": client.info("all")}
 
 
-def summarize_samples(before, after):
+def compute_stats_from_info_samples(before, after):
     """Return a Redis server's current statistics and, under "interval", their change between two INFO samples."""
     info = after["info"]
     gauges = {name: info.get(field) for name, field in {**GAUGES, **COUNTERS}.items()}
@@ -71,8 +71,8 @@ def summarize_samples(before, after):
         **gauges,
         "at": int(after["at"]),
         "role": "primary" if info["role"] == "master" else "replica",
-        "keys": sum(db["keys"] for db in _select_databases(info)),
-        "with_ttl": sum(db["expires"] for db in _select_databases(info)),
+        "keys": sum(db["keys"] for db in _get_keyspace_entries(info)),
+        "with_ttl": sum(db["expires"] for db in _get_keyspace_entries(info)),
         "hit_rate": compute_hit_rate(gauges["hits"], gauges["misses"]),
         "interval": {
             "seconds": round(seconds, 1),
@@ -84,7 +84,7 @@ def summarize_samples(before, after):
     }
 
 
-def _select_databases(info):
+def _get_keyspace_entries(info):
     return [value for name, value in info.items() if name.startswith("db") and name[2:].isdigit()]
 
 
@@ -124,10 +124,10 @@ def read_slow_log(client):
         return {"entries": 0, "newest": []}
     # The scan's own script can appear here on an overloaded machine.
     others = [each for each in entries if SHA.encode() not in each[3]]
-    return {"entries": number, "newest": [_parse_slow_entry(each) for each in others]}
+    return {"entries": number, "newest": [_parse_slow_log_entry(each) for each in others]}
 
 
-def _parse_slow_entry(entry):
+def _parse_slow_log_entry(entry):
     words = [word if isinstance(word, bytes) else str(word).encode() for word in entry[3]]
     name = format_key(words[0]).lower()
     rest = len(words) - 1

@@ -17,8 +17,8 @@ def scan_databases(connect, policy, rate, by="script"):
     found = []
     for number in list_databases(client):
         tally = Tally(policy, families)
-        for page in scan.iter_pages(connect(number)):
-            tally.add(page)
+        for page in scan.iter_key_batches(connect(number)):
+            tally.add_scanned_keys(page)
         found.append({"db": number, **tally.summary()})
     return {
         "scan": {

@@ -48,27 +48,27 @@ class Checkpoint:
 
         `shortest` is the shortest TTL of the warmed keys, in seconds.
         """
-        positions = self._get_valid_entry(read_json_file(self._path), name, digest)
+        positions = self._get_checkpoint_if_still_valid(read_json_file(self._path), name, digest)
         return tuple(positions["position"]) if positions and self._now() - positions["began"] <= shortest else None
 
-    def get_first_keys(self, name):
+    def get_first_warmed_keys(self, name):
         """Return the first keys that were warmed for a cache key family, to check that the cache still has them.
 
         If one is missing, the saved position cannot be trusted.
         """
         return read_json_file(self._path).get(name, {}).get("first", [])
 
-    def begin_family(self, name):
+    def reset_progress_of_key_family(self, name):
         """Start warming a key family from the beginning: discard its saved position and record the start time.
 
         The start time is later used to determine whether warmed keys may have expired.
         """
-        self.discard_position(name)
+        self.discard_resume_position(name)
         self._began[name] = self._now()
 
-    def save_position(self, name, digest, position, first=()):
+    def save_resume_position(self, name, digest, position, first=()):
         positions = read_json_file(self._path)
-        before = self._get_valid_entry(positions, name, digest) or {
+        before = self._get_checkpoint_if_still_valid(positions, name, digest) or {
             "source": digest,
             "server": self.server,
             "began": self._began.get(name) or self._now(),
@@ -78,12 +78,12 @@ class Checkpoint:
         # Key names can be secret, for example session IDs.
         write_text(self._path, json.dumps(positions), mode=0o600)
 
-    def discard_position(self, name):
+    def discard_resume_position(self, name):
         positions = read_json_file(self._path)
         if positions.pop(name, None) is not None:
             write_text(self._path, json.dumps(positions), mode=0o600)
 
-    def _get_valid_entry(self, positions, name, digest):
+    def _get_checkpoint_if_still_valid(self, positions, name, digest):
         found = positions.get(name)
         same = isinstance(found, dict) and (found.get("source"), found.get("server")) == (digest, self.server)
         return found if same else None

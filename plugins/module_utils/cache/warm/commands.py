@@ -56,20 +56,20 @@ class Packer:
         self._tail = b"$2\r\nNX\r\n" if self._keeps_existing else b""
         self._head = b"*%d\r\n$3\r\nSET\r\n" % (6 if self._keeps_existing else 5)
 
-    def key(self, row):
+    def build_key_for_row(self, row):
         """Return the Redis key (bytes) for a source row."""
         try:
             return self._build_key(row)
         except KeyError as error:
             raise InvalidRow(f"[CACHE_ROW_COLUMN_MISSING] has no column {error.args[0]}") from error
 
-    def draw_ttl_ms(self):
+    def compute_jittered_ttl_ms(self):
         """Return a TTL in milliseconds, with random jitter."""
         return self._max_ttl_ms - int(self._chance() * self._jitter_ms) if self._jitter_ms else self._max_ttl_ms
 
-    def pack(self, row):
+    def encode_row_as_write_command(self, row):
         """Encode a source row as a Redis write command. Return (command, estimated server memory in bytes)."""
-        key = self.key(row)
+        key = self.build_key_for_row(row)
         try:
             value = row["value"]
         except KeyError as error:
@@ -78,16 +78,18 @@ class Packer:
             raise EmptyRow
         if self.type == "string":
             text = (value if isinstance(value, str) else _encode_json(value)).encode()
-            lives = b"%d" % self.draw_ttl_ms()
+            lives = b"%d" % self.compute_jittered_ttl_ms()
             command = b"%b$%d\r\n%b\r\n$%d\r\n%b\r\n$2\r\nPX\r\n$%d\r\n%b\r\n%b" % (
                 self._head, len(key), key, len(text), text, len(lives), lives, self._tail
             )  # fmt: skip
             return command, KEY_COSTS + len(key) + len(text) + (len(text) >> 2)
-        words = _encode_elements(self.type, value)
+        words = _encode_collection_elements(self.type, value)
         if not words:
             raise EmptyRow
         mode = "keep" if self._keeps_existing else "replace"
-        command = pack_command("EVALSHA", self._script, 1, key, mode, WRITERS[self.type], self.draw_ttl_ms(), *words)
+        command = pack_command(
+            "EVALSHA", self._script, 1, key, mode, WRITERS[self.type], self.compute_jittered_ttl_ms(), *words
+        )
         return command, KEY_COSTS + 2 * len(command) + ELEMENT_COSTS * len(words)
 
 
@@ -99,23 +101,23 @@ def _make_key_builder(pattern):
     if len(pattern.names) == 1 and len(pattern.parts) == 2 and pattern.parts[0][0] == "text":
         head, name = pattern.parts[0][1], pattern.names[0]
 
-        def build_simple_key(row):
+        def build_key_with_one_placeholder(row):
             part = row[name]
             if part.__class__ is not int:
-                part = _format_key_part(name, part)
+                part = _format_placeholder_value(name, part)
             return f"{head}{part}".encode()
 
-        return build_simple_key
+        return build_key_with_one_placeholder
 
     def build_key(row):
         return "".join(
-            value if kind == "text" else _format_key_part(value, row[value]) for kind, value in pattern.parts
+            value if kind == "text" else _format_placeholder_value(value, row[value]) for kind, value in pattern.parts
         ).encode()
 
     return build_key
 
 
-def _format_key_part(name, value):
+def _format_placeholder_value(name, value):
     if isinstance(value, bool) or not isinstance(value, (str, int)):
         raise InvalidRow(
             f"[CACHE_ROW_KEY_WRONG_TYPE] has {_encode_json(value)} in the key column {name}, which must be a string "
@@ -133,7 +135,7 @@ def _encode_json(value):
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
-def _encode_elements(kind, value):
+def _encode_collection_elements(kind, value):
     """Return the Redis command arguments for the elements of a collection value, such as a hash or a list."""
     if isinstance(value, str):
         try:
@@ -199,18 +201,18 @@ class MemoryBudget:
         self._connection, self._share, self._now = connection, share, now
         self._budget, self._refreshed_at, self.evicted, self.text = 0, None, None, ""
 
-    def needs_refresh(self, cost):
+    def needs_memory_usage_refresh(self, cost):
         """Return whether the memory budget must be refreshed from INFO before writing `cost` bytes."""
         return self._refreshed_at is None or self._budget < cost or self._now() - self._refreshed_at > 1
 
-    def refresh(self):
+    def refresh_memory_usage(self):
         info = self._connection.info("memory")
         limit, used = int(info["maxmemory"]), int(info["used_memory"]) - int(info.get("mem_not_counted_for_evict", 0))
         self._refreshed_at = self._now()
         self._budget = (int(limit * self._share) - used) // 2 if limit else 1 << 62
         self.text = f"{used >> 10} KB of {limit >> 10} KB are in use, and cache_warm_maxmemory_ratio is {self._share}"
 
-    def try_reserve(self, cost):
+    def try_reserve_memory(self, cost):
         """Deduct `cost` bytes from the Redis memory that warming may use. Return False if that exceeds the budget."""
         self._budget -= cost
         return self._budget >= 0

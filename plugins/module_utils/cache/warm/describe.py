@@ -1,6 +1,6 @@
 """Messages about cache warming."""
 
-from ...host.codes import extract_code, strip_code
+from ...host.codes import extract_error_code, strip_error_code
 
 # Labels for the counters of rows that were not written.
 UNWRITTEN_LABELS = {
@@ -31,7 +31,7 @@ def describe_progress(reports):
 def describe_plan(job, counts, files):
     """Return a check mode message for each cache key family that would be warmed."""
     return [
-        _describe_planned_family(job, job["families"][each["family"]], each, files)
+        _describe_planned_warming(job, job["families"][each["family"]], each, files)
         for each in counts
         if not each["why"]
     ]
@@ -43,7 +43,7 @@ def would_replace_keys(job, counts):
     return warm.get("existing") == "replace" and counts["missing"] < counts["probed"]
 
 
-def _describe_planned_family(job, family, counts, files):
+def _describe_planned_warming(job, family, counts, files):
     warm = family["warm"]
     if warm.get("sql"):
         database = job["database"]
@@ -68,7 +68,7 @@ def describe_result(report):
     for key, text in UNWRITTEN_LABELS.items():
         counts += f", {report[key]} {text}" if report[key] else ""
     # A family that ended early is reported under the code of the cause.
-    cause = extract_code(report["why"])
+    cause = extract_error_code(report["why"])
     code = f"[{cause}]" if cause else "[CACHE_WARM_FAMILY]"
     text = f"{code} {report['family']}: {counts}"
     if report["seconds"]:
@@ -78,8 +78,8 @@ def describe_result(report):
     if report["from"]:
         text += f", resumed at row {report['from'] + 1}"
     if report["wrong"]:
-        text += f"; examples: {'; '.join(map(strip_code, report['wrong']))}"
+        text += f"; examples: {'; '.join(map(strip_error_code, report['wrong']))}"
     outcomes = {"full": "stopped", "warm": "skipped", "interrupted": "interrupted", "failed": "failed"}
     if report["state"] in outcomes:
-        text += f"; {outcomes[report['state']]}: {strip_code(report['why'])}"
+        text += f"; {outcomes[report['state']]}: {strip_error_code(report['why'])}"
     return text

@@ -65,7 +65,7 @@ def connect_to_instance(job, seconds=30):
     return connection
 
 
-def make_stop_check(job, stops=None):
+def make_cancel_and_timeout_check(job, stops=None):
     """Return a function that returns the reason to stop (cancellation or timeout), or '' to continue."""
     seconds = job.get("seconds")
     deadline = float("inf") if seconds is None else clock() + seconds
@@ -80,15 +80,15 @@ def make_stop_check(job, stops=None):
     return get_stop_reason
 
 
-def run(job, directory, on_report=None, stops=None, probe=False):
+def warm_all_key_families(job, directory, on_report=None, stops=None, probe=False):
     """Warm all cache key families of a job and return a report for each. Does nothing on a replica.
 
     The result is {reports, evicted, primary}, with `slots` on a primary.
     `on_report` receives the result whenever it changes. With `probe`, families that are already warm are skipped.
     """
-    reports = [warm.create_report(name) for name in job["families"]]
+    reports = [warm.create_progress_report(name) for name in job["families"]]
     result = {"reports": reports, "evicted": 0, "primary": True}
-    get_stop_reason = make_stop_check(job, stops)
+    get_stop_reason = make_cancel_and_timeout_check(job, stops)
     report_all = (lambda _report: on_report(result)) if on_report else None
     connection = connect_to_instance(job)
     try:
@@ -102,12 +102,12 @@ def run(job, directory, on_report=None, stops=None, probe=False):
         )
         for report, family in zip(reports, job["families"].values()):
             try:
-                source = sources.open_source(family, job["database"])
+                source = sources.open_row_source(family, job["database"])
             except sources.Failed as error:
                 report.update(state="failed", why=str(error))
                 continue
             warmer = warm.FamilyWarmer(connection, report, family, job, checkpoints, report_all, get_stop_reason, probe)
-            warmer.run(source)
+            warmer.load_source_into_redis(source)
             if report["state"] in ("interrupted", "full"):
                 for rest in reports[reports.index(report) + 1 :]:
                     rest.update(state=report["state"], why=report["why"])
@@ -139,9 +139,9 @@ def preview_warming(job, samples):
                     counts["rows"], counts["certain"] = samples[name]["rows"], True
                     keys = [key.encode() for key in samples[name]["keys"]]
                 else:
-                    source = sources.open_source(family, job["database"])
-                    counts["rows"], counts["certain"] = source.count()
-                    keys = list(read_first_keys(source, family))
+                    source = sources.open_row_source(family, job["database"])
+                    counts["rows"], counts["certain"] = source.count_rows()
+                    keys = list(build_keys_for_first_rows(source, family))
                 if connection.is_idle():
                     connection.reconnect_if_closed()
                 keys = [key for key in keys if slots.owns_key(key)]
@@ -153,13 +153,13 @@ def preview_warming(job, samples):
     return found
 
 
-def read_first_keys(source, family, count=200):
+def build_keys_for_first_rows(source, family, count=200):
     """Yield the Redis keys for the first `count` rows of a warming source."""
     packer = Packer(family)
-    with contextlib.closing(source.rows()) as rows:
+    with contextlib.closing(source.iter_rows()) as rows:
         for number, (row, _position) in enumerate(rows):
             if number >= count:
                 return
             if row.__class__ is dict and row.get("value") is not None:
                 with contextlib.suppress(InvalidRow, UnicodeEncodeError):
-                    yield packer.key(row)
+                    yield packer.build_key_for_row(row)

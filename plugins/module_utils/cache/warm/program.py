@@ -8,7 +8,7 @@ import os
 import signal
 import sys
 
-from ...host.codes import add_context, add_default_code
+from ...host.codes import add_context_to_message, add_default_error_code
 from ...redis import connection as redis_connection
 from . import job as warm_job
 from . import watch
@@ -23,7 +23,7 @@ def log_message(level, text):
     print(f"{level if 'JOURNAL_STREAM' in os.environ else ''}{text}", flush=True)
 
 
-def read_job(names=()):
+def read_job_config(names=()):
     """Load the warming job's configuration and passwords from systemd credentials.
 
     Return (job, state directory). If `names` is given, the job contains only those cache key families.
@@ -59,18 +59,21 @@ class Signals:
         self.stops = True
 
 
-def warm_and_log(job, directory, signals, why="", wait=0):
+def warm_cache_and_log_result(job, directory, signals, why="", wait=0):
     """Warm the cache and log the result. Return False if warming failed or was interrupted."""
     if why:
         log_message(INFO, f"[CACHE_WARM_START] {job['deployment']} {why}: warming {', '.join(job['families'])}")
     try:
         os.makedirs(directory, exist_ok=True)
         with warm_job.hold_warming_lock(directory, min(wait, job.get("seconds", wait))):
-            result = warm_job.run(job, directory, stops=lambda: signals.stops, probe=bool(why))
+            result = warm_job.warm_all_key_families(job, directory, stops=lambda: signals.stops, probe=bool(why))
     except (warm_job.Busy, redis_connection.ErrorReply, OSError) as error:
         # Busy is not a failure, because the other run warms the cache.
         log_message(
-            WARNING, add_context(f"{job['deployment']} was not warmed", add_default_code("[CACHE_WARM_FAILED]", error))
+            WARNING,
+            add_context_to_message(
+                f"{job['deployment']} was not warmed", add_default_error_code("[CACHE_WARM_FAILED]", error)
+            ),
         )
         return isinstance(error, warm_job.Busy)
     except Exception as error:  # noqa: BLE001 - a crash would put the watcher into a restart loop
@@ -91,34 +94,34 @@ def warm_and_log(job, directory, signals, why="", wait=0):
 
 
 def warm_cache_once(*names):
-    job, directory = read_job(names)
+    job, directory = read_job_config(names)
     signals = Signals()
-    return warm_and_log(job, directory, signals) or signals.stops
+    return warm_cache_and_log_result(job, directory, signals) or signals.stops
 
 
-def warm_cache_on_events():
+def warm_cache_after_restart_or_failover():
     """Monitor Redis, and warm the cache again after each restart or failover.
 
     Only the key families that list the event in their `warm.after` setting are warmed.
     """
-    job, directory = read_job()
+    job, directory = read_job_config()
     os.makedirs(directory, exist_ok=True)
     signals = Signals()
     descriptions = {"restart": "has restarted", "failover": "has failed over to this instance"}
 
-    def warm_after(trigger):
+    def warm_cache_for_trigger(trigger):
         names = [name for name, family in job["families"].items() if trigger in (family["warm"].get("after") or ())]
         wanted = {**job, "families": {name: job["families"][name] for name in names}}
         if not names:
             return True
         # A failure is logged but not retried on every poll. The timer retries it.
-        warm_and_log(wanted, directory, signals, descriptions[trigger], wait=warm_job.LOCK_WAIT_SECONDS)
+        warm_cache_and_log_result(wanted, directory, signals, descriptions[trigger], wait=warm_job.LOCK_WAIT_SECONDS)
         return not signals.stops
 
-    watch.watch_for_restart_or_failover(job, directory, warm_after, lambda: signals.stops)
+    watch.watch_for_restart_or_failover(job, directory, warm_cache_for_trigger, lambda: signals.stops)
     return True
 
 
 def main(operation, arguments):
-    operations = {"warm": warm_cache_once, "warm-watch": warm_cache_on_events}
+    operations = {"warm": warm_cache_once, "warm-watch": warm_cache_after_restart_or_failover}
     sys.exit(0 if operations[operation](*arguments) else 1)

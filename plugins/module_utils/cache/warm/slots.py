@@ -22,7 +22,7 @@ class Slots:
     def owns_key(self, key):
         return not self.divided or compute_key_slot(key) in self._own
 
-    def digest(self, source):
+    def build_checkpoint_id(self, source):
         """Return a digest of the warming source and this node's hash slots. Warming resumes only if it is unchanged.
 
         After a change of slots, rows that were skipped earlier may belong to this node.

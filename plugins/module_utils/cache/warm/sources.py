@@ -29,7 +29,7 @@ class SourceLost(Failed):
     """The connection to the data source was lost during cache warming. The next run resumes where this one stopped."""
 
 
-def open_source(family, database):
+def open_row_source(family, database):
     """Return the row source for warming a cache key family: an SQL query or a JSON Lines file.
 
     `family["warm"]` has either `sql` or the `path` of a file on this host.
@@ -50,7 +50,7 @@ class File:
         except OSError as error:
             raise Failed(f"[CACHE_WARM_FILE_UNREADABLE] {path} cannot be read: {error.strerror}") from error
 
-    def rows(self, position=None):
+    def iter_rows(self, position=None):
         count, offset = position or (0, 0)
         with open(self.path, "rb") as file:
             file.seek(offset)
@@ -65,7 +65,7 @@ class File:
                     row = UnreadableRow(f"[CACHE_ROW_INVALID_JSON] is not valid JSON: {error}")
                 yield row if row.__class__ is dict else _mark_row_invalid(row), (count, offset)
 
-    def count(self):
+    def count_rows(self):
         """Count the rows in the file. Return (count, True), where True means that the count is exact."""
         with open(self.path, "rb") as file:
             return sum(not line.isspace() for line in file), True
@@ -107,7 +107,7 @@ class Query:
         parts = [self.text, json.dumps(self._parameters, sort_keys=True, default=str), *where]
         self.digest = hashlib.sha256("\0".join(parts).encode()).hexdigest()
 
-    def rows(self, position=None):
+    def iter_rows(self, position=None):
         done = position[0] if position and self.is_resumable else 0
         with self._connect_read_only() as connection, connection.cursor(name="cistern_cache_warm") as cursor:
             cursor.itersize = ROWS_AT_ONCE
@@ -116,7 +116,7 @@ class Query:
                 if count > done:
                     yield dict(zip(self._names, values)), (count,)
 
-    def count(self):
+    def count_rows(self):
         """Estimate the query's row count with EXPLAIN. Return (count, False), where False means inexact."""
         with self._connect_read_only() as connection, connection.cursor() as cursor:
             cursor.execute(f"EXPLAIN (FORMAT JSON) {self.text}", self._parameters)
@@ -184,7 +184,7 @@ def has_order_by(sql):
     return False
 
 
-def parse_parameters(sql):
+def parse_sql_parameters(sql):
     """Return (parameter names, whether the query contains an unescaped percent sign)."""
     found = list(PARAMETER.finditer(sql))
     return [each[1] for each in found if each[1]], any(not each[1] and each[0] != "%%" for each in found)

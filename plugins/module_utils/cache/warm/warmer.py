@@ -4,7 +4,7 @@ import collections
 import time
 import typing
 
-from ...host.codes import add_context, add_default_code
+from ...host.codes import add_context_to_message, add_default_error_code
 from ...redis.connection import ErrorReply
 from .commands import (
     SCRIPT,
@@ -34,7 +34,7 @@ class Stopped(Exception):
     """The run was cancelled or timed out."""
 
 
-def create_report(name):
+def create_progress_report(name):
     """Return the initial progress report, with all counters at zero, for warming a cache key family."""
     counts = dict.fromkeys(("read", "written", "kept", "others", "moved", "empty", "failed"), 0)
     return {"family": name, "state": "waiting", "why": "", **counts, "from": 0, "seconds": 0.0, "wrong": []}
@@ -59,7 +59,7 @@ class FamilyWarmer:
         self._slots: typing.Any = None
         self._position, self._can_advance, self._first = None, True, []
 
-    def run(self, source):
+    def load_source_into_redis(self, source):
         """Load the source's rows into Redis. Return the report, whose `state` and `why` give the outcome."""
         report, began = self.report, time.monotonic()
         report["state"] = "filling"
@@ -94,11 +94,11 @@ class FamilyWarmer:
         slots = self._slots = Slots(self._connection)
         script = "" if family["type"] == "string" else self._connection.call("SCRIPT", "LOAD", SCRIPT).decode()
         packer = Packer(family, family["warm"].get("existing", "keep"), script)
-        pack, first = packer.pack, self._first
+        pack, first = packer.encode_row_as_write_command, self._first
         self._raise_if_stopped()
         start = position = self._find_resume_position()
         report["from"] = start[0] if start else 0
-        for row, position in self._source.rows(start):  # noqa: B007 - the last one is needed
+        for row, position in self._source.iter_rows(start):  # noqa: B007 - the last one is needed
             report["read"] += 1
             if not report["read"] % STOP_CHECK_ROWS:
                 # Check here too, because skipped rows never trigger a send.
@@ -106,7 +106,7 @@ class FamilyWarmer:
             try:
                 if row.__class__ is UnreadableRow:
                     raise InvalidRow(row)
-                if slots.divided and not slots.owns_key(packer.key(row)):
+                if slots.divided and not slots.owns_key(packer.build_key_for_row(row)):
                     report["others"] += 1
                     continue
                 command, cost = pack(row)
@@ -115,11 +115,13 @@ class FamilyWarmer:
                 continue
             except (InvalidRow, UnicodeEncodeError) as error:
                 self._record_failure(
-                    add_context(f"row {position[0]}", add_default_code("[CACHE_ROW_INVALID_ENCODING]", error))
+                    add_context_to_message(
+                        f"row {position[0]}", add_default_error_code("[CACHE_ROW_INVALID_ENCODING]", error)
+                    )
                 )
                 continue
             if len(first) < CHECKPOINT_KEYS:
-                first.append(packer.key(row).decode())
+                first.append(packer.build_key_for_row(row).decode())
             self._batch.append(command)
             self._cost += cost
             self._bytes += len(command)
@@ -133,11 +135,13 @@ class FamilyWarmer:
         checkpoints, name = self._checkpoint, self.report["family"]
         if not checkpoints:
             return None
-        start = checkpoints.get_resume_position(name, self._slots.digest(self._source), compute_min_ttl(self._family))
-        first = checkpoints.get_first_keys(name) if start else []
+        start = checkpoints.get_resume_position(
+            name, self._slots.build_checkpoint_id(self._source), compute_min_ttl(self._family)
+        )
+        first = checkpoints.get_first_warmed_keys(name) if start else []
         if first and not count_missing_keys(self._connection, first):
             return start
-        checkpoints.begin_family(name)
+        checkpoints.reset_progress_of_key_family(name)
         return None
 
     def _reconnect_if_idle(self):
@@ -168,10 +172,10 @@ class FamilyWarmer:
         self._raise_if_stopped()
         if self._batch:
             self._reconnect_if_idle()
-            if self._memory.needs_refresh(self._cost):
+            if self._memory.needs_memory_usage_refresh(self._cost):
                 self._read_replies()
-                self._memory.refresh()
-            if not self._memory.try_reserve(self._cost):
+                self._memory.refresh_memory_usage()
+            if not self._memory.try_reserve_memory(self._cost):
                 raise _FamilyStopped("full", f"[CACHE_WARM_MEMORY_LIMIT] memory limit reached: {self._memory.text}")
             count = len(self._batch)
             self._connection.send(b"".join(self._batch))
@@ -239,8 +243,8 @@ class FamilyWarmer:
     def _save_progress(self):
         self._saved_at = time.monotonic()
         if self._checkpoint and self._position and getattr(self._source, "is_resumable", True):
-            digest = self._slots.digest(self._source)
-            self._checkpoint.save_position(self.report["family"], digest, self._position, self._first)
+            digest = self._slots.build_checkpoint_id(self._source)
+            self._checkpoint.save_resume_position(self.report["family"], digest, self._position, self._first)
         if self._on_report:
             self._on_report(self.report)
 
@@ -249,7 +253,7 @@ class FamilyWarmer:
         if state == "interrupted":
             self._save_progress()
         elif self._checkpoint:
-            self._checkpoint.discard_position(self.report["family"])
+            self._checkpoint.discard_resume_position(self.report["family"])
         self.report.update(state=state, why=why)
 
 

@@ -14,12 +14,12 @@ from . import job as warm_job
 POLL_SECONDS = 2
 
 
-def observe_server(connection):
+def query_run_id_and_role(connection):
     """Return the Redis server's run ID and whether it is a primary, as {run_id, primary}."""
     return {"run_id": connection.info("server")["run_id"], "primary": connection.is_primary()}
 
 
-def detect_trigger(before, now):
+def detect_restart_or_failover(before, now):
     """Compare two observations of a server, and return the event that triggers warming: restart, failover or None.
 
     Always None for a replica.
@@ -42,9 +42,9 @@ def watch_for_restart_or_failover(job, directory, fill, stops=lambda: False, sle
     while not stops():
         try:
             connection = connection or warm_job.connect_to_instance(job)
-            now = observe_server(connection)
+            now = query_run_id_and_role(connection)
             if now != before:
-                trigger = detect_trigger(before, now)
+                trigger = detect_restart_or_failover(before, now)
                 if trigger is None or fill(trigger):
                     before = now
                     checkpoint.write_json_file(path, now)

@@ -7,7 +7,7 @@ import sys
 import time
 import uuid
 
-from ...host.codes import add_default_code
+from ...host.codes import add_default_error_code
 from ...redis import connection as redis_connection
 from . import checkpoint
 from . import job as warm_job
@@ -69,9 +69,9 @@ def _run_job_and_record_state(job, directory, path):
 
     try:
         write_state({"reports": [], "evicted": 0, "primary": True})
-        write_state(warm_job.run(job, directory, write_state, lambda: bool(stops)), ended=True)
+        write_state(warm_job.warm_all_key_families(job, directory, write_state, lambda: bool(stops)), ended=True)
     except (OSError, redis_connection.ErrorReply) as error:
-        why = add_default_code("[CACHE_WARM_FAILED]", error)
+        why = add_default_error_code("[CACHE_WARM_FAILED]", error)
         write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
     except Exception as error:  # noqa: BLE001 - the output of a detached process is discarded
         why = f"[CACHE_WARM_INTERNAL_ERROR] {type(error).__name__}: {error}"

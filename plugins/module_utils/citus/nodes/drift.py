@@ -8,18 +8,26 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import cluster 
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_with_guard
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import collect_notes, map_host_names
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_and_check_data_safety
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
+    collect_node_warnings,
+    map_endpoints_to_hosts,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 
 FAILURES = (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, Refused, OSError, RuntimeError)
 
 
-def observe(connection, want: Want) -> Have:
-    have = citus_cluster.observe(
+def read_nodes_and_shard_balance(connection, want: Want) -> Have:
+    have = citus_cluster.read_cluster_state(
         connection, [format_endpoint(node) for node in want["nodes"] if node["state"] == "present"]
     )
-    can_plan = want["rebalance"] and have["group"] == 0 and citus_cluster.is_intact(have) and not have["job"]
+    can_plan = (
+        want["rebalance"]
+        and have["group"] == 0
+        and citus_cluster.are_all_nodes_up_with_their_shards(have)
+        and not have["job"]
+    )
     return {**have, "uneven": len(citus_cluster.read_rebalance_plan(connection)) if can_plan else 0}
 
 
@@ -32,9 +40,13 @@ def detect_membership_drift(params):
     want = typing.cast("Want", {**params, "check": True})
     try:
         with contextlib.closing(citus_sql.connect_to_local_server({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:
-            have = observe(connection, want)
-        health = citus_health.evaluate_health(have, map_host_names(want))
-        return {"differs": bool(plan_with_guard(want, have)), "notes": collect_notes(want, have), "health": health}
+            have = read_nodes_and_shard_balance(connection, want)
+        health = citus_health.evaluate_health(have, map_endpoints_to_hosts(want))
+        return {
+            "differs": bool(plan_and_check_data_safety(want, have)),
+            "notes": collect_node_warnings(want, have),
+            "health": health,
+        }
     except LosesData as refusal:
         return {"differs": True, "notes": [], "refused": list(refusal.args)}
     except FAILURES:

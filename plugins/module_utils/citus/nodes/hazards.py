@@ -1,8 +1,11 @@
 """Declare which steps of adding, draining or removing Citus nodes can lose data or block writes."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_damage
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_nodes_with_lost_or_foreign_data
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import map_host_names, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
+    map_endpoints_to_hosts,
+    plan_node_changes,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
     HARMLESS,
     Effect,
@@ -11,12 +14,12 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
 )
 
 
-def _assess_metadata_damage(_step: Step, want: Want, have: Have):
-    return find_damage(have["metadata"], map_host_names(want))
+def _find_lost_or_foreign_data_risks(_step: Step, want: Want, have: Have):
+    return find_nodes_with_lost_or_foreign_data(have["metadata"], map_endpoints_to_hosts(want))
 
 
 # The coordinator overwrites the workers' metadata, which may be the last copy.
-CHANGES_METADATA = Hazard(Effect.DESTROYS_DATA, _assess_metadata_damage)
+CHANGES_METADATA = Hazard(Effect.DESTROYS_DATA, _find_lost_or_foreign_data_risks)
 STEP_HAZARDS = {
     "coordinator": CHANGES_METADATA,
     "add": CHANGES_METADATA,
@@ -25,13 +28,13 @@ STEP_HAZARDS = {
     "drain": CHANGES_METADATA,
     "remove": CHANGES_METADATA,
     "forget": CHANGES_METADATA,
-    "move": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_metadata_damage),
+    "move": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _find_lost_or_foreign_data_risks),
     "sync": HARMLESS,
     "wait": HARMLESS,
 }
 
 
-def plan_with_guard(want: Want, have: Have) -> list[Step]:
-    steps = plan(want, have)
+def plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
+    steps = plan_node_changes(want, have)
     refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps

@@ -2,11 +2,14 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
     COORDINATOR,
-    find_move_blockers,
+    find_shard_move_blockers,
     format_endpoint,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import NodeState
-from ansible_collections.cistern.core.plugins.module_utils.citus.membership import count_sole_copies, is_empty
+from ansible_collections.cistern.core.plugins.module_utils.citus.membership import (
+    count_shards_only_on_group,
+    has_never_joined_cluster,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want, Worker
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
@@ -16,9 +19,9 @@ MARGIN = 1.2
 FREE = "citus_node_free_bytes"
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_node_changes(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that add, drain and remove nodes to match the inventory. Raises Refused."""
-    _validate_request(want, have)
+    _validate_requested_nodes(want, have)
     coordinator = format_endpoint(want["coordinator"])
     known = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
     drained = [
@@ -26,9 +29,9 @@ def plan(want: Want, have: Have) -> list[Step]:
         for node in _list_nodes_to_drain(want, have)
         if have["shards"][format_endpoint(node)]["count"]
     ]
-    absent = [format_endpoint(node) for node in _list_absent_workers(want)]
+    absent = [format_endpoint(node) for node in _list_workers_to_remove(want)]
     dead = [endpoint for endpoint in absent if endpoint in known and _is_empty_and_unreachable(endpoint, have)]
-    replaced = [endpoint for endpoint in known if _is_replaceable(endpoint, have)]
+    replaced = [endpoint for endpoint in known if _can_rejoin_as_new_worker(endpoint, have)]
     known = {endpoint: node for endpoint, node in known.items() if endpoint not in replaced}
     # These come first, because Citus rejects other changes while a node is unreachable.
     steps: list[Step] = [{"do": "forget", "endpoint": endpoint} for endpoint in dead + replaced]
@@ -37,7 +40,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         steps.append({"do": "sync"})
     if registered != coordinator:
         steps.append({"do": "coordinator", "endpoint": coordinator, "was": registered})
-    for node in _list_present_workers(want):
+    for node in _list_workers_to_keep(want):
         endpoint = format_endpoint(node)
         if endpoint not in known:
             steps.append({"do": "add", "endpoint": endpoint})
@@ -47,21 +50,21 @@ def plan(want: Want, have: Have) -> list[Step]:
         if node["shards"] != allows_shards and endpoint not in drained:
             steps.append({"do": "drain" if allows_shards else "take_shards", "endpoint": endpoint})
     steps += [{"do": "drain", "endpoint": endpoint} for endpoint in drained if known[endpoint]["takes"]]
-    steps += _plan_moves(want, have, steps, drained)
+    steps += _plan_shard_moves(want, have, steps, drained)
     steps += [{"do": "remove", "endpoint": each} for each in absent if each in known and each not in dead]
     if steps and have["job"] and steps[0]["do"] != "wait":
         steps.insert(0, {"do": "wait"})
-    problems = _find_blockers(want, have, steps, drained)
+    problems = _find_problems_blocking_plan(want, have, steps, drained)
     if problems:
         raise Refused(*problems)
     return steps
 
 
-def _list_present_workers(want: Want) -> list[Worker]:
+def _list_workers_to_keep(want: Want) -> list[Worker]:
     return [node for node in want["nodes"] if node["state"] == "present"]
 
 
-def _list_absent_workers(want: Want) -> list[Worker]:
+def _list_workers_to_remove(want: Want) -> list[Worker]:
     return [node for node in want["nodes"] if node["state"] == "absent"]
 
 
@@ -75,15 +78,17 @@ def _is_empty_and_unreachable(endpoint, have: Have):
     return not have["answers"][endpoint]["ok"] and not have["shards"][endpoint]["count"]
 
 
-def _is_replaceable(endpoint, have: Have):
+def _can_rejoin_as_new_worker(endpoint, have: Have):
     """Whether a wiped Citus worker can rejoin as a new node without data loss, because it had only reference tables."""
     node, metadata = have["nodes"][endpoint], have["metadata"]
-    if not node["active"] or endpoint not in metadata or not is_empty(metadata[endpoint]):
+    if not node["active"] or endpoint not in metadata or not has_never_joined_cluster(metadata[endpoint]):
         return False
-    return not have["shards"][endpoint]["count"] and not count_sole_copies(metadata[COORDINATOR], node["group"])
+    return not have["shards"][endpoint]["count"] and not count_shards_only_on_group(
+        metadata[COORDINATOR], node["group"]
+    )
 
 
-def _validate_request(want: Want, have: Have):
+def _validate_requested_nodes(want: Want, have: Have):
     if have["group"] != 0:
         raise Refused(
             f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); nodes must be managed on the "
@@ -100,7 +105,7 @@ def _validate_request(want: Want, have: Have):
         raise Refused(f"[CITUS_ENDPOINT_DUPLICATE] two nodes have the same address and port: {', '.join(twice)}")
 
 
-def _plan_moves(want: Want, have: Have, steps: list[Step], drained) -> list[Step]:
+def _plan_shard_moves(want: Want, have: Have, steps: list[Step], drained) -> list[Step]:
     """Return the steps that move shards, or a wait step if a rebalance job is already running.
 
     After the wait, the module plans again.
@@ -121,25 +126,27 @@ def _plan_moves(want: Want, have: Have, steps: list[Step], drained) -> list[Step
     return [move, {"do": "wait"}]
 
 
-def _find_blockers(want: Want, have: Have, steps: list[Step], drained) -> list[str]:
+def _find_problems_blocking_plan(want: Want, have: Have, steps: list[Step], drained) -> list[str]:
     """Return the problems that prevent the planned Citus node changes from being applied."""
     if not steps:
         return []
     forgotten = [step["endpoint"] for step in steps if step["do"] == "forget"]
-    problems = [text for text, is_fatal in _check_nodes(want, have, drained, forgotten) if is_fatal]
+    problems = [
+        text for text, is_fatal in _check_node_reachability_and_version(want, have, drained, forgotten) if is_fatal
+    ]
     if any(step["do"] == "move" for step in steps) and not problems:
-        problems += find_move_blockers(have, want["shard_transfer_mode"], map_host_names(want))
+        problems += find_shard_move_blockers(have, want["shard_transfer_mode"], map_endpoints_to_hosts(want))
     if drained:
         problems += _check_disk_space(want, have, drained)
     return problems
 
 
-def _check_nodes(want: Want, have: Have, drained, forgotten):
+def _check_node_reachability_and_version(want: Want, have: Have, drained, forgotten):
     """Yield (message, is_fatal) for each node that is unreachable, lacks Citus or has another Citus version.
 
     In check mode, a new node may not be installed yet.
     """
-    hosts = map_host_names(want)
+    hosts = map_endpoints_to_hosts(want)
     for endpoint, answer in have["answers"].items():
         if endpoint in forgotten:
             continue
@@ -172,8 +179,8 @@ def _check_nodes(want: Want, have: Have, drained, forgotten):
 def _check_disk_space(want: Want, have: Have, drained):
     """Return a message for each node that lacks the disk space for its share of the drained shards."""
     hosts, staying = (
-        map_host_names(want),
-        {format_endpoint(node) for node in _list_present_workers(want) if node["shards"]},
+        map_endpoints_to_hosts(want),
+        {format_endpoint(node) for node in _list_workers_to_keep(want) if node["shards"]},
     )
     receivers = [
         endpoint
@@ -204,15 +211,15 @@ def _check_disk_space(want: Want, have: Have, drained):
     return problems
 
 
-def map_host_names(want: Want) -> dict[str, str]:
+def map_endpoints_to_hosts(want: Want) -> dict[str, str]:
     """Map each node's "address port" to its inventory host name."""
     return {format_endpoint(node): node["host"] for node in [want["coordinator"], *want["nodes"]]}
 
 
-def collect_notes(want: Want, have: Have) -> list[str]:
+def collect_node_warnings(want: Want, have: Have) -> list[str]:
     """Return warnings about nodes that are not in the inventory, are unusable or hold no shards yet."""
-    hosts, found = map_host_names(want), []
-    unusable = list(_check_nodes(want, have, [], []))
+    hosts, found = map_endpoints_to_hosts(want), []
+    unusable = list(_check_node_reachability_and_version(want, have, [], []))
     for endpoint, node in have["nodes"].items():
         if endpoint not in hosts and node["group"] != 0:
             found.append(
@@ -222,7 +229,7 @@ def collect_notes(want: Want, have: Have) -> list[str]:
     found += [text for text, _is_fatal in unusable]
     idle = [
         hosts[format_endpoint(node)]
-        for node in _list_present_workers(want)
+        for node in _list_workers_to_keep(want)
         if node["shards"]
         and format_endpoint(node) in have["nodes"]
         and not have["shards"][format_endpoint(node)]["count"]
@@ -261,12 +268,12 @@ def describe_step(step: Step, hosts) -> str:
     }[step["do"]]
 
 
-def predict_nodes(want: Want, have: Have) -> dict[str, NodeState]:
+def predict_node_states_after_plan(want: Want, have: Have) -> dict[str, NodeState]:
     """Return the expected node states after all steps have run."""
     nodes = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
-    for node in _list_present_workers(want):
+    for node in _list_workers_to_keep(want):
         nodes[format_endpoint(node)] = {"group": None, "active": True, "synced": True, "takes": node["shards"]}
-    for node in _list_absent_workers(want):
+    for node in _list_workers_to_remove(want):
         nodes.pop(format_endpoint(node), None)
     takes = next((node["takes"] for node in have["nodes"].values() if node["group"] == 0), False)
     nodes[format_endpoint(want["coordinator"])] = {"group": 0, "active": True, "synced": True, "takes": takes}
@@ -282,7 +289,7 @@ def format_nodes(nodes, hosts):
     )
 
 
-def make_empty_state(want: Want) -> Have:
+def make_empty_cluster_state(want: Want) -> Have:
     """Return a placeholder state with no nodes or shards, for planning a Citus cluster that does not exist yet."""
     return {
         "extension": "",

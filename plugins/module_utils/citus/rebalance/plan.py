@@ -1,10 +1,10 @@
 """Plan a rebalance of a Citus cluster. Does no I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
-    find_damage,
-    find_move_blockers,
+    are_all_nodes_up_with_their_shards,
+    find_nodes_with_lost_or_foreign_data,
+    find_shard_move_blockers,
     format_endpoint,
-    is_intact,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -12,12 +12,12 @@ from ansible_collections.cistern.core.plugins.module_utils.host.formatting impor
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
 
 
-def _assess_metadata_damage(_step: Step, want: Want, have: Have):
-    return find_damage(have["metadata"], map_host_names(want))
+def _find_lost_or_foreign_data_risks(_step: Step, want: Want, have: Have):
+    return find_nodes_with_lost_or_foreign_data(have["metadata"], map_endpoints_to_hosts(want))
 
 
 STEP_HAZARDS = {
-    "start": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_metadata_damage),
+    "start": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _find_lost_or_foreign_data_risks),
     # This step only reports a move of the job that "start" creates.
     "move": HARMLESS,
     "stop": HARMLESS,
@@ -25,7 +25,7 @@ STEP_HAZARDS = {
 }
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_shard_rebalance(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that start, wait for or cancel a shard rebalance. Raises Refused.
 
     If a job is running, the only step is to wait for it; the module then plans again.
@@ -39,7 +39,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         return [{"do": "stop", "job": have["job"]["id"]}] if have["job"] else []
     if have["job"]:
         return [{"do": "wait"}]
-    hosts = map_host_names(want)
+    hosts = map_endpoints_to_hosts(want)
     unreachable = [
         f"[CITUS_NODE_UNREACHABLE] {hosts.get(endpoint, endpoint)} is unreachable ({answer['message']})"
         for endpoint, answer in have["answers"].items()
@@ -48,16 +48,16 @@ def plan(want: Want, have: Have) -> list[Step]:
     if unreachable:
         raise Refused(*unreachable)
     # Citus cannot list the moves of a damaged cluster. That must reach the guard instead of passing as balanced.
-    if not have["moves"] and is_intact(have):
+    if not have["moves"] and are_all_nodes_up_with_their_shards(have):
         return []
-    problems = find_move_blockers(have, want["shard_transfer_mode"], hosts)
+    problems = find_shard_move_blockers(have, want["shard_transfer_mode"], hosts)
     if problems:
         raise Refused(*problems)
     moves: list[Step] = [{"do": "move", **move} for move in have["moves"]]
     return [{"do": "start"}, *moves, {"do": "wait"}]
 
 
-def map_host_names(want: Want) -> dict[str, str]:
+def map_endpoints_to_hosts(want: Want) -> dict[str, str]:
     """Map each node's "address port" to its inventory host name."""
     return {format_endpoint(node): node["host"] for node in want["nodes"]}
 
@@ -78,7 +78,7 @@ def describe_step(step: Step, hosts) -> str:
     }[step["do"]]
 
 
-def describe_distribution(have: Have, hosts) -> list[str]:
+def describe_shard_distribution(have: Have, hosts) -> list[str]:
     """Return a message with the shard count and size of each node that holds or may hold shards."""
     found = []
     for endpoint, answer in have["shards"].items():

@@ -15,10 +15,10 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contrac
     FORMER,
     Journal,
     Plan,
-    is_admitting_clients,
+    are_client_connections_allowed,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, systemd, unit_start
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 USER, SOCKETS = "postgres", "/var/run/postgresql"
@@ -38,7 +38,7 @@ class Restore:
         self.journal = journals.read_journal(programs.state)
         self.unit = f"postgresql@{node['version']}-{node['cluster']}.service"
 
-    def _start_journal(self, **entries):
+    def _create_restore_journal(self, **entries):
         """Start a new restore progress file (the journal), discarding the entries of any earlier restore.
 
         Otherwise, the data directory that an earlier restore replaced could be mistaken for this restore's.
@@ -46,15 +46,15 @@ class Restore:
         self.journal = journals.write_journal(self.programs.state, Journal(**entries))  # type: ignore[typeddict-item]
 
     def _update_journal(self, **more):
-        self._start_journal(**{**self.journal, **more})
+        self._create_restore_journal(**{**self.journal, **more})
 
     @property
-    def _state(self):
+    def _restore_state(self):
         return self.journal.get("state", "")
 
     def _is_in_progress(self):
         """Whether this node has started restoring the requested restore point, and some node has yet to finish."""
-        ended = self._state == "done" and not self.plan.get("is_resumed")
+        ended = self._restore_state == "done" and not self.plan.get("is_resumed")
         return not ended and self.journal.get("point") == self.plan["point"]
 
     # -- Phases, in order
@@ -65,19 +65,19 @@ class Restore:
         Return messages for the operator.
         `source` is the configuration of another cluster's repository, if any.
         """
-        if self._is_in_progress() and self._state != "fetching":
+        if self._is_in_progress() and self._restore_state != "fetching":
             return []
         if self.plan["point"] == FORMER:
-            former = self._find_previous_data()
-            self._discard_fetched()
-            self._start_journal(state="fetched", point=FORMER, incoming=former)
+            former = self._find_previous_data_directory()
+            self._delete_unused_restored_directory()
+            self._create_restore_journal(state="fetched", point=FORMER, incoming=former)
             return []
         data = self.node["data_dir"].rstrip("/")
         if not self._is_in_progress():
-            self._discard_fetched()
+            self._delete_unused_restored_directory()
             # Symbolic links in the restored data keep this path permanently.
-            tablespaces = f"{data}.tablespaces-{_format_now()}"
-            self._start_journal(
+            tablespaces = f"{data}.tablespaces-{_format_current_timestamp()}"
+            self._create_restore_journal(
                 state="fetching", point=self.plan["point"], incoming=f"{data}.restore", tablespaces=tablespaces
             )
         directory, tablespaces = self.journal["incoming"], self.journal["tablespaces"]
@@ -86,7 +86,7 @@ class Restore:
             directories.make_directory(path)
             os.chown(path, owner.pw_uid, owner.pw_gid)
             os.chmod(path, 0o700)
-        found = self.programs.run(
+        found = self.programs.run_backup_operation(
             "fetch", {**self.plan, "source": source, "folder": directory, "tablespaces": tablespaces}
         )
         with contextlib.suppress(OSError):  # It is not empty if the node has tablespaces.
@@ -94,7 +94,7 @@ class Restore:
         self._update_journal(state="fetched", tables=found["tables"])
         return [f"[RESTORE_ROW_COUNT] restored {len(found['tables'])} tables with {sum(found['tables'].values())} rows"]
 
-    def _find_previous_data(self):
+    def _find_previous_data_directory(self):
         """Return the path of the data directory that the last restore replaced.
 
         Older directories would not match the other nodes.
@@ -107,15 +107,15 @@ class Restore:
             )
         return former
 
-    def _discard_fetched(self):
+    def _delete_unused_restored_directory(self):
         """Delete a downloaded data directory and its tablespaces if it never replaced the live data directory."""
-        if self._state in ("fetching", "fetched") and self.journal["point"] != FORMER:
+        if self._restore_state in ("fetching", "fetched") and self.journal["point"] != FORMER:
             for path in (self.journal["incoming"], self.journal["tablespaces"]):
                 shutil.rmtree(path, ignore_errors=True)
 
     def close(self):
         """Stop PostgreSQL, and install a pg_hba.conf that admits only other Citus nodes after the next start."""
-        if self._state in ("replaced", "done"):
+        if self._restore_state in ("replaced", "done"):
             return
         # Record the current role: the restored data has older roles, and a rerun could no longer query it.
         self._update_journal(state="closed", role=self.plan.get("role") or self.journal.get("role", ""))
@@ -125,8 +125,8 @@ class Restore:
     def replace(self):
         """Swap in the restored data directory and start the server. The previous directory is kept."""
         data = self.node["data_dir"].rstrip("/")
-        if self._state == "closed":
-            incoming, former = self.journal["incoming"], f"{data}.before-{_format_now()}"
+        if self._restore_state == "closed":
+            incoming, former = self.journal["incoming"], f"{data}.before-{_format_current_timestamp()}"
             # After an interruption between the two renames, the data directory does not exist.
             if os.path.isdir(data) and os.path.isdir(incoming):
                 self._update_journal(former=former)
@@ -134,28 +134,28 @@ class Restore:
             if os.path.isdir(incoming):
                 os.rename(incoming, data)
             self._update_journal(state="replaced")
-        if self._state != "done":
+        if self._restore_state != "done":
             self._start_server()
 
-    def prove(self):
+    def verify_restored_cluster(self):
         """Verify the restored cluster on its coordinator. Return the problems that persist until the timeout."""
         until = time.monotonic() + VERIFY_TIMEOUT_SECONDS
         while True:
             try:
                 with self._connect_to_database() as connection:
-                    problems = self._find_problems(connection)
+                    problems = self._find_restored_cluster_problems(connection)
             except citus_sql.Error as error:
-                problems = [add_default_code("[RESTORE_QUERY_FAILED]", citus_sql.format_error(error))]
+                problems = [add_default_error_code("[RESTORE_QUERY_FAILED]", citus_sql.format_error(error))]
             if not problems or time.monotonic() > until:
                 return problems
             time.sleep(1)
 
-    def _find_problems(self, connection):
+    def _find_restored_cluster_problems(self, connection):
         refused = citus_health.find_failed_connections(connection, {})
         if refused:
             return [f"[RESTORE_NODES_DISCONNECTED] connections between nodes fail: {', '.join(refused)}"]
         # Resolve the transactions that were prepared at the restore point, using the coordinator's records.
-        citus_sql.run(connection, "SELECT pg_catalog.recover_prepared_transactions()")
+        citus_sql.execute_statement(connection, "SELECT pg_catalog.recover_prepared_transactions()")
         prepared = citus_sql.fetch_rows(
             connection,
             "SELECT nodename, result FROM pg_catalog.run_command_on_all_nodes('SELECT count(*) FROM pg_prepared_xacts"
@@ -171,7 +171,7 @@ class Restore:
         for row in citus_sql.fetch_rows(
             connection, "SELECT logicalrelid::regclass::text AS name FROM pg_catalog.pg_dist_partition"
         ):
-            citus_sql.run(connection, f"SELECT 1 FROM {row['name']} LIMIT 1")
+            citus_sql.execute_statement(connection, f"SELECT 1 FROM {row['name']} LIMIT 1")
         return []
 
     def finish(self, password):
@@ -193,7 +193,7 @@ class Restore:
             else []
         )
         try:
-            self.programs.run("stanza", {"upgrade": True})
+            self.programs.run_backup_operation("stanza", {"upgrade": True})
         except Refused as error:
             notes.append(
                 f"[RESTORE_BACKUPS_NOT_RESUMED] clients can connect, but backups could not be resumed: {error}"
@@ -202,10 +202,10 @@ class Restore:
 
     def roll_back(self):
         """Undo the restore: put the original data directory back, admit clients and delete the restored data."""
-        if self._state in ("", "done"):
+        if self._restore_state in ("", "done"):
             return
         data, incoming = self.node["data_dir"].rstrip("/"), self.journal["incoming"]
-        if not is_admitting_clients(self.journal):
+        if not are_client_connections_allowed(self.journal):
             # If the rollback is interrupted, this state lets the next run continue the restore instead.
             self._update_journal(state="closed")
             former = self.journal.get("former", "")
@@ -217,15 +217,15 @@ class Restore:
             files.write_managed_file(self.hba["open"])
             self._start_server()
             self._update_journal(state="fetched")
-        self._discard_fetched()
+        self._delete_unused_restored_directory()
         journals.delete_journal(self.programs.state)
 
     # -- Server control
 
     def _start_server(self):
         log = f"/var/log/postgresql/postgresql-{self.node['version']}-{self.node['cluster']}.log"
-        if systemd.observe(self.unit)["active"] != "active":
-            unit_start.run("start", self.unit, log)
+        if systemd.read_service_state(self.unit)["active"] != "active":
+            unit_start.start_or_restart_unit("start", self.unit, log)
         until = time.monotonic() + READY_SECONDS
         while True:
             try:
@@ -241,7 +241,7 @@ class Restore:
 
     def _reload_config(self):
         with self._connect_to_database("postgres") as connection:
-            citus_sql.run(connection, "SELECT pg_catalog.pg_reload_conf()")
+            citus_sql.execute_statement(connection, "SELECT pg_catalog.pg_reload_conf()")
 
     def _connect_to_database(self, name=None):
         where = {
@@ -253,5 +253,5 @@ class Restore:
         return contextlib.closing(citus_sql.connect_to_local_server(where))
 
 
-def _format_now():
+def _format_current_timestamp():
     return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())

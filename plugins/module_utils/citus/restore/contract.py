@@ -51,6 +51,6 @@ STATES = ("fetching", "fetched", "closed", "replaced", "done")
 FORMER = "former"
 
 
-def is_admitting_clients(journal: Journal) -> bool:
+def are_client_connections_allowed(journal: Journal) -> bool:
     """Whether applications may connect to the node: the restore has not locked them out yet, or has finished."""
     return journal.get("state") not in ("closed", "replaced")

@@ -5,7 +5,7 @@ import os
 import shutil
 
 
-def observe_disk(data_dir):
+def read_free_space_and_mount_status(data_dir):
     """Return the disk space available for a restore, and whether the data directory is a mount point.
 
     The result is {data_dir, is_mount, free}. `free` is in bytes and includes the copy left by an interrupted restore.

@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import HA
 SPARE_BYTES = 1 << 30
 
 
-def _assess_fetch(step, _want, have):
+def _find_risks_of_fetching_backup(step, _want, have):
     disk = have["disks"].get(step["host"])
     if not disk:
         return
@@ -25,7 +25,7 @@ def _assess_fetch(step, _want, have):
         )
 
 
-def _assess_replace(step, want, have):
+def _find_risks_of_replacing_data(step, want, have):
     drop = have["shrunk"].get(step["point"])
     if drop and not step["is_resumed"]:
         yield Risk(
@@ -39,9 +39,9 @@ def _assess_replace(step, want, have):
 STEP_HAZARDS = {
     "observe": HARMLESS,
     # A full disk would stop the running server.
-    "fetch": Hazard(Effect.BLOCKS_WRITES, _assess_fetch),
+    "fetch": Hazard(Effect.BLOCKS_WRITES, _find_risks_of_fetching_backup),
     "close": Hazard(Effect.BLOCKS_WRITES, safeguard="Clients are admitted again after success and after a rollback."),
-    "replace": Hazard(Effect.DESTROYS_DATA, _assess_replace, "The previous data directory is kept."),
+    "replace": Hazard(Effect.DESTROYS_DATA, _find_risks_of_replacing_data, "The previous data directory is kept."),
     "verify": HARMLESS,
     "finish": HARMLESS,
 }

@@ -3,7 +3,10 @@
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import Journal, is_admitting_clients
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import (
+    Journal,
+    are_client_connections_allowed,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 
 NAME = "journal.json"
@@ -21,10 +24,10 @@ def read_journal(state) -> Journal:
 
 
 def write_journal(state, journal: Journal) -> Journal:
-    if not is_admitting_clients(journal):
+    if not are_client_connections_allowed(journal):
         atomic.write_atomically(os.path.join(state, CLOSED), journal["point"], 0o600, durable=True)
     atomic.write_atomically(os.path.join(state, NAME), json.dumps(journal), 0o600, durable=True)
-    if is_admitting_clients(journal):
+    if are_client_connections_allowed(journal):
         _remove_state_file(state, CLOSED)
     return journal
 

@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server import v
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
     USER,
-    connect_local,
+    connect_to_local_database,
     format_unit_name,
     get_config_dir,
 )
@@ -24,13 +24,13 @@ from ansible_collections.cistern.core.plugins.module_utils.host import (
     systemd,
     unit_start,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 
 READY_SECONDS, CREATE_SECONDS = 60, 600
 
 
-def apply(step: Step, want: Want, have: Have) -> None:
+def apply_server_step(step: Step, want: Want, have: Have) -> None:
     """Apply one planned change to a Citus node's PostgreSQL server, such as writing a file, a reload or a restart."""
     do = step["do"]
     if do == "create cluster":
@@ -40,13 +40,13 @@ def apply(step: Step, want: Want, have: Have) -> None:
             # Validate here too, because a new cluster did not exist at planning time.
             citus_server_candidate.validate_settings(want, [])
             rollback.back_up_settings(want, have)
-        files.write_managed_file(_find_file(step, want))
+        files.write_managed_file(_find_file_for_step(step, want))
     elif do == "certificate":
         certificate.install_certificate_and_key(want["tls"], USER)
     elif do == "start":
         _start_or_roll_back("start", want, have)
     elif do == "reload":
-        _reload_or_roll_back(want, have)
+        _reload_config_or_roll_back(want, have)
     elif do == "restart":
         # After an upgrade, the installed libraries differ from the loaded ones.
         citus_server_candidate.validate_settings(want, [])
@@ -54,8 +54,8 @@ def apply(step: Step, want: Want, have: Have) -> None:
 
 
 def _start_and_wait_ready(action, want: Want, have: Have):
-    unit_start.run(action, format_unit_name(want), _get_log_path(want))
-    _wait_ready(want, have)
+    unit_start.start_or_restart_unit(action, format_unit_name(want), _get_log_path(want))
+    _wait_until_accepting_connections(want, have)
 
 
 def _start_or_roll_back(action, want: Want, have: Have):
@@ -68,8 +68,8 @@ def _start_or_roll_back(action, want: Want, have: Have):
             _start_and_wait_ready("restart", want, have)
         except RuntimeError as second_error:
             raise RuntimeError(
-                f"[CITUS_ROLLBACK_FAILED] The server starts with neither the new configuration ({strip_code(error)}) "
-                f"nor the previous one ({strip_code(second_error)})"
+                "[CITUS_ROLLBACK_FAILED] The server starts with neither the new configuration "
+                f"({strip_error_code(error)}) nor the previous one ({strip_error_code(second_error)})"
             ) from error
         raise _make_rollback_error(error) from error
 
@@ -83,11 +83,11 @@ def _is_starting_or_stopping(want: Want):
 def _make_rollback_error(error):
     return RuntimeError(
         "[CITUS_CONFIG_ROLLED_BACK] The new configuration failed; the server runs the previous one: "
-        f"{strip_code(error)}"
+        f"{strip_error_code(error)}"
     )
 
 
-def get_replaced_data_prefix(have: Have) -> str:
+def get_old_data_directory_prefix(have: Have) -> str:
     """Return the path prefix for renaming a replaced data directory. The caller appends a timestamp."""
     return f"{have['data']['path']}.replaced-"
 
@@ -96,7 +96,7 @@ def _get_log_path(want: Want):
     return f"/var/log/postgresql/postgresql-{want['version']}-{want['cluster']}.log"
 
 
-def _find_file(step: Step, want: Want):
+def _find_file_for_step(step: Step, want: Want):
     return next(file for file in [want["conf"], *want["files"]] if file["path"] == step["path"])
 
 
@@ -109,7 +109,7 @@ def _create_cluster(want: Want, have: Have):
                 os.kill(have["unit"]["pid"], signal.SIGQUIT)
         systemd.run_systemctl("stop", format_unit_name(want))
     if have["data"]["has_files"]:
-        os.rename(have["data"]["path"], f"{get_replaced_data_prefix(have)}{int(time.time())}")
+        os.rename(have["data"]["path"], f"{get_old_data_directory_prefix(have)}{int(time.time())}")
         os.mkdir(have["data"]["path"], 0o700)  # citus_data_dir may be a symbolic link to it.
     path = get_config_dir(want)
     if os.path.isdir(path):
@@ -130,9 +130,9 @@ def _create_cluster(want: Want, have: Have):
     systemd.run_systemctl("daemon-reload")
 
 
-def _reload_or_roll_back(want: Want, have: Have):
+def _reload_config_or_roll_back(want: Want, have: Have):
     """Reload the configuration. Roll it back if pg_hba.conf is invalid or new sessions fail."""
-    with connect_local(want, have) as connection:
+    with connect_to_local_database(want, have) as connection:
         wrong = citus_sql.fetch_rows(
             connection, "SELECT line_number AS line, error FROM pg_hba_file_rules WHERE error IS NOT NULL ORDER BY 1"
         )
@@ -140,20 +140,20 @@ def _reload_or_roll_back(want: Want, have: Have):
             rollback.restore_previous_settings(want, have)
             errors = "; ".join(f"line {each['line']}: {each['error']}" for each in wrong)
             raise ConfigRejected(f"[CITUS_HBA_REJECTED] pg_hba.conf: {errors}")
-        _reload_and_wait(connection)
+        _reload_config_and_wait(connection)
         try:
-            with connect_local(want, have):
+            with connect_to_local_database(want, have):
                 pass
         except citus_sql.Error as error:
             if not rollback.restore_previous_settings(want, have):
                 raise
-            _reload_and_wait(connection)
+            _reload_config_and_wait(connection)
             raise _make_rollback_error(error) from error
 
 
-def _reload_and_wait(connection):
+def _reload_config_and_wait(connection):
     before = citus_sql.fetch_value(connection, "SELECT pg_conf_load_time()")
-    citus_sql.run(connection, "SELECT pg_reload_conf()")
+    citus_sql.execute_statement(connection, "SELECT pg_reload_conf()")
     until = time.monotonic() + 10
     while citus_sql.fetch_value(connection, "SELECT pg_conf_load_time()") == before:
         if time.monotonic() > until:
@@ -161,15 +161,16 @@ def _reload_and_wait(connection):
         time.sleep(0.05)
 
 
-def _wait_ready(want: Want, have: Have):
+def _wait_until_accepting_connections(want: Want, have: Have):
     until = time.monotonic() + READY_SECONDS
     while True:
         try:
-            with connect_local(want, have):
+            with connect_to_local_database(want, have):
                 return
         except (citus_sql.Error, citus_sql.Absent) as error:
             if time.monotonic() > until:
                 raise RuntimeError(
-                    f"[CITUS_START_TIMEOUT] {want['cluster']} is not ready after {READY_SECONDS} s: {strip_code(error)}"
+                    f"[CITUS_START_TIMEOUT] {want['cluster']} is not ready after {READY_SECONDS} s: "
+                    f"{strip_error_code(error)}"
                 ) from error
             time.sleep(0.2)

@@ -11,11 +11,14 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
     find_host_problems,
     get_config_dir,
-    observe,
+    read_server_state,
 )
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import collect_notes, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
+    collect_overridden_setting_warnings,
+    plan_server_changes,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code, strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code, strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
@@ -33,7 +36,7 @@ def build_desired_state(params, have: Have) -> Want:
     }
     # Before the installation, assume the newest minor release.
     cluster["version"] = have["version"] or (int(params["version"]), 99)
-    settings = citus_settings.merge_layers(machine, cluster, params["layers"])
+    settings = citus_settings.merge_inventory_settings_over_defaults(machine, cluster, params["layers"])
     conf = {**params["conf"], "content": params["conf"]["content"] + citus_settings.render_settings(settings)}
     more = {"conf": conf, "settings": settings, "restart": params["phase"] == "restart"}
     return typing.cast("Want", {**params, **more})
@@ -45,18 +48,18 @@ def inspect_node(params) -> tuple[Want, Have]:
     params = {**params, "files": merged, "database": {**params["database"], "password": params["password"]}}
     rotates = params["phase"] in ("observe", "change")
     request: Request = typing.cast(
-        "Request", {**params, "tls": certificate.restrict_rotation_to_phase(params["tls"], rotates)}
+        "Request", {**params, "tls": certificate.disable_rotation_unless_allowed(params["tls"], rotates)}
     )
-    have = observe(request)
+    have = read_server_state(request)
     want = build_desired_state(params, have)
     on_disk = have["files"][want["conf"]["path"]]
     if have["running"] and have["data"]["is_initialized"] and on_disk and on_disk["text"] != want["conf"]["content"]:
-        names = _find_restart_settings(want, have["running"], on_disk["text"] or "")
+        names = _find_settings_needing_restart(want, have["running"], on_disk["text"] or "")
         have["meant"] = citus_server_candidate.validate_settings(want, names)
     return want, have
 
 
-def _find_restart_settings(want: Want, running: Running, text) -> list[str]:
+def _find_settings_needing_restart(want: Want, running: Running, text) -> list[str]:
     """Return the names of the changed settings that need a restart."""
     lines = set((want["conf"]["content"] or "").splitlines()) ^ set(text.splitlines())
     names = {line.split(" = ")[0] for line in lines}
@@ -70,9 +73,9 @@ def detect_server_drift(params):
     """
     want, have = inspect_node({**params, "phase": "observe", "upgrades": {}})
     try:
-        steps = plan(want, have)
+        steps = plan_server_changes(want, have)
         refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
-        found = {"differs": steps != [], "notes": collect_notes(want, have)}
+        found = {"differs": steps != [], "notes": collect_overridden_setting_warnings(want, have)}
     except Refused as refusal:
         found = {"differs": True, "notes": [], "refused": list(refusal.args)}
     return {
@@ -88,5 +91,5 @@ def detect_server_drift(params):
 
 def format_node_error(error, params):
     """Return the message for an error on a node, with its configuration directory."""
-    code, text = extract_code(citus_sql.format_coded_error(error)), strip_code(error)
+    code, text = extract_error_code(citus_sql.format_error_with_code(error)), strip_error_code(error)
     return f"[{code}] {text[:1].upper()}{text[1:]}. The configuration directory is {get_config_dir(params)}."

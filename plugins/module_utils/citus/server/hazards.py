@@ -31,7 +31,7 @@ def _find_unsafe_settings(text) -> dict[str, str]:
     return {name: values[name] for name, rule in UNSAFE_SETTINGS.items() if re.fullmatch(rule[0], values.get(name, ""))}
 
 
-def _assess_write(step: Step, want: Want, have: Have):
+def _find_risks_of_writing_config(step: Step, want: Want, have: Have):
     if step["path"] != want["conf"]["path"] or not (have["exists"] and have["data"]["has_databases"]):
         return
     current, database = have["files"].get(step["path"]), want["database"]["name"]
@@ -46,7 +46,7 @@ def _assess_write(step: Step, want: Want, have: Have):
             )
 
 
-def _assess_creation(_step: Step, want: Want, have: Have):
+def _find_risks_of_creating_cluster(_step: Step, want: Want, have: Have):
     if have["configured_data"]:
         yield Risk(
             f"[CITUS_DATA_DIR_MISSING] The data directory {have['configured_data']['path']} of {want['host']} "
@@ -64,8 +64,8 @@ def _assess_creation(_step: Step, want: Want, have: Have):
 
 
 STEP_HAZARDS = {
-    "create cluster": Hazard(Effect.DESTROYS_DATA, _assess_creation),
-    "write": Hazard(Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES, _assess_write),
+    "create cluster": Hazard(Effect.DESTROYS_DATA, _find_risks_of_creating_cluster),
+    "write": Hazard(Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES, _find_risks_of_writing_config),
     "remove": HARMLESS,
     "certificate": HARMLESS,
     "start": HARMLESS,

@@ -40,13 +40,15 @@ def get_config_dir(want: Request) -> str:
     return f"{ETC}/{want['version']}/{want['cluster']}"
 
 
-def observe(want: Request) -> Have:
+def read_server_state(want: Request) -> Have:
     """Return the node's observed state. `running` is None if the server is not running."""
-    facts = machine.observe(want["packages"], want["other_files"], want.get("claims"))
+    facts = machine.gather_host_facts(want["packages"], want["other_files"], want.get("claims"))
     paths = [want["conf"]["path"], *[file["path"] for file in want["files"]]]
-    data = data_directory.observe(want["data_dir"])
-    clusters = postgresql.observe(f"{get_config_dir(want)}/postgresql.conf")
-    configured = data_directory.observe(clusters[0]["directory"] or want["data_dir"]) if clusters else None
+    data = data_directory.inspect_data_directory(want["data_dir"])
+    clusters = postgresql.list_postgres_clusters(f"{get_config_dir(want)}/postgresql.conf")
+    configured = (
+        data_directory.inspect_data_directory(clusters[0]["directory"] or want["data_dir"]) if clusters else None
+    )
     have: Have = {
         "facts": facts,
         "version": read_installed_version(want["version"]),
@@ -54,9 +56,9 @@ def observe(want: Request) -> Have:
         "data": data,
         "configured_data": configured,
         "metadata": membership.EMPTY,
-        "files": files.observe(paths),
-        "unit": systemd.observe(format_unit_name(want)),
-        "tls": certificate.observe(want["tls"]),
+        "files": files.read_file_states(paths),
+        "unit": systemd.read_service_state(format_unit_name(want)),
+        "tls": certificate.check_certificate_and_ca_bundle(want["tls"]),
         "free_bytes": _read_free_bytes(want["data_dir"]),
         "running": None,
         "unread": False,
@@ -68,16 +70,16 @@ def observe(want: Request) -> Have:
         # Leftover configuration files are moved away when the cluster is created.
         have["files"].update({path: None for path in paths if path.startswith(f"{get_config_dir(want)}/")})
     elif have["unit"]["active"] in ("active", "reloading"):
-        with connect_local(want, have) as connection:
+        with connect_to_local_database(want, have) as connection:
             running = have["running"] = _inspect_running_server(connection)
             database = have["database"] = _inspect_database(connection, want["database"])
         if database["exists"]:
-            with connect_local(want, have, want["database"]["name"]) as connection:
+            with connect_to_local_database(want, have, want["database"]["name"]) as connection:
                 database["extensions"], database["library"] = _inspect_extensions(connection)
                 have["metadata"] = read_metadata(connection)
-        have["unread"] = files.is_any_modified_after(paths, running["loaded"]) or certificate.has_unloaded_changes(
-            want["tls"], running["loaded"]
-        )
+        have["unread"] = files.is_any_modified_after(
+            paths, running["loaded"]
+        ) or certificate.have_tls_files_changed_since(want["tls"], running["loaded"])
         have["versions"] = _collect_versions(want, have, running, database)
     elif configured != data or data["has_databases"]:
         have["metadata"] = None
@@ -93,10 +95,10 @@ def find_host_problems(want: Request) -> list[str]:
         else []
     )
     packages = ["python3-psycopg2", "python3-cryptography"]
-    return found + libraries.check_libraries(["psycopg2", "cryptography"], packages)
+    return found + libraries.check_python_libraries(["psycopg2", "cryptography"], packages)
 
 
-def connect_local(want: Request, have: Have, database="postgres"):
+def connect_to_local_database(want: Request, have: Have, database="postgres"):
     """Return a context manager that yields a connection to the local server and closes it."""
     connection_args = {"port": find_current_port(want, have), "socket_dir": SOCKETS, "user": USER, "database": database}
     return contextlib.closing(citus_sql.connect_to_local_server({**connection_args, **citus_sql.OBSERVE_TIMEOUT}))
@@ -160,7 +162,7 @@ def _inspect_database(connection, want: Database) -> FoundDatabase:
     """Return whether the application's database exists, its owner, and the state of its login roles.
 
     The result is {exists, owner, role, observers}.
-    `role` is the result of roles.determine_rotation_state(). `observers` are Cistern's monitoring roles.
+    `role` is the result of roles.determine_password_rotation_state(). `observers` are Cistern's monitoring roles.
     """
     databases = citus_sql.fetch_rows(
         connection, "SELECT pg_get_userbyid(datdba) AS owner FROM pg_database WHERE datname = %s", [want["name"]]
@@ -173,8 +175,8 @@ def _inspect_database(connection, want: Database) -> FoundDatabase:
     return {
         "exists": bool(databases),
         "owner": databases[0]["owner"] if databases else None,
-        "role": citus_roles.determine_rotation_state(
-            want["roles"], citus_roles.observe(connection, want["roles"], want["password"])
+        "role": citus_roles.determine_password_rotation_state(
+            want["roles"], citus_roles.read_role_login_state(connection, want["roles"], want["password"])
         ),
         "observers": [row["name"] for row in observers],
     }

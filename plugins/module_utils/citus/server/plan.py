@@ -14,7 +14,7 @@ NON_FILE_SOURCES = {
 }
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_server_changes(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that make the PostgreSQL server match the inventory. Raises Refused."""
     running = have["running"]
     if running and running["standby"]:
@@ -57,7 +57,7 @@ def find_restart_reasons(want: Want, have: Have, running: Running) -> list[str]:
         if not known["pending_restart"] and new_values.get(name, known["setting"]) == known["setting"]:
             continue
         if known.get("source") == "command line":
-            # A restart would apply the same override. collect_notes() reports it.
+            # A restart would apply the same override. collect_overridden_setting_warnings() reports it.
             continue
         if name in want["settings"]:
             reasons.append(f"{name}: {known['shown']} -> {format_value(want['settings'][name])}")
@@ -91,7 +91,7 @@ def describe_step(step: Step, want: Want) -> str:
     return messages[step["do"]]
 
 
-def collect_notes(want: Want, have: Have) -> list[str]:
+def collect_overridden_setting_warnings(want: Want, have: Have) -> list[str]:
     """Return a warning for each inventory setting that is overridden on the server, as by ALTER SYSTEM."""
     found = []
     settings = have["running"]["settings"] if have["running"] else {}

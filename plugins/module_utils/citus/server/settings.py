@@ -23,10 +23,10 @@ GB = 1024
 
 def compute_settings(machine, cluster):
     """Return the default and the mandatory PostgreSQL settings of a node, without inventory overrides."""
-    return {**compute_baseline(machine, cluster), **compute_managed_settings(cluster)}
+    return {**compute_default_settings(machine, cluster), **compute_mandatory_settings(cluster)}
 
 
-def compute_managed_settings(cluster):
+def compute_mandatory_settings(cluster):
     """Return the PostgreSQL settings that a Citus node requires and that the inventory cannot override."""
     tls = cluster["tls"]
     found = {
@@ -47,24 +47,24 @@ def compute_managed_settings(cluster):
     }
     if cluster["archive_command"]:
         found.update(archive_mode=True, archive_command=cluster["archive_command"])
-    if has_plugin_allowlist(cluster["version"]):
+    if supports_output_plugin_libraries(cluster["version"]):
         found["output_plugin_libraries"] = "pgoutput, test_decoding, citus"
     return found
 
 
-def has_plugin_allowlist(version):
+def supports_output_plugin_libraries(version):
     """Whether a server of version (major, minor) supports output_plugin_libraries."""
     major, minor = version
     return minor >= PLUGIN_LIST_SINCE[major] if major in PLUGIN_LIST_SINCE else major > max(PLUGIN_LIST_SINCE)
 
 
-def compute_baseline(machine, cluster):
+def compute_default_settings(machine, cluster):
     """Return Cistern's default PostgreSQL settings for a Citus node, which the inventory may override."""
     return {
         "shared_preload_libraries": "citus",
-        **_compute_memory_settings(machine["memory_mb"], compute_connections(cluster)["max_connections"]),
-        **compute_connections(cluster),
-        **_compute_worker_settings(machine["cores"], cluster["nodes"]),
+        **_compute_memory_settings(machine["memory_mb"], compute_connection_limits(cluster)["max_connections"]),
+        **compute_connection_limits(cluster),
+        **_compute_background_worker_settings(machine["cores"], cluster["nodes"]),
         "checkpoint_completion_target": 0.9,
         "max_wal_size": "4GB",
         "min_wal_size": "512MB",
@@ -92,7 +92,7 @@ def _compute_memory_settings(total, clients):
     }
 
 
-def compute_connections(cluster):
+def compute_connection_limits(cluster):
     """Return the connection limits for the cluster's size.
 
     Any node can accept clients and open a connection pool to every node. Each node therefore needs connections for its
@@ -121,7 +121,7 @@ def round_up_node_count(nodes):
     return found
 
 
-def _compute_worker_settings(cores, nodes):
+def _compute_background_worker_settings(cores, nodes):
     """Return the background worker settings for parallel queries and shard moves."""
     slots = 10 + MOVES * round_up_node_count(nodes)
     return {
@@ -143,15 +143,15 @@ def _format_megabytes(megabytes):
 # -- Inventory overrides and file syntax
 
 
-def merge_layers(machine, cluster, layers):
+def merge_inventory_settings_over_defaults(machine, cluster, layers):
     """Merge the inventory's PostgreSQL settings over the defaults, and return the final settings.
 
-    None removes a setting. The settings of compute_managed_settings() cannot be overridden.
+    None removes a setting. The settings of compute_mandatory_settings() cannot be overridden.
     """
-    found = compute_baseline(machine, cluster)
+    found = compute_default_settings(machine, cluster)
     for layer in layers:
         found.update(layer)
-    found.update(compute_managed_settings(cluster))
+    found.update(compute_mandatory_settings(cluster))
     return {name: value for name, value in found.items() if value is not None}
 
 

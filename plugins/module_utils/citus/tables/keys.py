@@ -4,23 +4,23 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.client import s
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Key, Table
 
 
-def find_key_problems(
+def find_keys_blocking_distribution(
     pending: dict[str, Table], tables: dict[str, Table], groups: dict[str, Group], have: Have
 ) -> list[str]:
     """Return the problems with columns and keys that prevent distributing the `pending` tables."""
     found = []
     for name, table in pending.items():
         if table["type"] == "distributed":
-            found += _check_columns(name, table, tables, groups, have)
+            found += _check_distribution_columns(name, table, tables, groups, have)
     if not found:
         found += [text for key in have["keys"] for text in _check_foreign_key(key, pending, tables, groups, have)]
     found += [
         text
         for name, table in pending.items()
         if table["type"] == "distributed"
-        for text in _check_managed_local(name, have)
+        for text in _check_citus_managed_local_table(name, have)
     ]
-    cycle = _find_cycle(pending, have)
+    cycle = _find_foreign_key_cycle(pending, have)
     if cycle and not found:
         found.append(
             f"[CITUS_FK_CYCLE] the foreign keys of {', '.join(strip_public_schema(name) for name in cycle)} "
@@ -30,7 +30,7 @@ def find_key_problems(
     return found
 
 
-def _check_columns(name, table: Table, tables: dict[str, Table], groups: dict[str, Group], have: Have):
+def _check_distribution_columns(name, table: Table, tables: dict[str, Table], groups: dict[str, Group], have: Have):
     current = have["tables"][name]
     if table["column"] not in current["columns"]:
         yield (
@@ -63,7 +63,7 @@ def _check_columns(name, table: Table, tables: dict[str, Table], groups: dict[st
             return
 
 
-def _predict_table_type(name, tables: dict[str, Table], have: Have):
+def _predict_citus_table_type(name, tables: dict[str, Table], have: Have):
     """Return the Citus table type (local, reference or distributed) that a table will have after the run."""
     if name in tables and have["tables"][name]["type"] == "local":
         return tables[name]["type"]
@@ -78,7 +78,7 @@ def _check_foreign_key(
     if one == other or (one not in pending and other not in pending):
         return
     link = f"{strip_public_schema(one)} references {strip_public_schema(other)} ({key['name']})"
-    kinds = _predict_table_type(one, tables, have), _predict_table_type(other, tables, have)
+    kinds = _predict_citus_table_type(one, tables, have), _predict_citus_table_type(other, tables, have)
     if kinds == ("distributed", "distributed"):
         if any(groups[name]["default"] for name in (one, other) if name in groups):
             return
@@ -88,7 +88,7 @@ def _check_foreign_key(
                 f"{strip_public_schema(other)}, or "
                 "drop the key"
             )
-        elif not _has_distribution_columns(key, tables, have):
+        elif not _foreign_key_joins_distribution_columns(key, tables, have):
             yield (
                 f"[CITUS_FK_LACKS_DISTRIBUTION_COLUMN] {link} without its distribution column; the key must include "
                 "the distribution columns of both tables"
@@ -111,7 +111,7 @@ def _check_foreign_key(
     elif (
         kinds == ("local", "reference")
         and other in pending
-        and _find_linked_tables(other, have)
+        and _find_tables_linked_by_foreign_keys(other, have)
         & {name for name, table in pending.items() if table["type"] == "distributed"}
     ):
         yield (
@@ -130,19 +130,21 @@ def quote_regclass(name, have: Have):
     return quote_literal(have["tables"][name]["quoted"])
 
 
-def _has_distribution_columns(key: Key, tables: dict[str, Table], have: Have):
-    def column(name):
+def _foreign_key_joins_distribution_columns(key: Key, tables: dict[str, Table], have: Have):
+    def get_distribution_column(name):
         return tables[name]["column"] if name in tables else have["tables"][name]["column"]
 
-    return (column(key["table"]), column(key["to"])) in zip(key["columns"], key["to_columns"])
+    return (get_distribution_column(key["table"]), get_distribution_column(key["to"])) in zip(
+        key["columns"], key["to_columns"]
+    )
 
 
-def _check_managed_local(name, have: Have):
+def _check_citus_managed_local_table(name, have: Have):
     """Yield an error if a table cannot be distributed because it is a Citus-managed local table with foreign keys.
 
     A foreign key to a reference table converts a local table to a managed one.
     """
-    if have["tables"][name]["managed"] and _find_linked_tables(name, have) != {name}:
+    if have["tables"][name]["managed"] and _find_tables_linked_by_foreign_keys(name, have) != {name}:
         yield (
             f"[CITUS_TABLE_IS_MANAGED_LOCAL] {strip_public_schema(name)} is a Citus-managed local table because "
             "of a foreign key; "
@@ -150,7 +152,7 @@ def _check_managed_local(name, have: Have):
         )
 
 
-def _find_linked_tables(name, have: Have):
+def _find_tables_linked_by_foreign_keys(name, have: Have):
     """Return all tables connected to a table by foreign keys in either direction, including itself."""
     found, queue = {name}, [name]
     while queue:
@@ -171,11 +173,13 @@ def choose_session_settings(name, pending: dict[str, Table], have: Have) -> dict
         # local, but prevents distributing the others.
         "citus.enable_local_reference_table_foreign_keys": "on" if has_local_referrer else "off",
         # Linked tables must share one connection per node to see a reference table's uncommitted rows.
-        "citus.multi_shard_modify_mode": "parallel" if _find_linked_tables(name, have) == {name} else "sequential",
+        "citus.multi_shard_modify_mode": "parallel"
+        if _find_tables_linked_by_foreign_keys(name, have) == {name}
+        else "sequential",
     }
 
 
-def _find_dependencies(name, pending: dict[str, Table], have: Have):
+def _find_tables_to_distribute_first(name, pending: dict[str, Table], have: Have):
     """Return the tables that this table's foreign keys reference, which must be distributed before it."""
     needs = {key["to"] for key in have["keys"] if key["table"] == name}
     return (needs & set(pending)) - {name}
@@ -189,7 +193,7 @@ def sort_by_dependencies(pending: dict[str, Table], have: Have) -> list[str]:
     done: list = []
     remaining = sorted(pending, key=lambda name: pending[name]["type"] != "reference")
     while remaining:
-        ready = [name for name in remaining if not _find_dependencies(name, pending, have) - set(done)]
+        ready = [name for name in remaining if not _find_tables_to_distribute_first(name, pending, have) - set(done)]
         if not ready:
             break
         done.append(ready[0])
@@ -197,6 +201,6 @@ def sort_by_dependencies(pending: dict[str, Table], have: Have) -> list[str]:
     return done
 
 
-def _find_cycle(pending: dict[str, Table], have: Have):
+def _find_foreign_key_cycle(pending: dict[str, Table], have: Have):
     done = sort_by_dependencies(pending, have)
     return [name for name in pending if name not in done]

@@ -41,9 +41,9 @@ FROM pg_catalog.pg_constraint
 WHERE contype = 'f' AND conparentid = 0 AND conrelid = ANY (%s::oid[]) AND confrelid = ANY (%s::oid[]) ORDER BY 2, 1"""
 
 
-def observe(connection) -> Have:
+def read_tables_and_foreign_keys(connection) -> Have:
     """Read the database's tables, their Citus distribution and their foreign keys, as {group, tables, keys}."""
-    have = citus_cluster.identify_server(connection)
+    have = citus_cluster.read_citus_version_group_and_port(connection)
     found = citus_sql.fetch_rows(connection, _TABLES)
     tables = {row["name"]: _parse_table(row) for row in found}
     names = {row["oid"]: row["name"] for row in found}

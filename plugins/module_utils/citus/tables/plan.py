@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables import v
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Step, Table, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.keys import quote_literal, quote_regclass
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_table_name
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard
@@ -22,26 +22,28 @@ COPIES_ROWS = Hazard(
 STEP_HAZARDS = {"reference": COPIES_ROWS, "distribute": COPIES_ROWS}
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_table_distribution(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that create the declared distributed and reference tables. Raises Refused."""
-    tables = _normalize_tables(want)
+    tables = _validate_tables_and_apply_defaults(want)
     groups = _build_colocation_groups(tables, have)
     existing = {name: table for name, table in tables.items() if name in have["tables"]}
-    problems = [text for name, table in existing.items() for text in _find_differences(name, table, groups, have)]
+    problems = [
+        text for name, table in existing.items() for text in _find_differences_from_inventory(name, table, groups, have)
+    ]
     pending = {
         name: table
         for name, table in existing.items()
         if have["tables"][name]["type"] == "local" and table["type"] != "local"
     }
-    problems += citus_table_keys.find_key_problems(pending, tables, groups, have)
+    problems += citus_table_keys.find_keys_blocking_distribution(pending, tables, groups, have)
     if problems:
         raise Refused(*problems)
-    return list(_build_steps(pending, groups, have))
+    return list(_build_distribution_steps(pending, groups, have))
 
 
-def _normalize_tables(want: Want) -> dict[str, Table]:
+def _validate_tables_and_apply_defaults(want: Want) -> dict[str, Table]:
     """Return {qualified name: table} with defaults applied. Raise Refused with all validation errors."""
-    problems = [add_context("citus_tables", text) for text in validate.validate_tables(want)]
+    problems = [add_context_to_message("citus_tables", text) for text in validate.validate_tables(want)]
     if problems:
         raise Refused(*problems)
     defaults: Table = {"type": "distributed", "column": None, "colocate_with": None, "shard_count": None}
@@ -105,7 +107,7 @@ def _reject_misspelled_colocate_with(head, members, distributed):
         )
 
 
-def _find_first_distributed(head, groups: dict[str, Group], have: Have):
+def _find_distributed_table_in_colocation_group(head, groups: dict[str, Group], have: Have):
     """Return the first already distributed table of a colocation group, or None."""
     members = [name for name, group in groups.items() if group["head"] == head]
     return next((name for name in [head, *members] if _is_distributed(name, have)), None)
@@ -115,7 +117,7 @@ def _is_distributed(name, have: Have):
     return name in have["tables"] and have["tables"][name]["type"] == "distributed"
 
 
-def _find_differences(name, table: Table, groups: dict[str, Group], have: Have):
+def _find_differences_from_inventory(name, table: Table, groups: dict[str, Group], have: Have):
     """Yield each difference between a table and the inventory that needs a manual fix, with the SQL for it."""
     current = have["tables"][name]
     if current["partition_of"]:
@@ -149,7 +151,7 @@ def _find_differences(name, table: Table, groups: dict[str, Group], have: Have):
             f"distribution_column := {quote_literal(table['column'])})"
         )
     group = groups[name]
-    first = _find_first_distributed(group["head"], groups, have)
+    first = _find_distributed_table_in_colocation_group(group["head"], groups, have)
     if name == first and group["shards"] and current["shards"] != group["shards"]:
         yield (
             f"[CITUS_SHARD_COUNT_MISMATCH] {strip_public_schema(name)} has {current['shards']} shards, but is "
@@ -170,7 +172,7 @@ def _find_differences(name, table: Table, groups: dict[str, Group], have: Have):
 def _find_unwanted_colocation(name, groups: dict[str, Group], have: Have):
     """Yield an error if Citus has colocated this table with tables that the inventory declares as separate from it."""
     for head in {group["head"]: None for group in groups.values() if not group["default"]}:
-        other = _find_first_distributed(head, groups, have)
+        other = _find_distributed_table_in_colocation_group(head, groups, have)
         same = other and have["tables"][other]["colocation"] == have["tables"][name]["colocation"]
         if same and head != groups[name]["head"] and other > name:
             yield (
@@ -181,12 +183,15 @@ def _find_unwanted_colocation(name, groups: dict[str, Group], have: Have):
             )
 
 
-def _build_steps(pending: dict[str, Table], groups: dict[str, Group], have: Have) -> typing.Iterator[Step]:
+def _build_distribution_steps(pending: dict[str, Table], groups: dict[str, Group], have: Have) -> typing.Iterator[Step]:
     """Yield a step for each table to distribute or to make a reference table, in foreign key order.
 
     The first table of a colocation group sets the shard count, and the others are colocated with it.
     """
-    placed = {group["head"]: _find_first_distributed(group["head"], groups, have) for group in groups.values()}
+    placed = {
+        group["head"]: _find_distributed_table_in_colocation_group(group["head"], groups, have)
+        for group in groups.values()
+    }
     for name in citus_table_keys.sort_by_dependencies(pending, have):
         settings = citus_table_keys.choose_session_settings(name, pending, have)
         step: Step = {"do": "reference", "table": name, "oid": have["tables"][name]["oid"], "settings": settings}
@@ -215,9 +220,9 @@ def describe_step(step: Step) -> str:
     return text + (f", in {step['shards']} shards" if step["shards"] else "")
 
 
-def collect_notes(want: Want, have: Have) -> list[str]:
+def collect_table_warnings(want: Want, have: Have) -> list[str]:
     """Return warnings about missing tables, replica identities, blocked writes and leftover local rows."""
-    tables = _normalize_tables(want)
+    tables = _validate_tables_and_apply_defaults(want)
     to_copy: list = []
     leftovers: list = []
     found = []

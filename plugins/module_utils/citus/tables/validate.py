@@ -1,6 +1,6 @@
 """Validate citus_tables, for both inventory validation and the citus_table module. Does no I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code, strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code, strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
 KEYS = ("type", "column", "colocate_with", "shard_count")
@@ -17,7 +17,7 @@ def validate_tables(tables):
     names = [qualify_table_name(name) for name in tables]
     for name, spec in tables.items():
         for text in _validate_table(spec, names):
-            yield f"[{extract_code(text)}] {name} {strip_code(text)}"
+            yield f"[{extract_error_code(text)}] {name} {strip_error_code(text)}"
     for name in tables:
         if name != qualify_table_name(name) and qualify_table_name(name) in tables:
             yield (

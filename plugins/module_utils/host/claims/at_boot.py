@@ -10,7 +10,7 @@ SERVERS = re.compile(r"(redis|valkey|keydb)-(server|sentinel)$")
 ENABLED = "/etc/systemd/system/*.wants/*.service"
 
 
-def observe(ours, directories, pattern=ENABLED):
+def list_unmanaged_redis_units_enabled_at_boot(ours, directories, pattern=ENABLED):
     """List the enabled Redis systemd units that Cistern does not manage, with their ports and data directories.
 
     Return [{unit, program, conf, port, addresses, directory}] for the units that are not in `ours`.

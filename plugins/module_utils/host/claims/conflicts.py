@@ -14,7 +14,7 @@ UNITS = (".service", ".socket")
 WILDCARD_IP_VERSIONS = {"*": 4, "0.0.0.0": 4, "::": 6, "::*": 6}
 
 
-def find_conflicts(claims, found):
+def find_host_resource_conflicts(claims, found):
     """Return an error for each required port, directory, unit or address that is unavailable on the host.
 
     Missing prerequisite files are also reported.
@@ -22,15 +22,15 @@ def find_conflicts(claims, found):
     if not claims or not found:
         return []
     messages = [
-        *_check_clusters(claims, found),
-        *_check_ports(claims, found),
-        *_check_directories(claims, found),
-        *_check_boot_conflicts(claims, found),
+        *_find_postgres_cluster_port_conflicts(claims, found),
+        *_find_port_conflicts(claims, found),
+        *_find_directory_conflicts(claims, found),
+        *_find_conflicts_at_next_boot(claims, found),
     ]
     messages += [
-        *_check_unit_files(claims, found),
+        *_find_unit_file_conflicts(claims, found),
         *unit_conflicts.find_override_conflicts(claims, found),
-        *_check_bind_addresses(claims, found),
+        *_find_unavailable_bind_addresses(claims, found),
     ]
     messages += [
         f"[HOST_PREREQUISITE_MISSING] {claims['host']} does not have {each['path']}; "
@@ -44,19 +44,22 @@ def find_conflicts(claims, found):
 # -- ports
 
 
-def _check_ports(claims, found):
-    clusters = {_get_cluster_unit(cluster) for cluster in found["clusters"]}
+def _find_port_conflicts(claims, found):
+    clusters = {_get_postgres_unit_name(cluster) for cluster in found["clusters"]}
     for claim in claims["ports"]:
         for each in found["listeners"]:
             if each["port"] != int(claim["port"]) or not has_address_overlap(claim["addresses"], each["address"]):
                 continue
-            if _is_managed_listener(each, claims) or (each["process"] or {}).get("unit") in clusters:
+            if _is_listener_managed_by_cistern(each, claims) or (each["process"] or {}).get("unit") in clusters:
                 continue
             text = (
                 f"[HOST_PORT_IN_USE] {claim['label']}: port {each['port']} on {claims['host']} is used "
                 f"by {_describe_listener(each)}"
             )
-            yield f"{text}; {_describe_remedy(each['process'], found, each['port'])}, or change {claim['variable']}"
+            yield (
+                f"{text}; {_describe_conflict_remedy(each['process'], found, each['port'])}, "
+                f"or change {claim['variable']}"
+            )
             break
 
 
@@ -89,7 +92,7 @@ def _get_ip_version(address):
     )
 
 
-def _is_managed_listener(listener, claims):
+def _is_listener_managed_by_cistern(listener, claims):
     if listener["process"]:
         return listener["process"]["unit"] in claims["ours"]
     # If the process is not visible, only its user and that user's units are known.
@@ -111,7 +114,7 @@ def _describe_process(process):
     return f"{name} ({', '.join(each for each in details if each)})" if any(details) else name
 
 
-def _describe_remedy(process, found, port=None):
+def _describe_conflict_remedy(process, found, port=None):
     if not process:
         return "stop it"
     if process["program"].endswith(PROXIES):
@@ -127,12 +130,12 @@ def _describe_remedy(process, found, port=None):
 # -- PostgreSQL
 
 
-def _get_cluster_unit(cluster):
+def _get_postgres_unit_name(cluster):
     version, _sep, name = cluster["name"].partition("/")
     return f"postgresql@{version}-{name}.service"
 
 
-def _check_clusters(claims, found):
+def _find_postgres_cluster_port_conflicts(claims, found):
     """Yield an error for each unmanaged PostgreSQL cluster that uses a required port.
 
     Clusters on the same port share a Unix socket regardless of their addresses.
@@ -140,7 +143,7 @@ def _check_clusters(claims, found):
     running = {(each["process"] or {}).get("unit") for each in found["listeners"]}
     ours = claims["clusters"] or []
     for cluster in found["clusters"]:
-        is_running, starts_at_boot = _get_cluster_unit(cluster) in running, cluster["start"] == "auto"
+        is_running, starts_at_boot = _get_postgres_unit_name(cluster) in running, cluster["start"] == "auto"
         for claim in claims["ports"]:
             if cluster["name"] in ours or cluster["port"] != int(claim["port"]) or not (is_running or starts_at_boot):
                 continue
@@ -168,7 +171,7 @@ def _check_clusters(claims, found):
 # -- directories and units
 
 
-def _check_directories(claims, found):
+def _find_directory_conflicts(claims, found):
     ports = {int(each["port"]) for each in claims["ports"]}
     known = {each["process"]["pid"] for each in found["listeners"] if each["process"] and each["port"] in ports}
     for claim in claims["directories"]:
@@ -180,12 +183,13 @@ def _check_directories(claims, found):
                 continue
             yield (
                 f"[HOST_DIRECTORY_IN_USE] {claim['label']}: {claim['path']} on {claims['host']} is used by "
-                f"{_describe_process(process)}; {_describe_remedy(process, found)}, or change {claim['variable']}"
+                f"{_describe_process(process)}; {_describe_conflict_remedy(process, found)}, "
+                f"or change {claim['variable']}"
             )
             break
 
 
-def _check_boot_conflicts(claims, found):
+def _find_conflicts_at_next_boot(claims, found):
     """Yield an error for each stopped but enabled Redis service that would take a needed port or directory at boot."""
     running = [each["unit"] for each in found["servers"]]
     running += [each["process"]["unit"] for each in found["listeners"] if each["process"]]
@@ -208,7 +212,7 @@ def _check_boot_conflicts(claims, found):
             )
 
 
-def _check_unit_files(claims, found):
+def _find_unit_file_conflicts(claims, found):
     for claim in claims["units"]:
         file = found["units"].get(claim["unit"])
         if file and file["program"] != claim["program"]:
@@ -222,7 +226,7 @@ def _check_unit_files(claims, found):
 # -- addresses
 
 
-def _check_bind_addresses(claims, found):
+def _find_unavailable_bind_addresses(claims, found):
     for claim in claims["binds"]:
         missing = [each for each in claim["addresses"] if each in found["unusable"]]
         if not missing:
@@ -232,7 +236,9 @@ def _check_bind_addresses(claims, found):
             f"[HOST_ADDRESS_MISSING] {claim['label']}: {claims['host']} does not have the address "
             f"{' or '.join(missing)} (it has {available})"
         )
-        suggestions = [_suggest_address(each, found["own"]) if each in missing else each for each in claim["addresses"]]
+        suggestions = [
+            _suggest_local_address(each, found["own"]) if each in missing else each for each in claim["addresses"]
+        ]
         suggestions = [each for each in dict.fromkeys(suggestions) if each]
         text = (
             f"[{', '.join(suggestions or ['127.0.0.1'])}]"
@@ -242,6 +248,6 @@ def _check_bind_addresses(claims, found):
         yield f"{problem}; set {claim['variable']}: {text}"
 
 
-def _suggest_address(address, own):
+def _suggest_local_address(address, own):
     same = [each for each in own if _get_ip_version(address) in (_get_ip_version(each), None)]
     return same[0] if same else None

@@ -32,7 +32,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.reading import r
 SERVERS = ("redis", "valkey", "keydb", "postgres")
 
 
-def observe(claims):
+def inspect_required_host_resources(claims):
     """Inspect the current use of the ports, directories, units and addresses that a run requires.
 
     Return {listeners, servers, at_boot, units, overrides, unusable, own, lacks, clusters, names}, or {} without claims.
@@ -40,27 +40,31 @@ def observe(claims):
     if not claims:
         return {}
     found = {
-        "listeners": ports.observe([int(each["port"]) for each in claims["ports"]]),
+        "listeners": ports.list_listening_sockets([int(each["port"]) for each in claims["ports"]]),
         "servers": processes.find_by_working_directory([each["path"] for each in claims["directories"]], SERVERS),
-        "at_boot": at_boot.observe(claims["ours"], [each["path"] for each in claims["directories"]]),
+        "at_boot": at_boot.list_unmanaged_redis_units_enabled_at_boot(
+            claims["ours"], [each["path"] for each in claims["directories"]]
+        ),
         "units": {each["unit"]: find_custom_unit_file(each["unit"]) for each in claims["units"]},
-        "overrides": {each["unit"]: unit_overrides.observe(each["unit"]) for each in claims["units"]},
+        "overrides": {
+            each["unit"]: unit_overrides.find_custom_unit_overrides(each["unit"]) for each in claims["units"]
+        },
         "unusable": addresses.find_unbindable_addresses(
             [each for bind in claims["binds"] for each in bind["addresses"]]
         ),
         "own": addresses.list_local_addresses(),
         "lacks": [each["path"] for each in claims.get("needs", []) if not os.path.exists(each["path"])],
-        "clusters": postgresql.observe() if claims["clusters"] is not None else [],
+        "clusters": postgresql.list_postgres_clusters() if claims["clusters"] is not None else [],
     }
     # Do this last, because a resolver thread may be left running.
     found["names"] = names.resolve_host_names(claims["names"])
     found["unusable"] += [
-        name for bind in claims["binds"] for name in bind["addresses"] if _is_nonlocal_name(name, found)
+        name for bind in claims["binds"] for name in bind["addresses"] if _resolves_to_no_local_address(name, found)
     ]
     return found
 
 
-def _is_nonlocal_name(name, found):
+def _resolves_to_no_local_address(name, found):
     """Return whether a host name resolves to no local address. A timeout counts as False."""
     answer = found["names"].get(name, {"why": names.TIMED_OUT})
     return answer["why"] != names.TIMED_OUT and answer["addresses"] == addresses.find_unbindable_addresses(

@@ -12,7 +12,7 @@ TABLES = ("/proc/net/tcp", "/proc/net/tcp6")
 LISTENS, CONNECTED = "0A", "01"
 
 
-def observe(ports):
+def list_listening_sockets(ports):
     """List the TCP sockets that listen on the given ports, and the processes that own them.
 
     Return [{port, address, user, process, suspects}].
@@ -61,13 +61,13 @@ def _read_listeners(table, ports):
             if int(port, 16) in ports:
                 yield {
                     "port": int(port, 16),
-                    "address": decode_address(address),
+                    "address": decode_proc_net_address(address),
                     "uid": int(words[7]),
                     "inode": int(words[9]),
                 }
 
 
-def list_clients(port):
+def list_connected_clients(port):
     """Return {(address, port)} of the clients connected to a local port."""
     found = set()
     for table in filter(os.path.exists, TABLES):
@@ -75,11 +75,11 @@ def list_clients(port):
             for _number, own, other, state, *_more in map(str.split, lines):
                 if state == CONNECTED and int(own.rpartition(":")[2], 16) == port:
                     address, _colon, number = other.partition(":")
-                    found.add((decode_address(address), int(number, 16)))
+                    found.add((decode_proc_net_address(address), int(number, 16)))
     return found
 
 
-def decode_address(text):
+def decode_proc_net_address(text):
     """Decode an address in /proc/net/tcp or tcp6. For example, 0100007F is 127.0.0.1."""
     raw = bytes.fromhex(text)
     if sys.byteorder == "little":

@@ -10,15 +10,15 @@ DIRECTORIES = "/etc/postgresql/*/*/postgresql.conf"
 SETTING = re.compile(r"^\s*(port|data_directory)\s*[= ]\s*'?([^'#\n]*?)'?\s*(?:#.*)?$", re.MULTILINE)
 
 
-def observe(pattern=DIRECTORIES):
+def list_postgres_clusters(pattern=DIRECTORIES):
     """List the PostgreSQL clusters on this host, with their port, data directory and start mode.
 
     Return [{name, port, directory, start}]. `name` is version/cluster; `start` is auto, manual or disabled.
     """
-    return [_read_cluster(path) for path in sorted(glob.glob(pattern))]
+    return [_read_cluster_config(path) for path in sorted(glob.glob(pattern))]
 
 
-def _read_cluster(path):
+def _read_cluster_config(path):
     directory = os.path.dirname(path)
     settings = {"port": "5432", "data_directory": ""}
     for source in [path, *sorted(glob.glob(f"{directory}/conf.d/*.conf"))]:

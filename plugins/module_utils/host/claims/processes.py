@@ -127,11 +127,11 @@ def _probe_processes(owner, pids, probe):
 
     In a container, root may lack CAP_SYS_PTRACE and be unable to inspect other users' processes.
     """
-    found, denied = _probe_each(pids, probe)
-    return found + (_run_as_user(owner, lambda: _probe_each(denied, probe)[0]) if denied else [])
+    found, denied = _probe_each_process(pids, probe)
+    return found + (_run_as_user(owner, lambda: _probe_each_process(denied, probe)[0]) if denied else [])
 
 
-def _probe_each(pids, probe):
+def _probe_each_process(pids, probe):
     found, denied = [], []
     for pid in pids:
         try:

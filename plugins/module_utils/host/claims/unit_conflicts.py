@@ -3,7 +3,7 @@
 import shlex
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
 
 # Options that the packaged command also passes. None accepts any value.
 HARMLESS = {"--supervised": None, "--daemonize": "no"}
@@ -19,9 +19,9 @@ def find_override_conflicts(claims, found):
         commands = overrides.get("ExecStart") or []
         custom_file = found["units"].get(claim["unit"])
         if commands and not (custom_file and custom_file["program"] != claim["program"]):
-            text = _check_command(claim, commands)
+            text = _find_exec_start_conflict(claim, commands)
             if text:
-                yield insert_after_code(f"{commands[-1]['path']} on {claims['host']}", text)
+                yield insert_after_error_code(f"{commands[-1]['path']} on {claims['host']}", text)
         for each in overrides.get("User") or []:
             if claim.get("user") and each["value"] != claim["user"]:
                 yield (
@@ -30,7 +30,7 @@ def find_override_conflicts(claims, found):
                 )
 
 
-def _check_command(claim, commands):
+def _find_exec_start_conflict(claim, commands):
     """Return an error if a custom ExecStart conflicts with the command that Cistern expects, otherwise ""."""
     unit, line = claim["unit"], commands[-1]["value"]
     if len(commands) > 1:

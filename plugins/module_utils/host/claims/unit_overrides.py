@@ -16,7 +16,7 @@ KEYS = ("ExecStart", "User")
 KNOWN = {"path": "", "value": ""}
 
 
-def observe(name, directories=DIRECTORIES):
+def find_custom_unit_overrides(name, directories=DIRECTORIES):
     """Find the custom unit files and drop-ins that override a systemd unit's ExecStart or User.
 
     Return {setting: [{path, value}]} with the effective User and each effective ExecStart.
@@ -24,12 +24,12 @@ def observe(name, directories=DIRECTORIES):
     """
     found = {key: [KNOWN] for key in KEYS}
     for path in _find_unit_file(name, directories):
-        found = {key: _pair_values_with_file(path, _read_setting(path, key)) for key in KEYS}
+        found = {key: _attach_source_path_to_values(path, _read_setting(path, key)) for key in KEYS}
     for path in _find_drop_ins(name, directories):
         for key in KEYS:
             values = _read_setting(path, key)
             resets = key == "User" and values or "" in values
-            found[key] = ([] if resets else found[key]) + _pair_values_with_file(path, values)
+            found[key] = ([] if resets else found[key]) + _attach_source_path_to_values(path, values)
     return {key: values[-1:] if key == "User" else values for key, values in found.items() if _has_custom_value(values)}
 
 
@@ -41,7 +41,7 @@ def _has_custom_value(values):
     return any(each["path"] for each in values)
 
 
-def _pair_values_with_file(path, values):
+def _attach_source_path_to_values(path, values):
     """Pair each effective value of a systemd setting with the file that sets it, as [{path, value}].
 
     An empty value resets the setting, so only the values after the last empty one count.
@@ -50,7 +50,7 @@ def _pair_values_with_file(path, values):
     return [KNOWN if is_managed_file(path) else {"path": path, "value": value} for value in values[last:]]
 
 
-def _list_drop_in_names(unit):
+def _list_drop_in_directory_names(unit):
     """Return the names under which systemd looks for a unit's drop-ins: its own name, template, prefixes and type."""
     stem, _dot, kind = unit.rpartition(".")
     names = [unit] + ([f"{stem.split('@')[0]}@.{kind}"] if "@" in stem else [])
@@ -63,7 +63,7 @@ def _list_drop_in_names(unit):
 
 def _find_unit_file(unit, directories):
     """Return [path] of the unit file that overrides the packaged one, or []."""
-    names = [unit, *(name for name in _list_drop_in_names(unit) if "@." in name)]
+    names = [unit, *(name for name in _list_drop_in_directory_names(unit) if "@." in name)]
     found = [
         f"{directory}/{name}" for name in names for directory in directories if os.path.isfile(f"{directory}/{name}")
     ]
@@ -74,7 +74,7 @@ def _find_drop_ins(unit, directories):
     """Return the drop-ins in the order in which they apply. For equal names, the first directory wins."""
     found: dict = {}
     for directory in directories:
-        for name in _list_drop_in_names(unit):
+        for name in _list_drop_in_directory_names(unit):
             for path in glob.glob(f"{directory}/{name}.d/*.conf"):
                 found.setdefault(os.path.basename(path), path)
     return [found[name] for name in sorted(found) if os.path.isfile(found[name])]

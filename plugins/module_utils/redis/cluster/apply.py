@@ -20,7 +20,7 @@ GOSSIP_TIMEOUT_SECONDS, FULL_SYNC_TIMEOUT_SECONDS = 90, 3600
 
 
 class Run:
-    """Applies the planned steps to the nodes of a Redis Cluster. Each kind of step has a method of the same name.
+    """Applies the planned steps to the nodes of a Redis Cluster.
 
     `ids` is {endpoint: node ID}. Migration pauses at the monotonic time `until`. Messages for the operator are appended
     to `notes`. With `marks`, one slot per target is left in the importing state, so that a later run resumes the
@@ -38,13 +38,30 @@ class Run:
             if step["do"] != "replicate":
                 self._wait_for_replicas()
             if self._marks and step["do"] == "move" and (not number or steps[number - 1]["do"] != "move"):
-                self._mark_last_slots_importing(steps[number:])
-            if getattr(self, step["do"].replace(" ", "_"))(step) is False:
+                self._mark_pending_migrations_on_targets(steps[number:])
+            if self.apply_step(step) is False:
                 return False
         self._wait_for_replicas()
         return True
 
-    def _mark_last_slots_importing(self, steps: list[Step]):
+    def apply_step(self, step):
+        """Call the method that implements this kind of step, and return its result."""
+        handlers: dict = {
+            "number": self.set_config_epochs,
+            "assign": self.assign_slots,
+            "meet": self.join_nodes_to_cluster,
+            "detach": self.turn_replica_into_empty_primary,
+            "replicate": self.attach_replica_to_primary,
+            "fail over": self.fail_over,
+            "copy functions": self.copy_functions,
+            "move": self.migrate_slots,
+            "take back": self.move_keys_to_slot_owner,
+            "close": self.clear_slot_migration_state,
+            "forget": self.forget_node,
+        }
+        return handlers[step["do"]](step)
+
+    def _mark_pending_migrations_on_targets(self, steps: list[Step]):
         """Set one slot to IMPORTING on each migration target, so a later run can detect an interrupted migration."""
         # Skip nodes that are still replicas: they reject SETSLOT, and a failover would leave a marked slot without an
         # owner.
@@ -52,7 +69,7 @@ class Run:
         last = {step["to"]: step for step in steps if step["do"] == "move" and not {step["at"], step["to"]} & replicas}
         for endpoint, step in last.items():
             self._wait_until_ready_to_migrate(step["at"], endpoint)
-            task = tasks.find_active_import(self.nodes.client(endpoint))
+            task = tasks.find_active_slot_import(self.nodes.client(endpoint))
             # A slot that is part of a running atomic migration cannot be marked.
             slots = [slot for slot in redis_slots.expand_ranges(step["slots"]) if not task or slot not in task.slots]
             if slots:
@@ -60,11 +77,11 @@ class Run:
 
     # -- Creating a cluster and adding nodes
 
-    def number(self, step):
+    def set_config_epochs(self, step):
         for epoch, endpoint in enumerate(step["nodes"], 1):
             self.nodes.command(endpoint, "CLUSTER", "SET-CONFIG-EPOCH", epoch)
 
-    def assign(self, step):
+    def assign_slots(self, step):
         try:
             self.nodes.command(step["at"], "CLUSTER", "ADDSLOTSRANGE", *redis_slots.list_range_bounds(step["slots"]))
         except redis_server.RedisError as error:
@@ -73,10 +90,10 @@ class Run:
             # ADDSLOTSRANGE requires Redis 7.0.
             self.nodes.command(step["at"], "CLUSTER", "ADDSLOTS", *redis_slots.expand_ranges(step["slots"]))
 
-    def meet(self, step):
+    def join_nodes_to_cluster(self, step):
         """Send CLUSTER MEET to one member, and wait until all nodes know each other."""
         # A running node that the cluster has forgotten is not a member.
-        members = self.nodes.query_view(step["at"]).get("knows", {})
+        members = self.nodes.query_node_state(step["at"]).get("knows", {})
         everyone = {step["at"], *step["nodes"], *(each for each, name in self.ids.items() if name in members)}
         deadline, next_meet = time.monotonic() + GOSSIP_TIMEOUT_SECONDS, 0.0
         while True:
@@ -86,7 +103,7 @@ class Run:
                     member = self._members[endpoint]
                     arguments = [_resolve_address(member["address"]), member["port"], member["bus_port"]]
                     self.nodes.command(step["at"], "CLUSTER", "MEET", *arguments)
-            missing = self._find_unconnected_pair(everyone)
+            missing = self._find_unconnected_node_pair(everyone)
             if not missing:
                 return
             if time.monotonic() > deadline:
@@ -97,10 +114,10 @@ class Run:
                 )
             time.sleep(0.1)
 
-    def _find_unconnected_pair(self, endpoints):
+    def _find_unconnected_node_pair(self, endpoints):
         """Find two cluster nodes that are not connected yet. Return (host, other host, its bus port), or None."""
         for endpoint in endpoints:
-            knows = self.nodes.query_view(endpoint).get("knows", {})
+            knows = self.nodes.query_node_state(endpoint).get("knows", {})
             for other in endpoints:
                 known = knows.get(self.ids.get(other, ""))
                 if known is None or "handshake" in known["flags"] or not (known["linked"] or other == endpoint):
@@ -108,16 +125,16 @@ class Run:
                     return hosts[endpoint], hosts[other], self._members[other]["bus_port"]
         return None
 
-    def detach(self, step):
+    def turn_replica_into_empty_primary(self, step):
         """Turn a replica into an empty primary that is still a member of the cluster."""
         # The reset flushes the data, which can take a long time.
         client = self.nodes.connect(step["at"], FULL_SYNC_TIMEOUT_SECONDS)
         client.execute_command("CLUSTER", "RESET", "SOFT")
         client.close()
         seed = next(endpoint for endpoint in self.ids if endpoint != step["at"])
-        self.meet({"at": seed, "nodes": [step["at"]]})
+        self.join_nodes_to_cluster({"at": seed, "nodes": [step["at"]]})
 
-    def replicate(self, step):
+    def attach_replica_to_primary(self, step):
         until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
         while True:
             try:
@@ -137,7 +154,7 @@ class Run:
         began = time.monotonic()
         until = began + GOSSIP_TIMEOUT_SECONDS
         while self._syncing:
-            view = self.nodes.query_view(self._syncing[0])
+            view = self.nodes.query_node_state(self._syncing[0])
             if view.get("linked") and not view.get("syncs"):
                 self._syncing.pop(0)
                 continue
@@ -165,7 +182,7 @@ class Run:
         """
         until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
         for endpoint in (source, target):
-            while not _is_ready_to_migrate(self.nodes.query_view(endpoint), self.ids[source]):
+            while not _is_node_ready_for_slot_migration(self.nodes.query_node_state(endpoint), self.ids[source]):
                 if time.monotonic() > until:
                     raise TimeoutError(
                         f"[CLUSTER_STATE_FAIL] {self.nodes.hosts[endpoint]} still reports cluster_state:fail or an "
@@ -182,13 +199,13 @@ class Run:
     def _count_evictions(self, endpoint) -> int:
         return self.nodes.client(endpoint).info("stats")["evicted_keys"]
 
-    def move(self, step):
+    def migrate_slots(self, step):
         self._wait_until_ready_to_migrate(step["at"], step["to"])
-        if tasks.wait_for_import(self.nodes.client(step["to"])):
+        if tasks.wait_for_slot_import(self.nodes.client(step["to"])):
             # An earlier run's migration has just finished, so the plan is out of date.
             return False
         evicted = self._count_evictions(step["to"])
-        mover = atomic.create_migrator(self.nodes, step["at"], step["to"], self.ids)
+        mover = atomic.create_slot_migrator(self.nodes, step["at"], step["to"], self.ids)
         slots = redis_slots.expand_ranges(step["slots"])
         try:
             while slots:
@@ -205,14 +222,14 @@ class Run:
                     return False
                 del slots[: len(chunk)]
         except redis_server.RedisError:
-            self._mark_import_on_new_primary(step, slots[-1])
+            self._set_slot_importing_on_new_primary(step, slots[-1])
             raise
         finally:
             self._notes += mover.notes
             mover.close()
         return True
 
-    def _mark_import_on_new_primary(self, step, slot):
+    def _set_slot_importing_on_new_primary(self, step, slot):
         """If the node that was receiving slots has failed over, set a slot to IMPORTING on its new primary.
 
         The next run then resumes the migration to that primary.
@@ -221,24 +238,24 @@ class Run:
             return
         # Let the failover that interrupted the migration finish.
         time.sleep(1)
-        view = self.nodes.query_view(step["to"])
+        view = self.nodes.query_node_state(step["to"])
         of = view["knows"][view["id"]]["of"] if view["answers"] else ""
         for endpoint in [each for each, name in self.ids.items() if name == of]:
             with contextlib.suppress(*ERRORS):
                 self.nodes.command(endpoint, "CLUSTER", "SETSLOT", slot, "IMPORTING", self.ids[step["at"]])
 
-    def take_back(self, step):
+    def move_keys_to_slot_owner(self, step):
         """Move stray keys from a node that does not own their slots to the node that does."""
         mover = SlotMigrator(self.nodes, step["at"], step["to"], self.ids)
         try:
             for slot in redis_slots.expand_ranges(step["slots"]):
-                mover.return_stray_keys(slot)
+                mover.move_keys_to_slot_owner(slot)
         finally:
             self._notes += mover.notes
             mover.close()
 
-    def close(self, step):
-        tasks.cancel_import(self.nodes.client(step["at"]))
+    def clear_slot_migration_state(self, step):
+        tasks.cancel_slot_import(self.nodes.client(step["at"]))
         for slot in redis_slots.expand_ranges(step["slots"]):
             if step.get("to"):
                 # A node ignores ownership updates for an importing slot, so after a failover it sees the slot as
@@ -248,7 +265,7 @@ class Run:
 
     # -- Removing nodes
 
-    def forget(self, step):
+    def forget_node(self, step):
         """Remove a node by sending CLUSTER FORGET to all members. This must finish within Redis' one-minute ban."""
         for endpoint in self.ids:
             if endpoint == step["at"] and self.ids[endpoint] == step["id"]:
@@ -260,7 +277,7 @@ class Run:
                     raise
 
 
-def _is_ready_to_migrate(view, source_id: str) -> bool:
+def _is_node_ready_for_slot_migration(view, source_id: str) -> bool:
     source = view.get("knows", {}).get(source_id, {})
     # A source that has become a replica makes the move fail, which causes a new plan.
     return bool(view.get("ok") and (source.get("slots") or source.get("of")))

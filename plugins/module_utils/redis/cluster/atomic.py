@@ -23,9 +23,9 @@ TARGET_TASK_SECONDS = 3
 START_TIMEOUT_SECONDS = 60
 
 
-def create_migrator(nodes: Nodes, source: str, target: str, ids) -> SlotMigrator:
+def create_slot_migrator(nodes: Nodes, source: str, target: str, ids) -> SlotMigrator:
     """Return an AtomicMigrator if both primaries support atomic migration, otherwise a SlotMigrator."""
-    is_supported = all(tasks.is_supported(nodes.client(each)) for each in (source, target))
+    is_supported = all(tasks.supports_atomic_slot_migration(nodes.client(each)) for each in (source, target))
     return (AtomicMigrator if is_supported else SlotMigrator)(nodes, source, target, ids)
 
 
@@ -55,7 +55,7 @@ class AtomicMigrator(SlotMigrator):
             self._import_slots(remaining, marks)
         except redis_server.RedisError:
             with contextlib.suppress(redis_server.RedisError):
-                self._set_importing(marks)
+                self._set_slots_importing(marks)
             raise
         self.chunk = max(1, int(len(remaining) * min(4.0, TARGET_TASK_SECONDS / (time.monotonic() - began))))
 
@@ -64,7 +64,7 @@ class AtomicMigrator(SlotMigrator):
 
         The target counts them only while the slot is importing, and a failover clears that state.
         """
-        self._set_importing([OpenSlot(slot=slot, state="importing", node=self._ids["source"]) for slot in slots])
+        self._set_slots_importing([OpenSlot(slot=slot, state="importing", node=self._ids["source"]) for slot in slots])
         counts = self.target.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
         return [slot for slot, count in zip(slots, counts) if int(count)]
 
@@ -78,13 +78,13 @@ class AtomicMigrator(SlotMigrator):
         began = time.monotonic()
         deadline = began + START_TIMEOUT_SECONDS
         while True:
-            task = tasks.read_latest_task(self.target)
+            task = tasks.read_latest_migration_task(self.target)
             if (
                 not task
                 or task.state in ("canceled", "failed")
                 or (task.state == "none" and time.monotonic() > deadline)
             ):
-                tasks.cancel_import(self.target)
+                tasks.cancel_slot_import(self.target)
                 source, target = self._hosts
                 why = task.error if task and task.error else f"the task did not start within {START_TIMEOUT_SECONDS} s"
                 raise redis_server.RedisError(
@@ -92,18 +92,21 @@ class AtomicMigrator(SlotMigrator):
                     f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(slots))} from {source}: {why}"
                 )
             if task.state != "none":
-                self._set_importing(marks_to_restore)
+                self._set_slots_importing(marks_to_restore)
                 marks_to_restore = []
             if task.state == "completed":
                 break
-            tasks.check_deadline(task, began)
+            tasks.raise_if_migration_timed_out(task, began)
             time.sleep(0.02)
         # The source accepts no new task until it has seen this one finish.
-        while (task := tasks.read_latest_task(self.source)) and task.state not in (*tasks.FINAL_STATES, "failed"):
-            tasks.check_deadline(task, began)
+        while (task := tasks.read_latest_migration_task(self.source)) and task.state not in (
+            *tasks.FINAL_STATES,
+            "failed",
+        ):
+            tasks.raise_if_migration_timed_out(task, began)
             time.sleep(0.02)
 
-    def _set_importing(self, marks: list[OpenSlot]):
+    def _set_slots_importing(self, marks: list[OpenSlot]):
         if marks:
             self.target.execute_pipeline(
                 [("CLUSTER", "SETSLOT", mark["slot"], "IMPORTING", mark["node"]) for mark in marks]

@@ -25,7 +25,7 @@ def find_large_keys(nodes: Nodes, steps: list[Step]) -> list[str]:
         client = nodes.client(step["at"])
         for slot in redis_slots.expand_ranges(step["slots"]):
             if time.monotonic() > until:
-                return _format_warnings(found, f" (in the first {slots} slots; there may be more)")
+                return _format_large_key_warnings(found, f" (in the first {slots} slots; there may be more)")
             slots += 1
             keys = client.execute_command("CLUSTER", "GETKEYSINSLOT", slot, MAX_KEYS_PER_SLOT)
             try:
@@ -39,10 +39,10 @@ def find_large_keys(nodes: Nodes, steps: list[Step]) -> list[str]:
             found += [
                 (int(size), key) for size, key in zip(sizes, keys) if size.isdigit() and int(size) >= LARGE_KEY_BYTES
             ]
-    return _format_warnings(found)
+    return _format_large_key_warnings(found)
 
 
-def _format_warnings(found, caveat="") -> list[str]:
+def _format_large_key_warnings(found, caveat="") -> list[str]:
     return [
         f"[CLUSTER_LARGE_KEY] the key {key!r} uses {size >> 20} MiB{caveat}: migrating it blocks both servers for "
         f"about {size / BYTES_PER_SECOND:.1f} s"

@@ -65,7 +65,7 @@ class UnknownNode(typing.NamedTuple):
     slots: list[str]
 
 
-def select_reachable(have: Have) -> dict[str, NodeView]:
+def select_reachable_nodes(have: Have) -> dict[str, NodeView]:
     return {endpoint: view for endpoint, view in have["nodes"].items() if view["answers"]}
 
 
@@ -73,16 +73,18 @@ def list_own_slots(view: NodeView) -> list[int]:
     return redis_slots.expand_ranges(view["knows"][view["id"]]["slots"])
 
 
-def select_serving_views(have: Have) -> dict[str, NodeView]:
+def select_primaries_with_slots(have: Have) -> dict[str, NodeView]:
     """Return the cluster state as reported by each reachable primary that owns hash slots, keyed by "address port"."""
-    return {endpoint: view for endpoint, view in select_reachable(have).items() if view["knows"][view["id"]]["slots"]}
+    return {
+        endpoint: view for endpoint, view in select_reachable_nodes(have).items() if view["knows"][view["id"]]["slots"]
+    }
 
 
-def get_shard_view(have: Have, endpoint: str) -> NodeView:
+def get_cluster_state_seen_by_primary(have: Have, endpoint: str) -> NodeView:
     """Return the cluster state as reported by a node's primary, or by the node itself if no primary is reachable."""
     view = have["nodes"][endpoint]
     primary = view["knows"][view["id"]]["of"] if view["answers"] else ""
-    return next((each for each in select_reachable(have).values() if each["id"] == primary), view)
+    return next((each for each in select_reachable_nodes(have).values() if each["id"] == primary), view)
 
 
 def compute_slot_owners(views: typing.Iterable[NodeView]) -> list[str | None]:
@@ -105,7 +107,9 @@ def compute_slot_owners(views: typing.Iterable[NodeView]) -> list[str | None]:
 
 def list_unassigned_slots(have: Have) -> list[int]:
     """Return the slots that have no owner."""
-    return [slot for slot, owner in enumerate(compute_slot_owners(select_reachable(have).values())) if owner is None]
+    return [
+        slot for slot, owner in enumerate(compute_slot_owners(select_reachable_nodes(have).values())) if owner is None
+    ]
 
 
 def build_topology(want: Want, have: Have, check_joining=True) -> Topology:
@@ -113,19 +117,19 @@ def build_topology(want: Want, have: Have, check_joining=True) -> Topology:
 
     With `check_joining`, raises Refused if a node belongs to another cluster or would lose keys by joining.
     """
-    views = select_reachable(have)
+    views = select_reachable_nodes(have)
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     declared = {each["endpoint"] for each in want["nodes"]}
-    redis_members.validate_unique_ids(views, hosts)
-    members = redis_members.find_members(views)
+    redis_members.validate_unique_node_ids(views, hosts)
+    members = redis_members.find_cluster_members(views)
     # A leaving node that is no longer a member has already left.
     views = {endpoint: view for endpoint, view in views.items() if endpoint in declared or endpoint in members}
     owner = compute_slot_owners(views.values())
     if check_joining and len(members) < len(views):
         member_owners = compute_slot_owners(views[endpoint] for endpoint in members)
-        redis_members.validate_joining(want["name"], views, members, hosts, owner, member_owners)
+        redis_members.validate_joining_nodes(want["name"], views, members, hosts, owner, member_owners)
     reachable = {view["id"]: endpoint for endpoint, view in views.items()}
-    known = redis_members.merge_node_tables(views[endpoint] for endpoint in members)
+    known = redis_members.merge_cluster_nodes_output(views[endpoint] for endpoint in members)
     ids = {endpoint: name for name, endpoint in reachable.items()}
     for endpoint in [each for each in hosts if each not in ids]:
         # Identify an unreachable node from its peers' tables. A previous node at that endpoint has no slots or an older
@@ -145,17 +149,19 @@ def build_topology(want: Want, have: Have, check_joining=True) -> Topology:
         owner,
         of,
         gone,
-        _find_unjoined_nodes(views, members),
+        _find_nodes_needing_cluster_meet(views, members),
         unknown,
         gone | replaced | ({*ids.values()} - {*reachable}),
     )
 
 
-def find_unknown_nodes(want: Want, have: Have) -> list[UnknownNode]:
+def find_nodes_not_in_inventory(want: Want, have: Have) -> list[UnknownNode]:
     """Return the cluster members that are not in the inventory. The plan does not change them. Never raises Refused."""
-    views = select_reachable(have)
+    views = select_reachable_nodes(have)
     expected = {each["endpoint"] for each in [*want["nodes"], *want["leaving"]]}
-    known = redis_members.merge_node_tables(views[endpoint] for endpoint in redis_members.find_members(views))
+    known = redis_members.merge_cluster_nodes_output(
+        views[endpoint] for endpoint in redis_members.find_cluster_members(views)
+    )
     serving = compute_slot_owners(views.values())
     reachable_ids = {view["id"] for view in views.values()}
     return [
@@ -167,16 +173,16 @@ def find_unknown_nodes(want: Want, have: Have) -> list[UnknownNode]:
         )
         for name, each in known.items()
         # Match by ID as well, because a new node does not know its own address.
-        if name not in reachable_ids and each["endpoint"] not in expected and not is_addressless(each["endpoint"])
+        if name not in reachable_ids and each["endpoint"] not in expected and not has_no_address(each["endpoint"])
     ]
 
 
-def is_addressless(endpoint: str) -> bool:
+def has_no_address(endpoint: str) -> bool:
     """Whether a member has no address, which happens when another node takes over its endpoint."""
     return endpoint.endswith(" 0")
 
 
-def _find_unjoined_nodes(views: dict[str, NodeView], members: list[str]) -> list[str]:
+def _find_nodes_needing_cluster_meet(views: dict[str, NodeView], members: list[str]) -> list[str]:
     """Return the endpoints of the nodes that need CLUSTER MEET to join the cluster.
 
     A node needs it if a member does not know the node or has its old address, or if the node does not know a member.

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import Ef
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
     compute_slot_owners,
-    select_reachable,
+    select_reachable_nodes,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Member
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
@@ -30,7 +30,7 @@ def find_primary(have: Have, replica: str, hosts) -> str:
     if not primary_id:
         return ""
     # Match by node ID: nodes report IP addresses even if the inventory uses host names.
-    endpoints = {each["id"]: endpoint for endpoint, each in select_reachable(have).items()}
+    endpoints = {each["id"]: endpoint for endpoint, each in select_reachable_nodes(have).items()}
     is_reachable = primary_id in endpoints
     primary = endpoints.get(primary_id) or (
         view["knows"][primary_id]["endpoint"] if primary_id in view["knows"] else ""
@@ -47,15 +47,15 @@ def plan_takeover(have: Have, replica: str, primary: str) -> list[dict]:
     `primary` is the result of find_primary(). The step's `how` is the CLUSTER FAILOVER option.
     """
     view = have["nodes"][replica]
-    responds = view["knows"][view["id"]]["of"] in {each["id"] for each in select_reachable(have).values()}
+    responds = view["knows"][view["id"]]["of"] in {each["id"] for each in select_reachable_nodes(have).values()}
     return (
-        [{"do": "fail over", "at": replica, "of": primary, "how": "" if responds else select_force_option(have)}]
+        [{"do": "fail over", "at": replica, "of": primary, "how": "" if responds else choose_force_or_takeover(have)}]
         if primary
         else []
     )
 
 
-def _assess_lost_primary(step, want, _have):
+def _find_risks_of_forced_failover(step, want, _have):
     if step["how"]:
         replica, primary = want["hosts"][step["at"]], want["hosts"].get(step["of"])
         yield Risk(
@@ -66,15 +66,15 @@ def _assess_lost_primary(step, want, _have):
         )
 
 
-STEP_HAZARDS = {"fail over": Hazard(Effect.DESTROYS_DATA, _assess_lost_primary)}
+STEP_HAZARDS = {"fail over": Hazard(Effect.DESTROYS_DATA, _find_risks_of_forced_failover)}
 
 
-def check_colocation(have: Have, members: list[Member], replica: str, primary: str) -> list[str]:
+def warn_if_primaries_share_machine(have: Have, members: list[Member], replica: str, primary: str) -> list[str]:
     """Return a warning if, after the failover, one machine would run at least half of the cluster's primaries."""
-    serving = {name for name in compute_slot_owners(select_reachable(have).values()) if name}
-    primaries = {endpoint for endpoint, view in select_reachable(have).items() if view["id"] in serving} - {primary} | {
-        replica
-    }
+    serving = {name for name in compute_slot_owners(select_reachable_nodes(have).values()) if name}
+    primaries = {endpoint for endpoint, view in select_reachable_nodes(have).items() if view["id"] in serving} - {
+        primary
+    } | {replica}
     machines = {each["endpoint"]: each["machine"] for each in members}
     colocated = [endpoint for endpoint in primaries if machines.get(endpoint) == machines[replica]]
     if 2 * len(colocated) < len(primaries):
@@ -86,12 +86,12 @@ def check_colocation(have: Have, members: list[Member], replica: str, primary: s
     ]
 
 
-def select_force_option(have: Have) -> str:
+def choose_force_or_takeover(have: Have) -> str:
     """Return FORCE if a majority of the primaries can vote on a failover, otherwise TAKEOVER.
 
     https://redis.io/docs/latest/commands/cluster-failover/
     """
-    views = select_reachable(have)
+    views = select_reachable_nodes(have)
     primaries = {name for name in compute_slot_owners(views.values()) if name}
     return "FORCE" if 2 * len(primaries & {view["id"] for view in views.values()}) > len(primaries) else "TAKEOVER"
 
@@ -99,7 +99,7 @@ def select_force_option(have: Have) -> str:
 def promote_replica(nodes: Nodes, replica: str, primary: str, how="") -> None:
     """Promote a replica and wait until the roles have changed. Raises Failed.
 
-    If the primary is down, `how` is the result of select_force_option(). CLUSTER FAILOVER returns OK as soon as it has
+    If the primary is down, `how` is from choose_force_or_takeover(). CLUSTER FAILOVER returns OK as soon as it has
     started, so the roles are polled.
     """
     for _attempt in range(ATTEMPTS):
@@ -119,7 +119,7 @@ def promote_replica(nodes: Nodes, replica: str, primary: str, how="") -> None:
 def fail_over_to_best_replica(deployment, passwords) -> None:
     """Fail over from the local primary (`deployment["me"]`) to its most up-to-date replica. Raises Failed."""
     nodes = Nodes(deployment["nodes"], passwords)
-    views = {endpoint: view for endpoint, view in nodes.observe()["nodes"].items() if view["answers"]}
+    views = {endpoint: view for endpoint, view in nodes.query_all_nodes()["nodes"].items() if view["answers"]}
     me = deployment["me"]
     replicas = [
         endpoint
@@ -127,7 +127,7 @@ def fail_over_to_best_replica(deployment, passwords) -> None:
         if view["knows"][view["id"]]["of"] == views[me]["id"]
         and view["linked"]
         and not view["syncs"]
-        and not hazards.is_too_small(view, views[me])
+        and not hazards.would_exceed_maxmemory_if_promoted(view, views[me])
     ]
     if not replicas:
         raise Failed(

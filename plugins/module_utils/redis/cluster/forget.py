@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, is_addressless
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, has_no_address
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
 
 
@@ -21,11 +21,11 @@ def _find_replicas_of_lost_primaries(want: Want, now: Topology) -> dict[str, lis
     }
 
 
-def plan_lost_shards(want: Want, now: Topology) -> list[Step]:
+def plan_forgetting_lost_shards(want: Want, now: Topology) -> list[Step]:
     """Return CLUSTER FORGET steps for permanently lost primaries without a replica. The operator must confirm."""
     return [
         {
-            **_build_step(name, now.endpoints.get(name) or now.unknown_nodes[name]),
+            **_build_forget_step(name, now.endpoints.get(name) or now.unknown_nodes[name]),
             "slots": redis_slots.convert_to_ranges(now.list_owned_slots(name)),
         }
         for name, successors in _find_replicas_of_lost_primaries(want, now).items()
@@ -44,7 +44,7 @@ def predict_state_after_forget(have: Have, ids: list[str]) -> Have:
     return {"nodes": views}
 
 
-def require_completed_failover(want: Want, now: Topology) -> None:
+def refuse_if_lost_primary_awaits_failover(want: Want, now: Topology) -> None:
     """Raise Refused if a failed primary cannot be removed yet, because none of its replicas has taken over."""
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     departing = _find_nodes_to_forget(want, now)
@@ -64,15 +64,15 @@ def require_completed_failover(want: Want, now: Topology) -> None:
             )
 
 
-def _build_step(name: str, endpoint: str) -> Step:
-    return {"do": "forget", "id": name, "at": "a node without an address" if is_addressless(endpoint) else endpoint}
+def _build_forget_step(name: str, endpoint: str) -> Step:
+    return {"do": "forget", "id": name, "at": "a node without an address" if has_no_address(endpoint) else endpoint}
 
 
-def plan_forget(want: Want, now: Topology) -> list[Step]:
+def plan_forgetting_removed_nodes(want: Want, now: Topology) -> list[Step]:
     """Return the CLUSTER FORGET steps for nodes that were permanently removed."""
     followed = {now.of[name] for name in now.ids.values() if name not in now.unreachable and now.of.get(name)}
     return [
-        _build_step(name, endpoint)
+        _build_forget_step(name, endpoint)
         for name, endpoint in _find_nodes_to_forget(want, now).items()
         # A replica cannot forget its own primary. Such a replica is also leaving, and is removed first.
         if name not in followed
@@ -90,10 +90,10 @@ def _find_nodes_to_forget(want: Want, now: Topology) -> dict[str, str]:
         **{
             name: endpoint
             for name, endpoint in now.unknown_nodes.items()
-            if name in now.unreachable and (endpoint in now.ids or is_addressless(endpoint))
+            if name in now.unreachable and (endpoint in now.ids or has_no_address(endpoint))
         },
     }
 
 
 def _format_endpoint(endpoint: str) -> str:
-    return "an address now used by another node" if is_addressless(endpoint) else endpoint.replace(" ", " port ")
+    return "an address now used by another node" if has_no_address(endpoint) else endpoint.replace(" ", " port ")

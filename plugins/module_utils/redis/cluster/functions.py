@@ -9,8 +9,8 @@ from __future__ import annotations
 import hashlib
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    get_shard_view,
-    select_serving_views,
+    get_cluster_state_seen_by_primary,
+    select_primaries_with_slots,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, parse_pairs
@@ -22,7 +22,7 @@ def read_libraries(client) -> dict[str, str]:
     return {each["library_name"]: each["library_code"] for each in libraries}
 
 
-def read_digests(client, info) -> dict[str, str] | None:
+def read_library_hashes(client, info) -> dict[str, str] | None:
     """Return a hash of each function library on a primary, by name; None if the server refuses to list them."""
     if info["role"] != "master" or not info.get("number_of_libraries"):
         return {}
@@ -36,12 +36,15 @@ def read_digests(client, info) -> dict[str, str] | None:
     }
 
 
-def add_copy_steps(steps: list[Step], have: Have) -> list[Step]:
+def add_library_copy_steps(steps: list[Step], have: Have) -> list[Step]:
     """Return the plan with steps that copy missing function libraries to each node before it receives slots."""
-    loaded = {endpoint: dict(get_shard_view(have, endpoint).get("libraries") or {}) for endpoint in have["nodes"]}
+    loaded = {
+        endpoint: dict(get_cluster_state_seen_by_primary(have, endpoint).get("libraries") or {})
+        for endpoint in have["nodes"]
+    }
     result: list[Step] = []
 
-    def copy(source, target, names):
+    def plan_library_copy(source, target, names):
         if names:
             conflicts = [name for name in names if name in loaded[target]]
             result.append(
@@ -54,15 +57,19 @@ def add_copy_steps(steps: list[Step], have: Have) -> list[Step]:
             # CLUSTER RESET deletes a replica's libraries together with its keys.
             loaded[step["at"]] = {}
         elif step["do"] == "move":
-            copy(step["at"], step["to"], sorted(dict(loaded[step["at"]].items() - loaded[step["to"]].items())))
+            plan_library_copy(
+                step["at"], step["to"], sorted(dict(loaded[step["at"]].items() - loaded[step["to"]].items()))
+            )
         elif step["do"] == "assign":
-            for source in select_serving_views(have):
-                copy(source, step["at"], sorted(loaded[source].keys() - loaded[step["at"]].keys()))
+            for source in select_primaries_with_slots(have):
+                plan_library_copy(source, step["at"], sorted(loaded[source].keys() - loaded[step["at"]].keys()))
         result.append(step)
     return result
 
 
 def find_inconsistent_libraries(have: Have) -> list[str]:
     """Return the names of libraries that are missing or different on some primaries."""
-    loaded = [each for view in select_serving_views(have).values() if (each := view.get("libraries")) is not None]
+    loaded = [
+        each for view in select_primaries_with_slots(have).values() if (each := view.get("libraries")) is not None
+    ]
     return sorted({name for one in loaded for other in loaded for name in one if one[name] != other.get(name)})

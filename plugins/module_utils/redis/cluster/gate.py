@@ -8,7 +8,7 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
     compute_slot_owners,
-    select_reachable,
+    select_reachable_nodes,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
@@ -30,17 +30,17 @@ def find_health_problems(have: Have, hosts: typing.Mapping[str, str], replicas=0
         if not view["answers"]
     ]
     maps = set()
-    for endpoint, view in select_reachable(have).items():
+    for endpoint, view in select_reachable_nodes(have).items():
         serving = compute_slot_owners([view])
         maps.add(tuple(serving))
-        found += _check_node(hosts[endpoint], view, serving, hosts)
+        found += _check_node_health(hosts[endpoint], view, serving, hosts)
         found += _check_replica_counts(view, serving, hosts, replicas)
     if not found and len(maps) > 1:
         found.append("[CLUSTER_SLOT_MAPS_DIFFER] the nodes do not agree on slot ownership yet")
     return list(dict.fromkeys(found))
 
 
-def _check_node(host, view: NodeView, serving, hosts) -> typing.Iterator[str]:
+def _check_node_health(host, view: NodeView, serving, hosts) -> typing.Iterator[str]:
     missing = redis_slots.convert_to_ranges(slot for slot, owner in enumerate(serving) if owner is None)
     if missing:
         yield f"[CLUSTER_SLOTS_UNCOVERED] no primary serves {redis_slots.format_ranges(missing)}"
@@ -83,7 +83,7 @@ def wait_until_healthy(nodes: Nodes, replicas=0, leaving: typing.Container[str] 
     deadline = began + seconds
     hosts = {endpoint: host for endpoint, host in nodes.hosts.items() if endpoint not in leaving}
     while True:
-        seen = nodes.observe()
+        seen = nodes.query_all_nodes()
         have: Have = {"nodes": {endpoint: view for endpoint, view in seen["nodes"].items() if endpoint in hosts}}
         found = find_health_problems(have, hosts, replicas)
         if not found:

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.formatting impor
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    get_shard_view,
+    get_cluster_state_seen_by_primary,
     list_own_slots,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView, Step, Want
@@ -32,21 +32,21 @@ def refuse_unconfirmed_risks(
     )
 
 
-def is_too_small(replica: NodeView, primary: NodeView) -> bool:
+def would_exceed_maxmemory_if_promoted(replica: NodeView, primary: NodeView) -> bool:
     """Whether a replica's maxmemory is too low to hold its primary's data after a failover."""
     limit = replica.get("maxmemory", 0)
     is_lower = 0 < limit < (primary.get("maxmemory") or float("inf"))
     return is_lower and replica["memory"] + replica.get("overhead", 0) > limit
 
 
-def _get_host(want: Want, endpoint: str) -> str:
+def _get_host_for_endpoint(want: Want, endpoint: str) -> str:
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     return hosts.get(endpoint, endpoint)
 
 
 def _estimate_migrated_bytes(move: Step, have: Have) -> float:
     """Estimate the bytes that a slot migration moves, from the key count or, if that is unknown, the slot count."""
-    source, slots = get_shard_view(have, move["at"]), redis_slots.expand_ranges(move["slots"])
+    source, slots = get_cluster_state_seen_by_primary(have, move["at"]), redis_slots.expand_ranges(move["slots"])
     if "slot_keys" in source:
         share = sum(source["slot_keys"].get(slot, 0) for slot in slots) / max(1, source["keys"])
     else:
@@ -58,12 +58,12 @@ def _count_slots(moves: list[Step]) -> int:
     return sum(len(redis_slots.expand_ranges(move["slots"])) for move in moves)
 
 
-def _assess_memory(step: Step, want: Want, have: Have) -> Risks:
-    target, source = have["nodes"][step["to"]], get_shard_view(have, step["at"])
+def _find_out_of_memory_risks(step: Step, want: Want, have: Have) -> Risks:
+    target, source = have["nodes"][step["to"]], get_cluster_state_seen_by_primary(have, step["at"])
     incoming = [move for move in step["moves"] if move["to"] == step["to"]]
     added = sum(_estimate_migrated_bytes(move, have) for move in incoming)
     # A replica keeps its keys only if it takes over from a primary that leaves. Otherwise it is reset first.
-    shard = get_shard_view(have, step["to"])
+    shard = get_cluster_state_seen_by_primary(have, step["to"])
     keeps_keys = shard is target or any(have["nodes"].get(each["endpoint"]) is shard for each in want["leaving"])
     memory, slots = (target["memory"], len(list_own_slots(shard))) if keeps_keys else (0, 0)
     needed = memory + target.get("overhead", 0) + added + min(added, target.get("backlog_room", 0))
@@ -74,7 +74,7 @@ def _assess_memory(step: Step, want: Want, have: Have) -> Risks:
     before = source["maxmemory"] / max(1, len(list_own_slots(source)))
     if source.get("evicted") and 0 < before * (1 - CAPACITY_TOLERANCE) <= limit / (slots + _count_slots(incoming)):
         return
-    host = _get_host(want, step["to"])
+    host = _get_host_for_endpoint(want, step["to"])
     yield Risk(
         f"[CLUSTER_INSUFFICIENT_MEMORY] {host} would need about {format_size(needed)} after receiving "
         f"{_count_slots(incoming)} slots, but its maxmemory is {format_size(limit)}. It would evict keys or "
@@ -84,13 +84,13 @@ def _assess_memory(step: Step, want: Want, have: Have) -> Risks:
     )
 
 
-def _assess_move(step: Step, want: Want, have: Have) -> Risks:
-    yield from _assess_memory(step, want, have)
-    source, host = get_shard_view(have, step["at"]), _get_host(want, step["to"])
+def _find_risks_of_moving_slots(step: Step, want: Want, have: Have) -> Risks:
+    yield from _find_out_of_memory_risks(step, want, have)
+    source, host = get_cluster_state_seen_by_primary(have, step["at"]), _get_host_for_endpoint(want, step["to"])
     if source.get("libraries", {}) is None:
         yield Risk(
-            f"[CLUSTER_FUNCTIONS_UNREADABLE] FUNCTION LIST fails on {_get_host(want, step['at'])}, so its function "
-            f"libraries cannot be copied to {host}.",
+            f"[CLUSTER_FUNCTIONS_UNREADABLE] FUNCTION LIST fails on {_get_host_for_endpoint(want, step['at'])}, "
+            f"so its function libraries cannot be copied to {host}.",
             "Wait until the server has loaded its data, and do not rename or deny the FUNCTION command.",
             want["name"],
         )
@@ -105,19 +105,19 @@ def _assess_move(step: Step, want: Want, have: Have) -> Risks:
         )
 
 
-def _assess_function_copy(step: Step, want: Want, _have: Have) -> Risks:
+def _find_risks_of_copying_functions(step: Step, want: Want, _have: Have) -> Risks:
     if step["conflicts"]:
         yield Risk(
             f"[CLUSTER_FUNCTION_CONFLICT] The function libraries {', '.join(step['conflicts'])} differ between the "
-            f"primaries. Slots that move from {_get_host(want, step['at'])} to {_get_host(want, step['to'])} would run "
-            "different code.",
+            f"primaries. Slots that move from {_get_host_for_endpoint(want, step['at'])} to "
+            f"{_get_host_for_endpoint(want, step['to'])} would run different code.",
             "Load the same version on all primaries with FUNCTION LOAD REPLACE.",
         )
 
 
-def _assess_failover(step: Step, want: Want, have: Have) -> Risks:
-    replica, host = have["nodes"][step["at"]], _get_host(want, step["at"])
-    if is_too_small(replica, have["nodes"].get(step["of"], replica)):
+def _find_risks_of_failover(step: Step, want: Want, have: Have) -> Risks:
+    replica, host = have["nodes"][step["at"]], _get_host_for_endpoint(want, step["at"])
+    if would_exceed_maxmemory_if_promoted(replica, have["nodes"].get(step["of"], replica)):
         yield Risk(
             f"[CLUSTER_INSUFFICIENT_MEMORY] {host} uses "
             f"{format_size(replica['memory'] + replica.get('overhead', 0))}, but "
@@ -127,7 +127,7 @@ def _assess_failover(step: Step, want: Want, have: Have) -> Risks:
         )
 
 
-def _assess_replicate(step: Step, want: Want, have: Have) -> Risks:
+def _find_risks_of_attaching_replica(step: Step, want: Want, have: Have) -> Risks:
     view = have["nodes"][step["at"]]
     if "held" not in view:
         # The controller's observation does not count the keys of open slots, which earlier steps move.
@@ -135,16 +135,16 @@ def _assess_replicate(step: Step, want: Want, have: Have) -> Risks:
     own, orphaned = view["knows"][view["id"]], view["keys"] - sum(view["held"].values())
     if orphaned > 0 and not own["of"] and not own["slots"]:
         yield Risk(
-            f"[CLUSTER_ORPHANED_KEYS] {_get_host(want, step['at'])} serves no slots and holds {orphaned} keys, which "
-            "it would lose as a replica.",
+            f"[CLUSTER_ORPHANED_KEYS] {_get_host_for_endpoint(want, step['at'])} serves no slots and holds {orphaned} "
+            "keys, which it would lose as a replica.",
             "Run playbooks/doctor.yml for the commands that return them to their shards, or delete them with FLUSHALL.",
         )
 
 
-def _assess_forget(step: Step, want: Want, _have: Have) -> Risks:
+def _find_risks_of_forgetting_node(step: Step, want: Want, _have: Have) -> Risks:
     if step.get("slots"):
         yield Risk(
-            f"[CLUSTER_SHARD_LOST] Node {step['id'][:8]} ({_get_host(want, step['at'])}), the primary for "
+            f"[CLUSTER_SHARD_LOST] Node {step['id'][:8]} ({_get_host_for_endpoint(want, step['at'])}), the primary for "
             f"{redis_slots.format_ranges(step['slots'])} of {want['name']}, is gone or has lost its nodes.conf, "
             "and has no "
             "replica. Reassigning the slots abandons their keys, except those that a running node still holds.",
@@ -161,17 +161,17 @@ STEP_HAZARDS = {
     ),
     "meet": Hazard(
         Effect.DESTROYS_DATA,
-        safeguard="Planning fails if a joining node has conflicting keys or slots: members.validate_joining().",
+        safeguard="Planning fails if a joining node has conflicting keys or slots: members.validate_joining_nodes().",
     ),
-    "replicate": Hazard(Effect.DESTROYS_DATA, _assess_replicate),
-    "fail over": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_failover),
+    "replicate": Hazard(Effect.DESTROYS_DATA, _find_risks_of_attaching_replica),
+    "fail over": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _find_risks_of_failover),
     "detach": Hazard(
         Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY,
         safeguard="Only a replica is reset, and only while its primary and all other declared nodes respond.",
     ),
-    "copy functions": Hazard(Effect.DESTROYS_DATA, _assess_function_copy),
-    "move": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_move),
+    "copy functions": Hazard(Effect.DESTROYS_DATA, _find_risks_of_copying_functions),
+    "move": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _find_risks_of_moving_slots),
     "take back": Hazard(Effect.DESTROYS_DATA, safeguard="A conflicting value is saved to a file before it is deleted."),
     "close": HARMLESS,
-    "forget": Hazard(Effect.DESTROYS_DATA, _assess_forget),
+    "forget": Hazard(Effect.DESTROYS_DATA, _find_risks_of_forgetting_node),
 }

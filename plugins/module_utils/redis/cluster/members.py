@@ -14,13 +14,13 @@ DOWN_FLAGS = ("fail", "noaddr")
 JOINING_FLAGS = ("handshake",)
 
 
-def find_members(views: dict[str, NodeView]) -> list[str]:
+def find_cluster_members(views: dict[str, NodeView]) -> list[str]:
     """Return the endpoints of the nodes that already belong to the Redis Cluster, according to CLUSTER NODES.
 
     A member lists at least half of the nodes, and at least half of them list it. Both tests are needed: a forgotten
     node still lists the others, and a node that was reset is still listed by them.
     """
-    groups = _find_connected_groups(views)
+    groups = _group_nodes_by_gossip_connection(views)
     if not groups:
         return []
     # Prefer the group that serves slots, even if a group of empty nodes is larger.
@@ -38,7 +38,7 @@ def find_members(views: dict[str, NodeView]) -> list[str]:
     ]
 
 
-def merge_node_tables(views: typing.Iterable[NodeView]) -> dict[str, dict]:
+def merge_cluster_nodes_output(views: typing.Iterable[NodeView]) -> dict[str, dict]:
     """Merge the CLUSTER NODES tables of several nodes into one, resolving disagreements by majority.
 
     The result is {node ID: {endpoint, of, lost, linked, epoch, serves}}.
@@ -65,7 +65,7 @@ def _find_most_common(values):
     return collections.Counter(values).most_common(1)[0][0]
 
 
-def validate_unique_ids(views: dict[str, NodeView], hosts):
+def validate_unique_node_ids(views: dict[str, NodeView], hosts):
     """Raise Refused if two nodes have the same ID, which happens when nodes.conf is copied."""
     by_id = collections.defaultdict(list)
     for endpoint, view in views.items():
@@ -78,7 +78,7 @@ def validate_unique_ids(views: dict[str, NodeView], hosts):
             )
 
 
-def validate_joining(cluster: str, views: dict[str, NodeView], member_endpoints: list[str], hosts, owner, served):
+def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endpoints: list[str], hosts, owner, served):
     """Raise Refused unless each joining node is empty and belongs to no other cluster.
 
     A node may also join with keys if it keeps its slots: as a previous member, or because they have no other owner.
@@ -105,7 +105,7 @@ def validate_joining(cluster: str, views: dict[str, NodeView], member_endpoints:
         serves = bool(slots) and all(owner[slot] == view["id"] for slot in slots)
         is_uncontested = was_member or all(served[slot] is None for slot in slots)
         if _is_primary_with_keys(view) and not (is_uncontested and serves):
-            raise LosesData(describe_joining_keys(hosts[endpoint], view["keys"], cluster))
+            raise LosesData(format_joining_node_has_keys_error(hosts[endpoint], view["keys"], cluster))
         foreign = [
             each["endpoint"]
             for name, each in view["knows"].items()
@@ -121,7 +121,7 @@ def validate_joining(cluster: str, views: dict[str, NodeView], member_endpoints:
             )
 
 
-def describe_joining_keys(host: str, keys: int, cluster: str) -> str:
+def format_joining_node_has_keys_error(host: str, keys: int, cluster: str) -> str:
     return (
         f"[CLUSTER_JOINING_NODE_HAS_KEYS] {host} holds {keys} keys and is not a member of {cluster}: joining would "
         "drop them. Remove it from the group, or stop it and move its data files and nodes.conf to another "
@@ -138,7 +138,7 @@ def _is_primary_with_keys(view: NodeView) -> bool:
     return bool(view["keys"]) and not view["knows"][view["id"]]["of"]
 
 
-def _find_connected_groups(views: dict[str, NodeView]) -> list[list[str]]:
+def _group_nodes_by_gossip_connection(views: dict[str, NodeView]) -> list[list[str]]:
     """Return the groups of endpoints that are connected by gossip, in inventory order."""
     by_id = {view["id"]: endpoint for endpoint, view in views.items()}
     neighbors: dict[str, set[str]] = {endpoint: set() for endpoint in views}

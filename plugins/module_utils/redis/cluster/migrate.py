@@ -100,7 +100,7 @@ class SlotMigrator:
             )
             time.sleep(elapsed * (1 - MAX_BUSY_RATIO) / MAX_BUSY_RATIO)
 
-    def return_stray_keys(self, slot: int) -> None:
+    def move_keys_to_slot_owner(self, slot: int) -> None:
         """Move keys from a node that does not own their slot to the owner. If both have a key, keep the owner's."""
         self.target.execute_command("CLUSTER", "SETSLOT", slot, "STABLE")
         # A node accepts commands for a slot that it does not own only while the slot is open.
@@ -115,15 +115,15 @@ class SlotMigrator:
                 if "BUSYKEY" not in str(error):
                     raise
                 for key in keys:
-                    self._delete_duplicate(key)
+                    self._delete_source_key_if_on_target(key)
         self.source.execute_command("CLUSTER", "SETSLOT", slot, "STABLE")
 
-    def _delete_duplicate(self, key):
+    def _delete_source_key_if_on_target(self, key):
         """Delete a key from the source if the target also has it."""
-        if not self._execute_after_asking(self.target, "EXISTS", key):
+        if not self._execute_with_asking_command(self.target, "EXISTS", key):
             return
-        self._save_if_different(key, self.source)
-        self._execute_after_asking(self.source, "DEL", key)
+        self._back_up_value_if_nodes_differ(key, self.source)
+        self._execute_with_asking_command(self.source, "DEL", key)
 
     def _overwrite_target_keys(self, keys):
         """Migrate keys that already exist on the target node, overwriting the target's values (MIGRATE REPLACE).
@@ -133,7 +133,7 @@ class SlotMigrator:
         for key in keys:
             if not self._exists_on_source(key):
                 continue
-            self._save_if_different(key, self.target)
+            self._back_up_value_if_nodes_differ(key, self.target)
             self.source.execute_command("MIGRATE", *self._target_arguments, "REPLACE", *self._login, "KEYS", key)
 
     def _exists_on_source(self, key) -> bool:
@@ -145,18 +145,18 @@ class SlotMigrator:
                 raise
             return False
 
-    def _save_if_different(self, key, losing_client):
+    def _back_up_value_if_nodes_differ(self, key, losing_client):
         """Before one of two copies of a key is discarded, save it to a recovery file unless the values are equal."""
         one, other = (self._hash_value(each, key) for each in (self.source, self.target))
         if one != other or not one:
-            self._save_value(losing_client, key)
+            self._append_value_to_conflicts_file(losing_client, key)
 
-    def _save_value(self, client, key):
+    def _append_value_to_conflicts_file(self, client, key):
         """Append a duplicate key's value to a recovery file (the conflicts file) before the value is discarded.
 
         A failover during a migration can leave a key on both nodes.
         """
-        value = self._execute_after_asking(client, "DUMP", key)
+        value = self._execute_with_asking_command(client, "DUMP", key)
         if value is None:
             return
         encoded = {
@@ -174,10 +174,10 @@ class SlotMigrator:
         )
 
     def _hash_value(self, client, key):
-        return redis_value.hash_value(lambda *words: self._execute_after_asking(client, *words), key)
+        return redis_value.hash_value(lambda *words: self._execute_with_asking_command(client, *words), key)
 
     @staticmethod
-    def _execute_after_asking(client, *words):
+    def _execute_with_asking_command(client, *words):
         """Run a command after ASKING, which an importing node requires and the slot's owner ignores."""
         client.execute_command("ASKING")
         return client.execute_command(*words)

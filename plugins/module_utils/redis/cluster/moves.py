@@ -5,7 +5,10 @@ from __future__ import annotations
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, select_reachable
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    Topology,
+    select_reachable_nodes,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
 
 # A primary that is less than this fraction below its share is not rebalanced. redis-cli uses the same threshold.
@@ -18,7 +21,7 @@ class Move(typing.NamedTuple):
     slots: list[int]
 
 
-def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], settled: set[int]) -> list[Step]:
+def plan_slot_migrations(want: Want, have: Have, now: Topology, chosen: list[str], settled: set[int]) -> list[Step]:
     """Return the migrations that give slots to new primaries and move all slots off those that are no longer needed.
 
     No other slots move, because the operator may have balanced them by memory. An interrupted migration is completed.
@@ -30,7 +33,7 @@ def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], se
     surplus = [name for name in serving if name not in chosen and name in now.endpoints]
     importing = [
         view["id"]
-        for view in select_reachable(have).values()
+        for view in select_reachable_nodes(have).values()
         if view["id"] in chosen and any(mark["state"] == "importing" for mark in view["open"])
     ]
     if not (surplus or (want["rebalance"] and (is_empty or importing))):
@@ -39,13 +42,13 @@ def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], se
     for slot, owner in enumerate(now.owner):
         if owner in owned:
             owned[owner].append(slot)
-    wanted = divide_slots(dict.fromkeys(chosen, 1))
+    wanted = divide_slots_by_weight(dict.fromkeys(chosen, 1))
     is_unfinished = any(is_unbalanced({name: owned[name]}, {name: wanted[name]}) for name in importing)
     for name in chosen:
         wanted[name] -= len(settled.intersection(owned[name]))
         owned[name] = [slot for slot in owned[name] if slot not in settled]
     found: list[Step] = []
-    for move in compute_moves(owned, wanted):
+    for move in compute_slot_moves(owned, wanted):
         if move.of in surplus or (want["rebalance"] and (is_empty or is_unfinished)):
             ends = {"at": now.endpoints[move.of], "to": now.endpoints[move.to]}
             found.append({"do": "move", "slots": redis_slots.convert_to_ranges(move.slots), **ends})  # type: ignore[typeddict-item]
@@ -54,7 +57,7 @@ def plan_migrations(want: Want, have: Have, now: Topology, chosen: list[str], se
     return found
 
 
-def divide_slots(weights: typing.Mapping[str, float]) -> dict[str, int]:
+def divide_slots_by_weight(weights: typing.Mapping[str, float]) -> dict[str, int]:
     """Divide the 16384 hash slots among primaries in proportion to their weights. Return {name: slot count}."""
     total = sum(weights.values())
     exact = {name: redis_slots.COUNT * weight / total for name, weight in weights.items()}
@@ -65,7 +68,9 @@ def divide_slots(weights: typing.Mapping[str, float]) -> dict[str, int]:
     return found
 
 
-def compute_moves(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, float], weigh=None) -> list[Move]:
+def compute_slot_moves(
+    owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, float], weigh=None
+) -> list[Move]:
     """Return the slot moves that give each primary its `wanted` share. A primary not in `wanted` loses all slots.
 
     Slots go from the largest surplus to the largest deficit. `weigh(slot)` returns a slot's weight, by default 1.
@@ -92,10 +97,10 @@ def compute_moves(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[
         excess[source] -= weigh(slot)
         excess[target] += weigh(slot)
     moves = [Move(of, to, sorted(moved)) for (of, to), moved in found.items()]
-    return _make_contiguous(moves) if is_unweighted else moves
+    return _make_slot_ranges_contiguous(moves) if is_unweighted else moves
 
 
-def _make_contiguous(moves: list[Move]) -> list[Move]:
+def _make_slot_ranges_contiguous(moves: list[Move]) -> list[Move]:
     """Rearrange slot moves so that each one transfers adjacent slots. Fewer slot ranges mean less cluster gossip."""
     given: dict[str, list[int]] = {}
     for move in moves:

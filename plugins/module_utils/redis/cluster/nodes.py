@@ -45,7 +45,7 @@ def parse_cluster_nodes(lines: list[str]) -> tuple[dict[str, NodeEntry], str, li
                 state = "importing" if found[2] == "<" else "migrating"
                 open_slots.append(OpenSlot(slot=int(found[1]), state=state, node=found[3]))
         entries[name] = {
-            "endpoint": Endpoint(address, int(port)).key(),
+            "endpoint": Endpoint(address, int(port)).format_for_comparison(),
             "flags": [flag for flag in flag_names if flag not in ("myself", "noflags")],
             "of": "" if of == "-" else of,
             "epoch": int(epoch),
@@ -55,7 +55,7 @@ def parse_cluster_nodes(lines: list[str]) -> tuple[dict[str, NodeEntry], str, li
     return entries, own_id, open_slots
 
 
-def parse_shard(text: str) -> Shard:
+def parse_own_shard(text: str) -> Shard:
     """Return the shard of the node that produced this CLUSTER NODES output."""
     knows, own, _marks = parse_cluster_nodes(text.splitlines())
     primary = knows[own]["of"] or own

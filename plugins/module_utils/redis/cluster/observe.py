@@ -14,8 +14,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
     list_own_slots,
     list_unassigned_slots,
-    select_reachable,
-    select_serving_views,
+    select_primaries_with_slots,
+    select_reachable_nodes,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeEntry, NodeView, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parse_cluster_nodes
@@ -29,7 +29,7 @@ OVERHEAD = (
 )
 
 
-def observe_view(client, info=None) -> NodeView:
+def query_cluster_state_from_node(client, info=None) -> NodeView:
     """Return the state of the Redis Cluster as one node reports it. Pass `info` to reuse an earlier INFO reply."""
     info = info or client.info()
     lines = client.execute_command("CLUSTER", "NODES").splitlines()
@@ -57,7 +57,7 @@ def observe_view(client, info=None) -> NodeView:
         * info["repl_backlog_active"],
         "maxmemory": info["maxmemory"],
         "evicted": info["evicted_keys"],
-        "libraries": functions.read_digests(client, info),
+        "libraries": functions.read_library_hashes(client, info),
     }
 
 
@@ -84,23 +84,25 @@ class Nodes:
     def command(self, endpoint, *words):
         return self.client(endpoint).execute_command(*words)
 
-    def query_view(self, endpoint) -> NodeView:
+    def query_node_state(self, endpoint) -> NodeView:
         try:
-            return redis_tls.normalize_node_endpoints(observe_view(self.client(endpoint)), self.members)
+            return redis_tls.use_inventory_endpoints_in_cluster_state(
+                query_cluster_state_from_node(self.client(endpoint)), self.members
+            )
         except ERRORS as error:
             self._clients.pop(endpoint, None)
             return {"answers": False, "why": str(error)}
 
-    def observe(self) -> Have:
+    def query_all_nodes(self) -> Have:
         """Query all Redis Cluster nodes in parallel, and return the cluster state that each one reports."""
         with ThreadPoolExecutor(max_workers=16) as pool:
-            have: Have = {"nodes": dict(zip(self.hosts, pool.map(self.query_view, self.hosts)))}
+            have: Have = {"nodes": dict(zip(self.hosts, pool.map(self.query_node_state, self.hosts)))}
         self._count_keys_in_open_slots(have)
         return have
 
-    def add_migration_details(self, have: Have) -> None:
+    def add_acl_users_and_slot_key_counts(self, have: Have) -> None:
         """Add each node's ACL users and per-slot key counts to `have`, for the safety check before a slot migration."""
-        for endpoint, each in select_reachable(have).items():
+        for endpoint, each in select_reachable_nodes(have).items():
             client, slots = self.client(endpoint), list_own_slots(each)
             users = redis_users.read_users(client)
             each["users"] = [
@@ -131,28 +133,28 @@ class Nodes:
             each["held"] = {slot: int(count) for slot, count in zip(slots, counts) if int(count)}
 
 
-def predict_started_nodes(have: Have) -> Have:
+def predict_state_after_starting_nodes(have: Have) -> Have:
     """Predict the cluster state after the playbook has started the stopped nodes that have yet to join the cluster."""
     known = {each["endpoint"] for view in have["nodes"].values() for each in view.get("knows", {}).values()}
     views = dict(have["nodes"])
     for endpoint, each in have["nodes"].items():
         if not each["answers"] and not each.get("is_member", endpoint in known):
             # A node claims the slots of the keys that it loads. It can keep them in a new cluster or in its own shard.
-            keys = each.get("keys", 0) if select_serving_views(have) and endpoint not in known else 0
-            views[endpoint] = {**build_empty_view(endpoint), "keys": keys}
+            keys = each.get("keys", 0) if select_primaries_with_slots(have) and endpoint not in known else 0
+            views[endpoint] = {**build_state_of_empty_node(endpoint), "keys": keys}
     return {"nodes": views}
 
 
-def predict_configured_nodes(want: Want, have: Have) -> Have:
+def predict_state_after_configuring_nodes(want: Want, have: Have) -> Have:
     """Return the cluster state expected after the playbook has started new nodes and applied their maxmemory."""
-    views = {endpoint: each.copy() for endpoint, each in predict_started_nodes(have)["nodes"].items()}
+    views = {endpoint: each.copy() for endpoint, each in predict_state_after_starting_nodes(have)["nodes"].items()}
     for member in want["nodes"]:
         if "maxmemory" in member:
             views[member["endpoint"]]["maxmemory"] = member["maxmemory"]
     return {"nodes": views}
 
 
-def build_empty_view(endpoint: str) -> NodeView:
+def build_state_of_empty_node(endpoint: str) -> NodeView:
     """Return the cluster view that a newly started, empty node would report. Its endpoint serves as its node ID."""
     entry: NodeEntry = {"endpoint": endpoint, "flags": ["master"], "of": "", "epoch": 0, "linked": True, "slots": []}
     return {

@@ -7,17 +7,20 @@ based on where the keys are, and on the owner with the highest epoch.
 from __future__ import annotations
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, select_reachable
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    Topology,
+    select_reachable_nodes,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView, Step, Want
 
 
-def plan_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> list[Step]:
+def plan_open_slot_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> list[Step]:
     """Return the steps that complete or roll back each interrupted slot migration.
 
     A migration is completed if its target is one of the `chosen` primaries.
     """
     # Replicas only mirror their primaries.
-    views = {view["id"]: view for view in select_reachable(have).values() if not now.of.get(view["id"])}
+    views = {view["id"]: view for view in select_reachable_nodes(have).values() if not now.of.get(view["id"])}
     marked = {mark["slot"] for view in views.values() for mark in view["open"]}
     # {(phase number, action, node ID, other node ID): slots}
     found: dict[tuple[int, str, str, str], list[int]] = {}

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 SAME_MACHINE_COST, SAME_ZONE_COST, EXTRA_REPLICA_COST, CHANGE_COST = 100000, 1000, 30000, 1
 
 
-def count_primaries(nodes, replicas: int) -> int:
+def compute_primary_count(nodes, replicas: int) -> int:
     """Return how many primaries a cluster of `nodes` nodes has if each primary needs `replicas` replicas."""
     return nodes // (replicas + 1)
 
@@ -26,13 +26,16 @@ def select_primaries(nodes: list[Member], wanted: int, present: typing.Sequence[
         chosen.append(
             min(
                 left,
-                key=lambda each: (_count_colocated(each, chosen, "machine"), _count_colocated(each, chosen, "zone")),
+                key=lambda each: (
+                    _count_nodes_in_same_failure_domain(each, chosen, "machine"),
+                    _count_nodes_in_same_failure_domain(each, chosen, "zone"),
+                ),
             )
         )
     return [each["endpoint"] for each in chosen]
 
 
-def _count_colocated(node, others, domain):
+def _count_nodes_in_same_failure_domain(node, others, domain):
     return sum(bool(node[domain]) and node[domain] == other[domain] for other in others)
 
 
@@ -63,7 +66,9 @@ def assign_replicas(
     ]
     if len(free) > len(positions):
         raise ValueError("more replicas than positions")
-    return {each["endpoint"]: positions[position][0] for each, position in zip(free, _solve_assignment(costs))}
+    return {
+        each["endpoint"]: positions[position][0] for each, position in zip(free, _solve_minimum_cost_assignment(costs))
+    }
 
 
 def _compute_placement_cost(replica: Member, primary: Member) -> int:
@@ -72,7 +77,9 @@ def _compute_placement_cost(replica: Member, primary: Member) -> int:
     return SAME_ZONE_COST if replica["zone"] and replica["zone"] == primary["zone"] else 0
 
 
-def find_colocated(nodes: list[Member], assignment: typing.Mapping[str, str], domain: str) -> list[tuple[str, str]]:
+def find_replicas_in_failure_domain_of_primary(
+    nodes: list[Member], assignment: typing.Mapping[str, str], domain: str
+) -> list[tuple[str, str]]:
     """Return the (replica, primary) endpoint pairs that share a failure domain, "machine" or "zone"."""
     by_endpoint = {each["endpoint"]: each for each in nodes}
     return [
@@ -85,7 +92,7 @@ def find_colocated(nodes: list[Member], assignment: typing.Mapping[str, str], do
     ]
 
 
-def _solve_assignment(costs: list[list[int]]) -> list[int]:
+def _solve_minimum_cost_assignment(costs: list[list[int]]) -> list[int]:
     """Solve the assignment problem: return a distinct column for each row of `costs`, at minimum total cost.
 
     This is the Hungarian method with shortest augmenting paths.

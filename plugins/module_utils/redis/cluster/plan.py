@@ -21,7 +21,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
     Topology,
     build_topology,
-    select_reachable,
+    select_reachable_nodes,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import (
     Have,
@@ -36,45 +36,45 @@ class NodesUnreachable(Refused):
     """A change requires all nodes, but some are unreachable."""
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_cluster_changes(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that make the cluster match the inventory, or [] if it does. Raises Refused."""
-    lost = forget.plan_lost_shards(want, build_topology(want, have, check_joining=False))
+    lost = forget.plan_forgetting_lost_shards(want, build_topology(want, have, check_joining=False))
     if lost:
-        _require_reachable(want, have, "changed")
+        _require_all_nodes_reachable(want, have, "changed")
         have = forget.predict_state_after_forget(have, [step["id"] for step in lost])
-    return lost + functions.add_copy_steps(_plan_topology(want, have), have)
+    return lost + functions.add_library_copy_steps(_plan_topology(want, have), have)
 
 
 def _plan_topology(want: Want, have: Have) -> list[Step]:
     now = build_topology(want, have)
     if not now.list_primaries():
-        _require_reachable(want, have, "created")
+        _require_all_nodes_reachable(want, have, "created")
     try:
-        forget.require_completed_failover(want, now)
+        forget.refuse_if_lost_primary_awaits_failover(want, now)
     except Refused:
-        _require_reachable(want, have, "changed")
+        _require_all_nodes_reachable(want, have, "changed")
         known = [each for each in now.apart if len(have["nodes"][each]["knows"]) > 1]
         if known:
             # Rejoin forgotten nodes first: the failover may need them as voters or candidates.
-            return _plan_meet(have, now)
+            return _plan_cluster_meet(have, now)
         raise
     # Ignore nodes that have left the cluster but are still running.
     have = {"nodes": {each: view for each, view in have["nodes"].items() if not _has_left_cluster(now, each, view)}}
     nodes = _list_managed_nodes(want, now)
     chosen = _select_primaries(want, have, now, nodes)
     steps = _plan_slot_assignment(have, now, chosen)
-    steps += _plan_meet(have, now)
-    closing = open_slots.plan_repairs(want, have, now, chosen)
+    steps += _plan_cluster_meet(have, now)
+    closing = open_slots.plan_open_slot_repairs(want, have, now, chosen)
     settled = {slot for step in closing if step["do"] == "move" for slot in redis_slots.expand_ranges(step["slots"])}
     steps += closing
     steps += _plan_promotions(have, now, chosen)
-    steps += _plan_replicas(want, now, nodes, chosen)
-    steps += redis_moves.plan_migrations(want, have, now, chosen, settled)
-    steps += _plan_replicas(want, now, nodes, chosen)
-    steps += forget.plan_forget(want, now)
-    steps += spread.plan_failovers(have, now, nodes, chosen)
+    steps += _plan_replica_assignment(want, now, nodes, chosen)
+    steps += redis_moves.plan_slot_migrations(want, have, now, chosen, settled)
+    steps += _plan_replica_assignment(want, now, nodes, chosen)
+    steps += forget.plan_forgetting_removed_nodes(want, now)
+    steps += spread.plan_failovers_to_spread_primaries(have, now, nodes, chosen)
     if steps:
-        _require_reachable(want, have, "changed")
+        _require_all_nodes_reachable(want, have, "changed")
     return steps
 
 
@@ -82,7 +82,7 @@ def _has_left_cluster(now: Topology, endpoint: str, view: NodeView) -> bool:
     return view["answers"] and (now.ids.get(endpoint) != view["id"] or view["id"] in now.unreachable)
 
 
-def _require_reachable(want: Want, have: Have, action):
+def _require_all_nodes_reachable(want: Want, have: Have, action):
     unreachable = [
         f"{each['host']} is unreachable ({view['why']})"
         for each in want["nodes"]
@@ -114,9 +114,9 @@ def _select_primaries(want: Want, have: Have, now: Topology, nodes: list[Member]
     keep += [
         successor
         for name in serving
-        if name not in declared_ids and (successor := _find_successor(have, now, name, declared_ids))
+        if name not in declared_ids and (successor := _find_best_replica_to_promote(have, now, name, declared_ids))
     ]
-    wanted = max(1, placement.count_primaries(len(nodes), want["replicas"]))
+    wanted = max(1, placement.compute_primary_count(len(nodes), want["replicas"]))
     empty = [name for name in declared_ids if name not in keep and not now.of.get(name)]
     if not want["rebalance"]:
         # Do not drain a primary or detach a replica.
@@ -133,9 +133,9 @@ def _select_primaries(want: Want, have: Have, now: Topology, nodes: list[Member]
     return [now.ids[each] for each in placement.select_primaries(members, wanted, present)]
 
 
-def _find_successor(have: Have, now: Topology, name: str, among: list[str]) -> str | None:
+def _find_best_replica_to_promote(have: Have, now: Topology, name: str, among: list[str]) -> str | None:
     """Return the ID of the most up-to-date connected replica of the primary `name`, chosen from `among`, or None."""
-    views = {view["id"]: view for view in select_reachable(have).values()}
+    views = {view["id"]: view for view in select_reachable_nodes(have).values()}
     candidates = [each for each in now.list_replicas(name) if each in among and each in views and views[each]["linked"]]
     return max(candidates, key=lambda each: views[each].get("offset", 0), default=None)
 
@@ -146,12 +146,12 @@ def _plan_slot_assignment(have: Have, now: Topology, chosen: list[str]) -> list[
     if not missing:
         return []
     steps: list[Step] = []
-    views = {view["id"]: view for view in select_reachable(have).values() if not now.of.get(view["id"])}
+    views = {view["id"]: view for view in select_reachable_nodes(have).values() if not now.of.get(view["id"])}
     if len(missing) == redis_slots.COUNT:
         # Distinct initial epochs avoid epoch collisions.
         empty = [now.endpoints[name] for name, view in views.items() if len(view["knows"]) == 1 and not view["epoch"]]
         steps += [{"do": "number", "nodes": empty}] if len(empty) == len(now.ids) else []
-    shares = redis_moves.divide_slots(dict.fromkeys(chosen, 1))
+    shares = redis_moves.divide_slots_by_weight(dict.fromkeys(chosen, 1))
     targets = [name for name in chosen if name in views] or [name for name in views if name in now.endpoints]
     served = collections.Counter(now.owner)
     key_holders: dict[int, str] = {}
@@ -178,11 +178,11 @@ def _plan_slot_assignment(have: Have, now: Topology, chosen: list[str]) -> list[
     ]
 
 
-def _plan_meet(have: Have, now: Topology) -> list[Step]:
+def _plan_cluster_meet(have: Have, now: Topology) -> list[Step]:
     """Return the CLUSTER MEET step for the nodes that have not joined the cluster yet, or []."""
     if not now.apart:
         return []
-    seeds = [endpoint for endpoint in select_reachable(have) if endpoint not in now.apart] or now.apart[:1]
+    seeds = [endpoint for endpoint in select_reachable_nodes(have) if endpoint not in now.apart] or now.apart[:1]
     for endpoint in now.apart:
         now.of.setdefault(now.ids[endpoint], "")
     return [{"do": "meet", "at": seeds[0], "nodes": [each for each in now.apart if each != seeds[0]]}]
@@ -195,7 +195,11 @@ def _plan_promotions(have: Have, now: Topology, chosen: list[str]) -> list[Step]
     """
     steps: list[Step] = []
     for name in now.list_primaries():
-        successor = _find_successor(have, now, name, chosen) if name in now.endpoints and name not in chosen else None
+        successor = (
+            _find_best_replica_to_promote(have, now, name, chosen)
+            if name in now.endpoints and name not in chosen
+            else None
+        )
         if not successor:
             continue
         steps.append({"do": "fail over", "at": now.endpoints[successor], "of": now.endpoints[name]})
@@ -207,7 +211,7 @@ def _plan_promotions(have: Have, now: Topology, chosen: list[str]) -> list[Step]
     return steps
 
 
-def _plan_replicas(want: Want, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
+def _plan_replica_assignment(want: Want, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
     """Return the steps that give each primary its replicas on other machines."""
     # A primary that is being drained keeps its replicas until it has no slots.
     draining = {name for name in now.list_primaries() if name not in chosen}
@@ -218,7 +222,7 @@ def _plan_replicas(want: Want, now: Topology, nodes: list[Member], chosen: list[
         for each in free
         if each["endpoint"] not in primaries
     }
-    if _is_placement_valid(want, free, primaries, present):
+    if _is_replica_placement_valid(want, free, primaries, present):
         return []
     wanted = placement.assign_replicas(free, primaries, want["replicas"], present)
     changes = {endpoint: of for endpoint, of in wanted.items() if present[endpoint] != of}
@@ -230,12 +234,12 @@ def _plan_replicas(want: Want, now: Topology, nodes: list[Member], chosen: list[
     return steps
 
 
-def _is_placement_valid(want: Want, nodes, primaries: list[str], present: dict[str, str]) -> bool:
+def _is_replica_placement_valid(want: Want, nodes, primaries: list[str], present: dict[str, str]) -> bool:
     """Whether the current replica assignment satisfies the replica count and the failure domains."""
     replica_counts = [sum(of == primary for of in present.values()) for primary in primaries]
     return (
         all(of in primaries for of in present.values())
         and min(replica_counts, default=0) >= min(want["replicas"], len(present) // max(1, len(primaries)))
-        and not placement.find_colocated(nodes, present, "machine")
-        and not placement.find_colocated(nodes, present, "zone")
+        and not placement.find_replicas_in_failure_domain_of_primary(nodes, present, "machine")
+        and not placement.find_replicas_in_failure_domain_of_primary(nodes, present, "zone")
     )

@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
     compute_slot_owners,
-    select_reachable,
+    select_reachable_nodes,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
@@ -19,9 +19,9 @@ TOLERANCE = 0.05
 MEBIBYTE = 1 << 20
 
 
-def map_served_slots(have: Have) -> dict[str, list[int]]:
+def map_primaries_to_slots(have: Have) -> dict[str, list[int]]:
     """Return the hash slots that each primary owns, keyed by endpoint. Primaries without slots are omitted."""
-    views = select_reachable(have)
+    views = select_reachable_nodes(have)
     serving = compute_slot_owners(views.values())
     found = {
         endpoint: [slot for slot, name in enumerate(serving) if name == view["id"]] for endpoint, view in views.items()
@@ -35,7 +35,7 @@ def measure_slot_weights(nodes: Nodes, have: Have, by: str) -> dict[int, float]:
     The result is {slot: weight}. Memory is estimated from the slot's key count and the node's average key size.
     """
     found: dict[int, float] = {}
-    for endpoint, slots in map_served_slots(have).items():
+    for endpoint, slots in map_primaries_to_slots(have).items():
         if by == "slots":
             found.update(dict.fromkeys(slots, 1))
             continue
@@ -54,17 +54,17 @@ def plan_rebalance(owned: typing.Mapping[str, list[int]], weight: typing.Mapping
         return []
     # Migrating a slot of weight 0 would not change the balance.
     weighted = {endpoint: [slot for slot in slots if weight[slot]] for endpoint, slots in owned.items()}
-    found = redis_moves.compute_moves(weighted, dict.fromkeys(owned, share), weight.__getitem__)
+    found = redis_moves.compute_slot_moves(weighted, dict.fromkeys(owned, share), weight.__getitem__)
     return [
         {"do": "move", "at": move.of, "to": move.to, "slots": redis_slots.convert_to_ranges(move.slots)}
         for move in found
     ]
 
 
-def describe_usage(have: Have, hosts) -> list[str]:
+def describe_load_per_primary(have: Have, hosts) -> list[str]:
     """Return a message with the slot count, key count and memory usage of each primary."""
     return [
         f"[CLUSTER_SHARD_USAGE] {hosts[endpoint]} serves {len(slots)} slots with {have['nodes'][endpoint]['keys']} "
         f"keys, and uses {have['nodes'][endpoint]['memory'] // MEBIBYTE} MiB"
-        for endpoint, slots in map_served_slots(have).items()
+        for endpoint, slots in map_primaries_to_slots(have).items()
     ]

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import collections
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, select_reachable
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
+    Topology,
+    select_reachable_nodes,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Member, Step
 
 
-def plan_failovers(have: Have, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
+def plan_failovers_to_spread_primaries(have: Have, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
     """Return the failovers that spread the primaries so that no machine hosts half of them, where replicas allow."""
     machines = {now.ids[each["endpoint"]]: each["machine"] for each in nodes}
-    linked = {view["id"] for view in select_reachable(have).values() if view["linked"]}
+    linked = {view["id"] for view in select_reachable_nodes(have).values() if view["linked"]}
     primaries = [name for name in chosen if name in machines]
     found: list[Step] = []
     while True:

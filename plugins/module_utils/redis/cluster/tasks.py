@@ -23,12 +23,12 @@ class Task(typing.NamedTuple):
     state: str
     error: str
 
-    def is_active_import(self) -> bool:
+    def is_unfinished_slot_import(self) -> bool:
         """Whether this task is an unfinished slot import. A failed task counts, because the server retries it."""
         return self.is_import and self.state not in FINAL_STATES
 
 
-def parse_task(reply) -> Task | None:
+def parse_migration_status(reply) -> Task | None:
     """Return the latest task in a reply to CLUSTER MIGRATION STATUS, or None. A node runs one task at a time."""
     if not reply:
         return None
@@ -37,34 +37,34 @@ def parse_task(reply) -> Task | None:
     return Task(slots, found["source"], found["operation"] == "import", found["state"], found["last_error"])
 
 
-def read_latest_task(client) -> Task | None:
-    return parse_task(client.execute_command(*STATUS))
+def read_latest_migration_task(client) -> Task | None:
+    return parse_migration_status(client.execute_command(*STATUS))
 
 
-def is_supported(client) -> bool:
+def supports_atomic_slot_migration(client) -> bool:
     """Whether the server supports atomic slot migration."""
     return any(client.execute_command("COMMAND", "INFO", "cluster|migration"))
 
 
-def find_active_import(client) -> Task | None:
+def find_active_slot_import(client) -> Task | None:
     """Return the node's active import task, or None."""
-    found = read_latest_task(client) if is_supported(client) else None
-    return found if found and found.is_active_import() else None
+    found = read_latest_migration_task(client) if supports_atomic_slot_migration(client) else None
+    return found if found and found.is_unfinished_slot_import() else None
 
 
 def list_open_slots(client) -> list[OpenSlot]:
     """Represent the node's running atomic slot import as one IMPORTING slot (its last). Return [] if there is none."""
-    found = find_active_import(client)
+    found = find_active_slot_import(client)
     return [OpenSlot(slot=found.slots[-1], state="importing", node=found.source)] if found else []
 
 
-def cancel_import(client) -> None:
+def cancel_slot_import(client) -> None:
     """Cancel an active import. The slots and their keys stay on the source."""
-    if find_active_import(client):
+    if find_active_slot_import(client):
         client.execute_command("CLUSTER", "MIGRATION", "CANCEL", "ALL")
 
 
-def check_deadline(task: Task, began: float) -> None:
+def raise_if_migration_timed_out(task: Task, began: float) -> None:
     """Raise TimeoutError if a slot migration task is still unfinished TIMEOUT_SECONDS after `began` (monotonic)."""
     if time.monotonic() > began + TIMEOUT_SECONDS:
         raise TimeoutError(
@@ -74,13 +74,13 @@ def check_deadline(task: Task, began: float) -> None:
         )
 
 
-def wait_for_import(client) -> bool:
+def wait_for_slot_import(client) -> bool:
     """Wait for a slot import that an interrupted playbook run has started. Return whether there was one."""
-    found, began = find_active_import(client), time.monotonic()
-    while found and found.is_active_import() and found.state != "failed":
-        check_deadline(found, began)
+    found, began = find_active_slot_import(client), time.monotonic()
+    while found and found.is_unfinished_slot_import() and found.state != "failed":
+        raise_if_migration_timed_out(found, began)
         time.sleep(0.1)
-        found = read_latest_task(client)
+        found = read_latest_migration_task(client)
     if found and found.state == "failed":
-        cancel_import(client)
+        cancel_slot_import(client)
     return found is not None

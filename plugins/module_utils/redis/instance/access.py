@@ -15,7 +15,7 @@ class DefaultUserInUse(Refused):
     """Clients still use the `default` user, so it must not be disabled on any instance of the deployment."""
 
 
-def plan_tls_preparation(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+def plan_steps_before_tls_change(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that prepare a Redis instance for a TLS change.
 
     They reload changed certificates and, if replication changes port, stop the Sentinels from reconfiguring replicas.
@@ -33,24 +33,28 @@ def plan_tls_preparation(want: Want, have: Have, running: Settings, drift) -> li
     return steps
 
 
-def plan_access(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+def plan_acl_and_password_changes(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that change the ACL users and passwords of a running server.
 
     A run that enables `default` again keeps the users that replaced it, because Sentinels, replicas and this connection
     still use them. The next run removes them.
     """
-    found = plan_users(have, running)
+    found = plan_acl_user_changes(have, running)
     if want["default_user"] and (want["default_returns"] or not have["default_on"]):
         found = [step for step in found if step["do"] != "remove user" or step["name"] not in REPLACEMENT_USERS]
-    return plan_default_password(want, have, running, drift) + found + plan_default_user(want, have)
+    return (
+        plan_default_user_password_change(want, have, running, drift)
+        + found
+        + plan_default_user_enable_or_disable(want, have)
+    )
 
 
-def plan_default_password(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+def plan_default_user_password_change(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that set the ACL user `default`'s password if requirepass cannot, as with an ACL file."""
     state = have["acl_default"]
     if state:
         if running["aclfile"] != have["acl_file"]:
-            redis_acl_file.validate_password(have["acl_file"], state, want["password"])
+            redis_acl_file.validate_default_user_password(have["acl_file"], state, want["password"])
             return []
         same = redis_acl_file.hash_password(want["password"]) in state["digests"] and "requirepass" not in drift
         step: list[Step] = [{"do": "default password"}, {"do": "save users", "path": have["acl_file"]}]
@@ -62,7 +66,7 @@ def plan_default_password(want: Want, have: Have, running: Settings, drift) -> l
     return []
 
 
-def plan_default_user(want: Want, have: Have) -> list[Step]:
+def plan_default_user_enable_or_disable(want: Want, have: Have) -> list[Step]:
     """Return the step that enables or disables the ACL user `default`, or [].
 
     The step must follow the creation of the users that replace `default`.
@@ -77,13 +81,13 @@ def plan_default_user(want: Want, have: Have) -> list[Step]:
     return [{"do": "open default" if want["default_user"] else "close default"}]
 
 
-def plan_users(have: Have, running: Settings) -> list[Step]:
+def plan_acl_user_changes(have: Have, running: Settings) -> list[Step]:
     """Return the steps that create, update or remove the managed ACL users, and update the ACL file if there is one."""
-    steps = redis_users.plan_changes(have["wanted"], running)
+    steps = redis_users.plan_acl_user_changes(have["wanted"], running)
     if have["acl_file"] and running["aclfile"] != have["acl_file"]:
-        return steps + plan_acl_file(have)
+        return steps + plan_acl_file_update(have)
     return steps + ([{"do": "save users", "path": have["acl_file"]}] if steps and have["acl_file"] else [])
 
 
-def plan_acl_file(have: Have) -> list[Step]:
+def plan_acl_file_update(have: Have) -> list[Step]:
     return [] if have["acl_users"] else [{"do": "write users", "path": have["acl_file"]}]

@@ -4,7 +4,11 @@ import os
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, kernel, systemd, unit_start
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context, add_default_code, strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    add_context_to_message,
+    add_default_error_code,
+    strip_error_code,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -27,10 +31,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import (
     describe_stuck_shutdown,
-    observe_members,
+    query_instances_and_sentinels,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import select_restart_steps
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_next_settings
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_settings_after_change
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
 # A restarted replica reconnects within seconds, unless it needs a full synchronization.
@@ -50,53 +54,53 @@ def apply_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
     Raises RuntimeError, or its subclass rollback.StartFailed.
     """
     if want["restart"]:
-        wait_in_sync(want, have, link, seconds=30)
+        wait_until_replicas_in_sync(want, have, link, seconds=30)
     if link.client:
         rollback.record_running_config(want, have, link.client)
     for step in steps:
         try:
-            apply(step, want, have, link)
+            apply_instance_step(step, want, have, link)
         except STEP_FAILURES as error:
-            cause = add_default_code("[HOST_STEP_FAILED]", error)
+            cause = add_default_error_code("[HOST_STEP_FAILED]", error)
             has_not_started = isinstance(error, (rollback.StartFailed, systemd.Timeout))
             failure = rollback.StartFailed if has_not_started and step["do"] in ("start", "restart") else RuntimeError
-            raise failure(add_context(strip_code(describe_step(step)), cause)) from error
+            raise failure(add_context_to_message(strip_error_code(describe_step(step)), cause)) from error
         if step["do"] == "switch over":
             have, remaining = replan(want, link)
             apply_steps(select_restart_steps(remaining, want), want, have, replan, link)
             return
     if want["restart"]:
-        wait_in_sync(want, have, link)
+        wait_until_replicas_in_sync(want, have, link)
 
 
-def apply(step: Step, want: Want, have: Have, link: Link):
+def apply_instance_step(step: Step, want: Want, have: Have, link: Link):
     """Apply one planned change to a Redis instance, such as writing a file, CONFIG SET or a restart."""
     do = step["do"]
     if do == "kernel":
-        kernel.apply(step["name"], step["want"])
+        kernel.set_kernel_setting(step["name"], step["want"])
     elif do in ("write", "remove"):
-        files.write_once(_build_file(step, want, have), step.get("modified"))
+        files.write_shared_file_if_changed(_build_file_to_write(step, want, have), step.get("modified"))
     elif do == "reload units":
         systemd.run_systemctl("daemon-reload")
     elif do == "enable":
         systemd.run_systemctl("enable", step["unit"])
     elif do == "start":
-        with start_guard.pass_start_request(want["unit"], replication_risks.select_start_request(want, have)):
+        with start_guard.provide_start_override_file(want["unit"], replication_risks.select_start_mode(want, have)):
             _start_or_roll_back(want, have)
     elif do == "rewrite aof":
         persistence.rewrite_aof(link.client, have["current"], have["wanted"])
     elif do == "set":
         _set_config(step["want"], want, have, link)
     elif do == "append only":
-        redis_server.switch_append_only(link.client or _reconnect_to_server(want), step["to"])
+        redis_server.set_appendonly_and_wait(link.client or _reconnect_to_server(want), step["to"])
     elif do == "make password":
-        redis_users.apply(step, want["users"], None)
+        redis_users.apply_acl_user_step(step, want["users"], None)
     elif do in ("user", "remove user"):
-        redis_users.apply(step, want["users"], link.client or _reconnect_to_server(want))
+        redis_users.apply_acl_user_step(step, want["users"], link.client or _reconnect_to_server(want))
     elif do == "default password":
         if have["acl_file"]:
             # Make sure that the ACL file is writable before changing the password.
-            _save_users(link.client, have["acl_file"])
+            _run_acl_save(link.client, have["acl_file"])
         rules = ["resetpass", "#" + redis_acl_file.hash_password(want["password"])]
         link.client.execute_command("ACL", "SETUSER", redis_acl_file.USER, *rules)
     elif do == "certificate" and want["certificate"]:
@@ -106,19 +110,19 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do == "leave alone":
         _suspend_sentinel_reconfiguration(want)
     elif do == "write users":
-        _write_users(want, step["path"])
+        _write_users_to_acl_file(want, step["path"])
     elif do == "close default":
         link.client.execute_command("ACL", "SETUSER", redis_users.DEFAULT, *redis_users.DISABLED_RULES.split())
     elif do == "open default":
         everything = {"name": redis_users.DEFAULT, "rules": "~* &* +@all", "path": "", "digests": []}
-        [user] = redis_users.adapt_to_version([everything], have["running_version"])
+        [user] = redis_users.remove_unsupported_acl_rules([everything], have["running_version"])
         words = ["on", "resetpass", "#" + redis_acl_file.hash_password(want["password"]), *user["rules"].split()]
         link.client.execute_command("ACL", "SETUSER", redis_users.DEFAULT, *words)
     elif do == "save users":
-        _save_users(link.client or _reconnect_to_server(want), step["path"])
+        _run_acl_save(link.client or _reconnect_to_server(want), step["path"])
     elif do == "replicate":
         if step["have"].split(" ")[0] == step["of"].split(" ")[0]:
-            _wait_for_preceding_replicas(want["deployment"], step["of"], have["passwords"])
+            _wait_for_replicas_earlier_in_inventory(want["deployment"], step["of"], have["passwords"])
         link.client.execute_command("REPLICAOF", *step["of"].split(" "))
     elif do == "reconnect":
         endpoint_change.reconnect_to_primary(step, want, have, link.client)
@@ -141,7 +145,7 @@ def _switch_over_to_replica(want: Want, have: Have):
     redis_switchover.switch_over_to_replica(deployment, have["passwords"], want["sentinel_password"])
 
 
-def _wait_for_preceding_replicas(deployment, primary, passwords):
+def _wait_for_replicas_earlier_in_inventory(deployment, primary, passwords):
     """Wait briefly until the replicas listed earlier in the inventory have switched to the primary's new port.
 
     If all switched at once, the primary would have no replica and would reject writes (min-replicas-to-write).
@@ -150,7 +154,7 @@ def _wait_for_preceding_replicas(deployment, primary, passwords):
     before = {*list(nodes)[: list(nodes).index(deployment["me"])]} - {primary}
     until = time.monotonic() + PORT_SWITCH_WAIT_SECONDS
     while before and time.monotonic() < until:
-        before -= {*redis_topology.observe_node(nodes[primary], passwords).get("replicas", [])}
+        before -= {*redis_topology.query_instance_state(nodes[primary], passwords).get("replicas", [])}
         time.sleep(0.05)
 
 
@@ -174,9 +178,9 @@ def _suspend_sentinel_reconfiguration(want: Want):
                 continue
 
 
-def _write_users(want: Want, path):
+def _write_users_to_acl_file(want: Want, path):
     text = redis_acl_file.replace_managed_users(redis_acl_file.read_acl_file(path), want["users"], want["remove_users"])
-    existing = files.observe([path])[path] or {}
+    existing = files.read_file_states([path])[path] or {}
     files.write_managed_file({**existing, "path": os.path.realpath(path), "content": text})
 
 
@@ -188,7 +192,7 @@ def _set_config(values, want: Want, have: Have, link: Link):
         systemd.record_reload_time(want["unit"], began)
 
 
-def _save_users(client, path):
+def _run_acl_save(client, path):
     try:
         client.execute_command("ACL", "SAVE")
     except redis_server.RedisError as error:
@@ -198,7 +202,7 @@ def _save_users(client, path):
         ) from error
 
 
-def _build_file(step: Step, want: Want, have: Have):
+def _build_file_to_write(step: Step, want: Want, have: Have):
     if step["path"] != want["conf"]["path"]:
         return next(file for file in want["files"] if file["path"] == step["path"])
     on_disk = have["files"][step["path"]]
@@ -206,21 +210,21 @@ def _build_file(step: Step, want: Want, have: Have):
     if "appendonly" in step:
         text = redis_conf.remove_directives(text, ["appendonly"]) + f"appendonly {step['appendonly']}\n"
     # With an ACL file, redis.conf must not contain users.
-    text += "".join(redis_users.format_line(user) + "\n" for user in want["users"] if not have["acl_file"])
+    text += "".join(redis_users.format_acl_user_line(user) + "\n" for user in want["users"] if not have["acl_file"])
     text += "" if want["default_user"] else f"user {redis_users.DEFAULT} {redis_users.DISABLED_RULES}\n"
     primary = step.get("replicaof")
     if on_disk is None:
-        return {**want["conf"], "content": redis_conf.merge_server_lines(text, "", primary)}
+        return {**want["conf"], "content": redis_conf.preserve_lines_written_by_redis(text, "", primary)}
     existing = on_disk["text"] or ""
-    if redis_conf.HEADER_MARKER not in existing and not files.is_package_default(step["path"], existing):
+    if redis_conf.HEADER_MARKER not in existing and not files.is_unmodified_package_conffile(step["path"], existing):
         # Keep one backup of a hand-written file.
         original = step["path"] + ".before-cistern"
         if not os.path.exists(original):
             files.write_managed_file({**want["conf"], "path": original, "content": existing})
     previous_acl_file = (have["running"] or have["on_disk"] or {}).get("aclfile", "")
-    before = redis_acl_file.migrate_user_lines(existing, previous_acl_file, have["acl_file"])
+    before = redis_acl_file.adjust_user_lines_for_acl_file_change(existing, previous_acl_file, have["acl_file"])
     managed_users = redis_users.list_managed_users(redis_users.parse_users(before), want["users"], want["remove_users"])
-    return {**want["conf"], "content": redis_conf.merge_server_lines(text, before, primary, managed_users)}
+    return {**want["conf"], "content": redis_conf.preserve_lines_written_by_redis(text, before, primary, managed_users)}
 
 
 def _reconnect_to_server(want: Want):
@@ -232,23 +236,25 @@ def _reconnect_to_server(want: Want):
 def _start_or_roll_back(want: Want, have: Have):
     """Start a stopped server. If that fails, start it with its previous configuration and raise RuntimeError."""
 
-    def start(settings):
-        unit_start.run("start", want["unit"], settings.get("logfile", ""))
+    def start_server(settings):
+        unit_start.start_or_restart_unit("start", want["unit"], settings.get("logfile", ""))
 
     try:
-        start(have["wanted"])
+        start_server(have["wanted"])
     except systemd.Timeout:  # The server may still be loading its data.
         raise
     except RuntimeError as error:
-        previous = rollback.prepare_start(want, have)
-        raise rollback.restore_previous_config(want["unit"], previous, lambda: start(have["current"]), error) from error
+        previous = rollback.build_rollback_files_for_start(want, have)
+        raise rollback.restore_previous_config(
+            want["unit"], previous, lambda: start_server(have["current"]), error
+        ) from error
 
 
 def _restart_or_roll_back(step: Step, want: Want, have: Have, link: Link):
     """Restart a server once it has saved successfully. If it does not start, roll back and raise RuntimeError."""
-    unit, old, new = step["unit"], have["current"], get_next_settings(want, have)
-    previous, began = rollback.prepare_restart(want, have, link.client), time.monotonic()
-    persistence.verify_save(link.client, unit, old, new, step.get("carry"))
+    unit, old, new = step["unit"], have["current"], get_settings_after_change(want, have)
+    previous, began = rollback.build_rollback_files_for_restart(want, have, link.client), time.monotonic()
+    persistence.save_data_before_restart(link.client, unit, old, new, step.get("carry"))
     stop_seconds = SHUTDOWN_TIMEOUT_SECONDS + 3 * int(time.monotonic() - began) + int(old.get("shutdown-timeout", 0))
     # The server saves again at shutdown, after it has served the last client.
     if step.get("carry"):
@@ -257,7 +263,7 @@ def _restart_or_roll_back(step: Step, want: Want, have: Have, link: Link):
         link.client.execute_command("CONFIG", "SET", "shutdown-on-sigterm", "default")
 
     def start_with_previous_config():
-        unit_start.run("start", unit, old["logfile"])
+        unit_start.start_or_restart_unit("start", unit, old["logfile"])
         addresses = old["bind"].split()[:1] + want["addresses"][:1]
         redis_server.wait_until_loaded(
             redis_server.connect_to_server(addresses, redis_server.list_ports(old), have["passwords"])
@@ -265,7 +271,7 @@ def _restart_or_roll_back(step: Step, want: Want, have: Have, link: Link):
 
     with persistence.discard_temporary_snapshot(old):
         try:
-            with start_guard.pass_start_request(unit, start_guard.RESTART):
+            with start_guard.provide_start_override_file(unit, start_guard.RESTART):
                 _restart_unit(unit, have["unit"]["pid"], new["logfile"], stop_seconds)
             link.client = _reconnect_to_server(want)
             return
@@ -282,22 +288,26 @@ def _restart_unit(unit, pid, log, stop_seconds):
     The restart is a single systemd job, which survives an interrupted run.
     """
     try:
-        unit_start.run("restart", unit, log, seconds=stop_seconds)
+        unit_start.start_or_restart_unit("restart", unit, log, seconds=stop_seconds)
     except systemd.Timeout as error:
-        if systemd.observe(unit)["pid"] == pid:
-            raise systemd.Timeout(f"{describe_stuck_shutdown(unit, pid)}\n{strip_code(error)}") from error
-        unit_start.run("start", unit, log)
+        if systemd.read_service_state(unit)["pid"] == pid:
+            raise systemd.Timeout(f"{describe_stuck_shutdown(unit, pid)}\n{strip_error_code(error)}") from error
+        unit_start.start_or_restart_unit("start", unit, log)
 
 
-def wait_in_sync(want: Want, have: Have, link: Link, seconds=IN_SYNC_SECONDS):
+def wait_until_replicas_in_sync(want: Want, have: Have, link: Link, seconds=IN_SYNC_SECONDS):
     """Wait until the whole deployment is in sync, so that the next instance can be restarted."""
     deployment = want["deployment"]
     if deployment and modes.get_deployment_mode(deployment).has_slots:
         nodes = redis_cluster.Nodes(deployment["nodes"], have["passwords"])
         redis_gate.wait_until_healthy(nodes, deployment["replicas"], seconds=seconds)
     elif deployment:
-        _seen, decision = redis_topology.wait_for_primary(lambda: observe_members(want, have, link), deployment)
-        redis_topology.wait_in_sync(lambda: observe_members(want, have, link), deployment, decision.primary, seconds)
+        _seen, decision = redis_topology.wait_for_primary(
+            lambda: query_instances_and_sentinels(want, have, link), deployment
+        )
+        redis_topology.wait_until_replicas_in_sync(
+            lambda: query_instances_and_sentinels(want, have, link), deployment, decision.primary, seconds
+        )
 
 
 def wait_for_replica_link(client, seconds=60):

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 
 
-def apply_includes(text: str, baseline: list[str], aliases) -> str:
+def comment_out_defaults_set_by_includes(text: str, baseline: list[str], aliases) -> str:
     """Return redis.conf with each of Cistern's default directives commented out if an included file also sets it.
 
     Putting the include last is not enough, because `save` lines add up instead of replacing each other.
@@ -31,7 +31,7 @@ def apply_includes(text: str, baseline: list[str], aliases) -> str:
     return text
 
 
-def find_overrides(text: str, baseline: list[str], aliases) -> dict:
+def find_overridden_defaults(text: str, baseline: list[str], aliases) -> dict:
     """Return the default (baseline) settings that included files or a custom template override.
 
     The result is {directive: effective value, or None if unset}.
@@ -77,8 +77,8 @@ def _format_final_save_points(rows):
     points = _list_save_points(rows)
     if (
         points
-        and redis_server.is_installed()
-        and redis_server.parse_series(redis_server.read_installed_version()) >= [7, 0]
+        and redis_server.is_redis_installed()
+        and redis_server.parse_major_minor_version(redis_server.read_installed_version()) >= [7, 0]
     ):
         points = [" ".join(points)]
     return "# Replace the save points of included files.\n" + "".join(f"save {point}\n" for point in ['""', *points])

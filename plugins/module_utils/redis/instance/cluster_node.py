@@ -16,22 +16,23 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 CONNECT_TIMEOUT_SECONDS = 2
 
 
-def build_report(want: Want, have: Have) -> dict:
+def build_cluster_node_report(want: Want, have: Have) -> dict:
     """Return this node's view of the cluster and the `cistern_confirm` values, so the controller can plan changes.
 
     The result is {node, confirm}, or {} outside cluster mode.
     """
     if not want["deployment"] or not modes.get_deployment_mode(want["deployment"]).has_slots:
         return {}
-    return {"node": have["node"] or _build_stopped_node_view(want, have), "confirm": want["confirm"]}
+    return {"node": have["node"] or _build_state_of_stopped_node(want, have), "confirm": want["confirm"]}
 
 
-def _build_stopped_node_view(want: Want, have: Have) -> NodeView:
+def _build_state_of_stopped_node(want: Want, have: Have) -> NodeView:
     conf = want["conf"]["content"]
     path = os.path.join(
-        redis_conf.get_value(conf, "dir"), redis_conf.get_value(conf, "cluster-config-file", "nodes.conf")
+        redis_conf.get_directive_value(conf, "dir"),
+        redis_conf.get_directive_value(conf, "cluster-config-file", "nodes.conf"),
     )
-    found, data = files.observe([path])[path], have["data"]
+    found, data = files.read_file_states([path])[path], have["data"]
     lines = (found["text"] or "").splitlines() if found else []
     return {
         "answers": False,
@@ -41,7 +42,7 @@ def _build_stopped_node_view(want: Want, have: Have) -> NodeView:
     }
 
 
-def check_bus(want: Want, have: Have) -> list[str]:
+def check_cluster_bus_address(want: Want, have: Have) -> list[str]:
     """Return an error if changing a running node's address or port would make its cluster bus unreachable.
 
     CONFIG SET bind and port reopen only the client sockets (applyBind and updatePort in src/config.c).

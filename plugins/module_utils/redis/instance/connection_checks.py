@@ -6,7 +6,7 @@ password, words}. `as` describes the client, and `words` lists the commands to r
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -21,14 +21,14 @@ QUORUM_TIMEOUT_SECONDS = 60
 ERRORS = (redis_server.RedisError, OSError)
 
 
-def list_instance_connections(want, have, hosts):
+def list_instance_connections_to_test(want, have, hosts):
     """Return the connections to test: from local services to this instance, and from it to its peers in `hosts`."""
     deployment, running = want["deployment"], have["running"]
     # Before Redis 7.0, a port change needs a restart, which may still be pending.
     ports = redis_server.list_ports(running)
     port = want["port"] if want["port"] in ports or not ports else ports[0]
     connections = [
-        _build_connection(
+        _build_connection_parameters(
             f"the service {user['name']}", address, port, user["name"], redis_users.read_password(user["path"])
         )
         for user in want["users"]
@@ -39,12 +39,12 @@ def list_instance_connections(want, have, hosts):
     login = running.get("masteruser") or running.get("primaryuser") or ""
     for node in _list_peers(deployment, "nodes", hosts):
         secret = running.get("masterauth") or want["password"]
-        connection = _build_connection("a replica", node["address"], node["port"], login, secret)
+        connection = _build_connection_parameters("a replica", node["address"], node["port"], login, secret)
         connections.append({**connection, "words": [["PING"], ["REPLCONF", "listening-port", str(want["port"])]]})
     return connections
 
 
-def list_sentinel_connections(want, have):
+def list_sentinel_connections_to_test(want, have):
     """Return the connections to test: from this Sentinel to the monitored instances and to the other Sentinels."""
     connections = []
     own = have["own"].get("sentinel-user", "")
@@ -52,9 +52,13 @@ def list_sentinel_connections(want, have):
         login = have["monitors"].get(each["name"], {}).get("auth-user", "")
         deployment = {**each, "me": want["me"]}
         for node in _list_peers(deployment, "nodes", want["hosts_in_play"]):
-            connections.append(_build_connection("a Sentinel", node["address"], node["port"], login, each["auth_pass"]))
+            connections.append(
+                _build_connection_parameters("a Sentinel", node["address"], node["port"], login, each["auth_pass"])
+            )
         for other in _list_peers(deployment, "sentinels", want["hosts_in_play"]):
-            connections.append(_build_connection("a Sentinel", other["address"], other["port"], own, want["password"]))
+            connections.append(
+                _build_connection_parameters("a Sentinel", other["address"], other["port"], own, want["password"])
+            )
     return connections
 
 
@@ -67,17 +71,17 @@ def _list_peers(deployment, kind, hosts):
     ]
 
 
-def _build_connection(client, address, port, user, password):
+def _build_connection_parameters(client, address, port, user, password):
     return {"as": client, "address": address, "port": port, "user": user, "password": password, "words": [["PING"]]}
 
 
 def verify_connections(connections, timeout=RETRY_SECONDS):
     """Test all connections, retrying until the timeout. Raises Refused with the remaining failures."""
     deadline = time.monotonic() + timeout
-    failures = _find_failures(connections)
+    failures = _find_failed_connections(connections)
     while failures and time.monotonic() < deadline:
         time.sleep(0.5)
-        failures = _find_failures([connection for connection, _why in failures])
+        failures = _find_failed_connections([connection for connection, _why in failures])
     if failures:
         details = "; ".join(_format_failure(*each) for each in failures)
         raise Refused(
@@ -86,7 +90,7 @@ def verify_connections(connections, timeout=RETRY_SECONDS):
         )
 
 
-def check_new_connections(want, have):
+def find_instances_rejecting_new_connections(want, have):
     """Return a message for each reachable instance that rejects a new connection. The next reconnect would fail."""
     if have["running"] is None:
         return []
@@ -94,7 +98,7 @@ def check_new_connections(want, have):
     hosts = [node["host"] for node in (want["deployment"] or {"nodes": []})["nodes"] if _is_reachable(seen, node)]
     return [
         f"[REDIS_NEW_CONNECTION_REFUSED] cannot open a new connection {_format_failure(*each)}"
-        for each in _find_failures(list_instance_connections(want, have, hosts))
+        for each in _find_failed_connections(list_instance_connections_to_test(want, have, hosts))
     ]
 
 
@@ -106,18 +110,18 @@ def _format_failure(connection, why):
     return f"as {connection['as']} to {connection['address']} port {connection['port']}: {why}"
 
 
-def verify_sentinel(want, observe):
+def verify_sentinel_connections_and_health(want, observe):
     """Test a Sentinel's connections, then wait until it reports no problems. Raises Refused if a connection fails.
 
     Returns ({monitor name: [problem]}, [error]). A problem is an error only if the play included all hosts of its
     deployment.
     """
-    verify_connections(list_sentinel_connections(want, observe()))
+    verify_connections(list_sentinel_connections_to_test(want, observe()))
     complete = [each["name"] for each in want["deployments"] if _are_all_members_in_play(each, want["hosts_in_play"])]
     began = time.monotonic()
     while True:
         health = redis_health.check_sentinel(want, observe())
-        errors = [add_context(name, text) for name in complete for text in health.get(name, [])]
+        errors = [add_context_to_message(name, text) for name in complete for text in health.get(name, [])]
         # Members that are not in the run, or have failed in it, may be down.
         if not health or time.monotonic() > began + (QUORUM_TIMEOUT_SECONDS if errors else RETRY_SECONDS):
             return health, errors
@@ -128,7 +132,7 @@ def _are_all_members_in_play(deployment, playing):
     return {member["host"] for kind in ("nodes", "sentinels") for member in deployment[kind]} <= set(playing)
 
 
-def _find_failures(connections):
+def _find_failed_connections(connections):
     return [
         (connection, why)
         for connection, why in ((connection, _try_connection(connection)) for connection in connections)
@@ -150,7 +154,7 @@ def _try_connection(connection):
         for words in connection["words"]:
             client.execute_command(*words)
     except ERRORS as error:
-        return "" if redis_server.is_logged_in_error(error) else str(error) or type(error).__name__
+        return "" if redis_server.is_error_after_successful_login(error) else str(error) or type(error).__name__
     finally:
         client.close()
     return ""

@@ -81,7 +81,7 @@ class Have(typing.TypedDict):
     stored: bool
     # None until Redis is installed
     data: DataFiles | None
-    # see find_origin() in start_guard/state.py
+    # see compare_data_files_with_last_shutdown() in start_guard/state.py
     data_origin: str
     passwords: list[str | None]
     descriptors: int

@@ -1,7 +1,7 @@
 """Messages and diffs for the steps of a Redis instance, with secrets masked."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication_risks
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
@@ -54,11 +54,11 @@ def describe_step(step: Step) -> str:
     if do in (*TLS_MESSAGES, *USER_MESSAGES):
         return {**TLS_MESSAGES, **USER_MESSAGES}[do].format(**step)
     if do == "certificate":
-        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {strip_code(step['why'][0])}"
+        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {strip_error_code(step['why'][0])}"
     if do == "client certificate":
         return (
             "[TLS_INSTALL_CLIENT_CERTIFICATE] install a client certificate for local services: "
-            f"{strip_code(step['why'][0])}"
+            f"{strip_error_code(step['why'][0])}"
         )
     if do == "append only":
         return f"[REDIS_SWITCH_AOF] set appendonly to {step['to']} at runtime, keeping all keys"
@@ -71,16 +71,16 @@ def describe_step(step: Step) -> str:
     return FILE_AND_UNIT_MESSAGES[do].format(**step)
 
 
-def list_notices(want: Want, have: Have) -> list[str]:
+def list_operator_warnings(want: Want, have: Have) -> list[str]:
     """Return notices about ACL file permissions, data recovery, and kernel settings that a container cannot change."""
-    found = have["risks"] + replication_risks.describe_recovery(want, have)
+    found = have["risks"] + replication_risks.describe_recovery_from_replica(want, have)
     if not have["container"]:
         return found
     return found + [
         f"[HOST_KERNEL_PARAMETER_UNMANAGED] {name} is {have['kernel'].get(name, 'not readable')} and should be "
         f"{value}: set it on the container's host"
         for name, value in want["kernel"].items()
-        if not kernel.is_sufficient(name, have["kernel"].get(name, "0"), value)
+        if not kernel.is_kernel_setting_sufficient(name, have["kernel"].get(name, "0"), value)
     ]
 
 

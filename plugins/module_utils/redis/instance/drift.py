@@ -20,14 +20,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance import
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import DefaultUserInUse
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import list_notices
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import list_operator_warnings
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import (
     check_path_access,
     get_immutable_directives,
-    observe,
+    read_instance_state,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.required_commands import Unmanageable
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.tls_ports import check_tls_ports
 
@@ -43,24 +43,30 @@ def detect_instance_drift(want: Want) -> dict:
     `wrong` lists the errors that must stop the playbook. Other errors are reported later, when the changes are applied.
     """
     errors = want["template_errors"] + check_path_access(want)
-    found = {"differs": True, "notes": [], "paths": redis_conf.resolve_written_paths(want["conf"]["content"])}
-    if overrides := baseline.find_overrides(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
+    found = {"differs": True, "notes": [], "paths": redis_conf.resolve_paths_redis_writes_to(want["conf"]["content"])}
+    if overrides := baseline.find_overridden_defaults(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
         found["baseline_overrides"] = overrides
     try:
-        have = observe(want, redis_server.Link())
-        found |= replication_risks.describe_stopped(want, have) | replication_risks.describe_candidate(want, have)
+        have = read_instance_state(want, redis_server.Link())
+        found |= replication_risks.summarize_stopped_instance(
+            want, have
+        ) | replication_risks.summarize_primary_candidate(want, have)
         steps = _plan_and_check_data_safety(want, have)
-        client_renewal = "" if have["unread"] else certificate.find_client_ca_change(want["certificate"])
-        errors += check_tls_ports(want, have) + cluster_node.check_bus(want, have)
+        client_renewal = (
+            "" if have["unread"] else certificate.detect_client_certificate_from_old_ca(want["certificate"])
+        )
+        errors += check_tls_ports(want, have) + cluster_node.check_cluster_bus_address(want, have)
         health = redis_health.check_instance(want, have)
         # If there are steps, the connections are tested after the change instead.
-        health["instance"] += [] if steps else redis_prove.check_new_connections(want, have)
+        health["instance"] += [] if steps else redis_prove.find_instances_rejecting_new_connections(want, have)
         found |= {
             "differs": bool(steps or client_renewal),
-            "notes": list_notices(want, have),
+            "notes": list_operator_warnings(want, have),
             "health": health,
-            "may_recover": any(map(redis_health.may_restore_availability, steps)),
-            "tls": redis_tls.detect_level(have["running"] or _get_managed_settings(want, have)),
+            "may_recover": any(map(redis_health.could_step_fix_outage, steps)),
+            "tls": redis_tls.detect_tls_migration_level(
+                have["running"] or _get_settings_if_written_by_cistern(want, have)
+            ),
             "certificate": have["certificate"],
             "client_certificate": have["client_certificate"] or client_renewal,
             "demands": (have["running"] or {}).get("tls-auth-clients") == "yes",
@@ -68,38 +74,38 @@ def detect_instance_drift(want: Want) -> dict:
             "rollout": endpoint_change.summarize_endpoint_change(
                 have, steps, get_immutable_directives(want["immutable"], have["running_version"])
             ),
-            **summarize_role(have),
-            **cluster_node.build_report(want, have),
+            **summarize_replication_role(have),
+            **cluster_node.build_cluster_node_report(want, have),
         }
     except LosesData as error:
         errors += error.args
     except UNUSABLE as error:
         errors.append(str(error))
     except FAILURES:
-        found |= certificate.observe_offline(want["certificate"])
+        found |= certificate.check_certificate_files_for_renewal(want["certificate"])
     return {**found, "wrong": errors}
 
 
-def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
+def read_state_and_plan_changes(want: Want, link: Link) -> tuple[Have, list[Step]]:
     """Return an instance's state and its planned changes. Raises LosesData if a data loss risk is unconfirmed."""
-    have = observe(want, link)
+    have = read_instance_state(want, link)
     return have, _plan_and_check_data_safety(want, have)
 
 
 def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
     known = get_immutable_directives(want["immutable"], have["running_version"] or have["version"])
-    steps = plan({**want, "immutable": known}, have)
+    steps = plan_instance_changes({**want, "immutable": known}, have)
     have["confirmed"] = safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 
 
-def _get_managed_settings(want: Want, have: Have):
+def _get_settings_if_written_by_cistern(want: Want, have: Have):
     """Return the settings in redis.conf if Cistern wrote it, otherwise None. The package's defaults are irrelevant."""
     found = have["files"].get(want["conf"]["path"])
     return have["on_disk"] if found and redis_conf.HEADER_MARKER in (found["text"] or "") else None
 
 
-def summarize_role(have: Have) -> dict[str, typing.Any]:
+def summarize_replication_role(have: Have) -> dict[str, typing.Any]:
     """Return the instance's replication role and whether its link is up, or {} if its state is unknown.
 
     The result is {role, follows}. `follows` is false only for a disconnected replica.

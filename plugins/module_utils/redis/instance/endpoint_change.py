@@ -13,7 +13,7 @@ LISTENER_DIRECTIVES = ("bind", "port", "tls-port")
 RECONNECT_TIMEOUT_SECONDS = 120
 
 
-def plan_reconnect(want: Want, have: Have) -> list[Step]:
+def plan_replica_reconnect(want: Want, have: Have) -> list[Step]:
     """Return the step that reconnects a replica if its primary still lists its old address or port, otherwise []."""
     if not have["decision"]:
         return []
@@ -38,7 +38,7 @@ def reconnect_to_primary(step: Step, want: Want, have: Have, client):
     primary = next(node for node in nodes if topology.get_endpoint(node) == step["of"])
     client.execute_command("CLIENT", "KILL", "TYPE", "master")
     deadline = time.monotonic() + RECONNECT_TIMEOUT_SECONDS
-    while me not in topology.observe_node(primary, have["passwords"]).get("replicas", []):
+    while me not in topology.query_instance_state(primary, have["passwords"]).get("replicas", []):
         if time.monotonic() > deadline:
             raise TimeoutError(
                 f"[REDIS_RECONNECT_TIMEOUT] {primary['host']} does not list a replica at {me} after "

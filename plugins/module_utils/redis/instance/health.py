@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import contract as redis_cluster
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
@@ -20,7 +20,7 @@ AVAILABILITY_SETTINGS = re.compile(
 )
 
 
-def may_restore_availability(step: Step) -> bool:
+def could_step_fix_outage(step: Step) -> bool:
     """Whether a planned change could fix an outage. If so, check mode does not fail because of that outage."""
     if step["do"] == "set":
         return any(map(AVAILABILITY_SETTINGS.match, step["want"]))
@@ -42,10 +42,10 @@ def check_instance(want: Want, have: Have) -> dict[str, list[str]]:
     own += [
         f"[REDIS_AUTH_DISABLED] the server accepts commands at {address} without a password" for address in have["open"]
     ]
-    return {"instance": own, "deployment": _check_deployment(want["deployment"], have)}
+    return {"instance": own, "deployment": _check_replication_health(want["deployment"], have)}
 
 
-def _check_deployment(deployment: Deployment, have: Have) -> list[str]:
+def _check_replication_health(deployment: Deployment, have: Have) -> list[str]:
     if deployment and have["node"]:
         seen_here: redis_cluster.Have = {"nodes": {str(deployment["me"]): have["node"]}}
         return redis_gate.find_health_problems(
@@ -55,9 +55,9 @@ def _check_deployment(deployment: Deployment, have: Have) -> list[str]:
     if not deployment or not decision or seen is None or have["running"] is None:
         return []
     if not decision.settled or decision.primary is None:
-        return [add_default_code("[REDIS_PRIMARY_UNKNOWN]", decision.why)]
+        return [add_default_error_code("[REDIS_PRIMARY_UNKNOWN]", decision.why)]
     # Temporary replication lag is not a problem.
-    return redis_topology.find_sync_problems(deployment, seen, decision.primary, behind=float("inf"))
+    return redis_topology.find_replication_problems(deployment, seen, decision.primary, behind=float("inf"))
 
 
 def check_sentinel(want, have):

@@ -15,7 +15,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as redis_cluster
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.members import describe_joining_keys
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.members import (
+    format_joining_node_has_keys_error,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import View
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence, required_commands
@@ -27,18 +29,18 @@ VARIABLES = {"dir": "redis_data_dir", "logfile": "redis_log_file", "unixsocket":
 SHUTDOWN_WAIT_SECONDS = 30
 
 
-def observe(want: Want, link: Link) -> Have:
+def read_instance_state(want: Want, link: Link) -> Have:
     """Return the current state of a local Redis instance, with the settings of its existing and new redis.conf.
 
     Sets `link.client` to a connection if the server is running.
     """
     link.client = None
     path = want["conf"]["path"]
-    found = files.observe([path, *[file["path"] for file in want["files"]]])
+    found = files.read_file_states([path, *[file["path"] for file in want["files"]]])
     have: Have = {
         "files": found,
-        "unit": _observe_unit(want["unit"]),
-        "kernel": kernel.observe(want["kernel"]),
+        "unit": _read_unit_state_after_shutdown(want["unit"]),
+        "kernel": kernel.read_kernel_settings(want["kernel"]),
         "container": kernel.is_container(),
         "version": "",
         "wanted": {},
@@ -63,7 +65,7 @@ def observe(want: Want, link: Link) -> Have:
         "seen": None,
         "decision": None,
         "node": None,
-        "no_password": redis_users.list_missing_passwords(want["users"]),
+        "no_password": redis_users.list_users_needing_password_file(want["users"]),
         "acl_file": "",
         "acl_default": None,
         "forgotten": False,
@@ -75,64 +77,64 @@ def observe(want: Want, link: Link) -> Have:
         "plain": [],
         "risks": [],
         "certificate": certificate.find_renewal_reason(want["certificate"]) if want["certificate"] else "",
-        "client_certificate": certificate.find_urgent_client_renewal_reason(want["certificate"]),
+        "client_certificate": certificate.find_reason_to_renew_client_certificate_now(want["certificate"]),
         "unread": False,
         "open": [],
         "confirmed": [],
     }
-    if not redis_server.is_installed():
-        _validate_files(want)
+    if not redis_server.is_redis_installed():
+        _validate_include_and_acl_files(want)
         return have
     rules = {user["name"]: redis_users.build_rules(user) for user in want["users"]}
     have["version"], have["wanted"] = redis_shadow.query_version_and_settings(want["conf"]["content"], rules)
     redis_acl_file.validate_rules(have["wanted"], have["version"])
     text = found[path]["text"] if found[path] else None
-    have["passwords"] = [want["password"], redis_conf.get_value(text or "", "requirepass")]
+    have["passwords"] = [want["password"], redis_conf.get_directive_value(text or "", "requirepass")]
     renamed = required_commands.find_renamed_commands(path, text or "")
     if text is not None:
         have["on_disk"] = None if renamed else _parse_existing_config(text, want["conf"]["content"], have["wanted"])
         have["replicaof"] = redis_conf.get_replicaof(text) if redis_conf.HEADER_MARKER in text else None
-    _observe_acl(want, have, text or "")
+    _read_default_acl_user(want, have, text or "")
     if have["unit"]["active"] in ("active", "reloading"):
         with required_commands.fail_on_renamed_commands(want["unit"], renamed, link):
-            _observe_server(want, have, text or "", link)
-    _observe_users(want, have, text or "", link)
-    have["current"] = have["running"] or persistence.find_stored_settings(have, text)
-    have["destination_has_data"] = persistence.has_data_at_destination(have)
-    data = have["data"] = data_files.observe(have["current"], count_keys=have["running"] is None)
+            _read_running_server_state(want, have, text or "", link)
+    _read_acl_user_rules(want, have, text or "", link)
+    have["current"] = have["running"] or persistence.find_data_settings_of_stopped_server(have, text)
+    have["destination_has_data"] = persistence.has_data_at_new_data_path(have)
+    data = have["data"] = data_files.inspect_rdb_and_aof_files(have["current"], count_keys=have["running"] is None)
     have["stored"] = bool(data["files"])
-    have["data_origin"] = start_guard.find_origin(want["unit"], have["current"])
+    have["data_origin"] = start_guard.compare_data_files_with_last_shutdown(want["unit"], have["current"])
     if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
         if link.client:
             info = link.client.info()
             if not info["cluster_enabled"]:
                 _refuse_non_cluster_server(want, have)
-            view = redis_cluster.observe_view(link.client, info)
+            view = redis_cluster.query_cluster_state_from_node(link.client, info)
             have["state"] = redis_topology.parse_node_state(info)
-            have["node"] = redis_tls.normalize_node_endpoints(view, want["deployment"]["nodes"])
+            have["node"] = redis_tls.use_inventory_endpoints_in_cluster_state(view, want["deployment"]["nodes"])
     elif want["deployment"]:
         have["seen"], have["decision"] = redis_topology.wait_for_primary(
-            lambda: observe_members(want, have, link), want["deployment"], want["timeout"]
+            lambda: query_instances_and_sentinels(want, have, link), want["deployment"], want["timeout"]
         )
     return have
 
 
 def _refuse_non_cluster_server(want: Want, have: Have):
     if have["keys"]:
-        raise LosesData(describe_joining_keys(want["host"], have["keys"], want["deployment_name"]))
+        raise LosesData(format_joining_node_has_keys_error(want["host"], have["keys"], want["deployment_name"]))
     raise Refused(
         "[CLUSTER_MODE_DISABLED] The running server cannot join the cluster because cluster-enabled is off. Stop the "
         f"server with `systemctl stop {want['unit']}` and rerun."
     )
 
 
-def _observe_unit(unit):
+def _read_unit_state_after_shutdown(unit):
     """Return the state of a systemd unit, after waiting for any shutdown in progress to finish.
 
     During a shutdown, the server is neither running nor stopped.
     """
     until = time.monotonic() + SHUTDOWN_WAIT_SECONDS
-    while (state := systemd.observe(unit))["active"] == "deactivating" and state["pid"]:
+    while (state := systemd.read_service_state(unit))["active"] == "deactivating" and state["pid"]:
         if time.monotonic() > until:
             raise required_commands.Unmanageable(describe_stuck_shutdown(unit, state["pid"]))
         time.sleep(0.5)
@@ -146,16 +148,16 @@ def describe_stuck_shutdown(unit, pid):
     )
 
 
-def _validate_files(want: Want):
+def _validate_include_and_acl_files(want: Want):
     """Validate the included files and the ACL file, as far as possible before Redis is installed."""
-    path = redis_conf.get_value(redis_include.expand_includes(want["conf"]["content"]), "aclfile")
+    path = redis_conf.get_directive_value(redis_include.expand_includes(want["conf"]["content"]), "aclfile")
     if path:
         state = redis_acl_file.parse_default_user(redis_acl_file.read_acl_file(path))
         redis_acl_file.validate_default_user(path, state, (want["deployment"] or {}).get("mode", ""))
-        redis_acl_file.validate_password(path, state, want["password"])
+        redis_acl_file.validate_default_user_password(path, state, want["password"])
 
 
-def _observe_acl(want: Want, have: Have, text):
+def _read_default_acl_user(want: Want, have: Have, text):
     """Read and validate the rules of the ACL user `default`, and store them in the observed state `have`.
 
     Raises redis_acl_file.Unusable.
@@ -170,7 +172,7 @@ def _observe_acl(want: Want, have: Have, text):
     # Before Redis 6.2, channels cannot be restricted.
     channels = have["wanted"].get("acl-pubsub-default", "allchannels") == "allchannels"
     acl_text = redis_acl_file.read_acl_file(path)
-    have["files"] |= files.observe([path])
+    have["files"] |= files.read_file_states([path])
     have["acl_default"] = redis_acl_file.parse_default_user(acl_text, channels)
     wanted = redis_acl_file.replace_managed_users(acl_text, want["users"], want["remove_users"])
     have["acl_users"] = redis_conf.split_lines(wanted) == redis_conf.split_lines(acl_text)
@@ -183,7 +185,9 @@ def _observe_acl(want: Want, have: Have, text):
 
 def check_path_access(want: Want) -> list[str]:
     """Return an error for each data, log or socket path whose parent directories the server cannot traverse."""
-    found = {variable: redis_conf.get_value(want["conf"]["content"], name) for name, variable in VARIABLES.items()}
+    found = {
+        variable: redis_conf.get_directive_value(want["conf"]["content"], name) for name, variable in VARIABLES.items()
+    }
     return [
         f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; allow access (chmod o+x), or choose another path"
         for variable, path in found.items()
@@ -191,11 +195,11 @@ def check_path_access(want: Want) -> list[str]:
     ]
 
 
-def observe_members(want: Want, have: Have, link: Link) -> View:
+def query_instances_and_sentinels(want: Want, have: Have, link: Link) -> View:
     """Query all members of the deployment, using the existing connection for the local instance."""
     own = redis_topology.parse_node_state(link.client.info()) if link.client else None
     have["state"] = own
-    return redis_topology.observe_deployment(want["deployment"], have["passwords"], want["sentinel_password"], own)
+    return redis_topology.query_deployment_state(want["deployment"], have["passwords"], want["sentinel_password"], own)
 
 
 def _parse_existing_config(text, content, wanted):
@@ -208,13 +212,17 @@ def _parse_existing_config(text, content, wanted):
         return None
 
 
-def _observe_server(want: Want, have: Have, text, link: Link):
-    bound = redis_conf.get_value(text, "bind", "").split()
+def _read_running_server_state(want: Want, have: Have, text, link: Link):
+    bound = redis_conf.get_directive_value(text, "bind", "").split()
     client = redis_server.connect_to_server(
         want["addresses"][:1] + bound[:1],
         # Try the configured ports first: another process may listen on the new port and never reply. Port 0 is
         # disabled.
-        [*filter(int, [*(redis_conf.get_value(text, name, 0) for name in ("port", "tls-port")), want["port"]])],
+        [
+            *filter(
+                int, [*(redis_conf.get_directive_value(text, name, 0) for name in ("port", "tls-port")), want["port"]]
+            )
+        ],
         # A server whose password was removed rejects AUTH, so also try without a password.
         [*have["passwords"], ""],
     )
@@ -239,8 +247,10 @@ def _observe_server(want: Want, have: Have, text, link: Link):
     if info["role"] == "master":
         have["online_replicas"] = len(redis_topology.parse_node_state(info)["replicas"])
     read = max(have["unit"]["started"], systemd.read_reload_time(want["unit"]))
-    have["unread"] = certificate.has_unloaded_changes(want["certificate"], read)
-    have["open"] = redis_server.find_unprotected_addresses(want["addresses"], redis_server.list_ports(have["running"]))
+    have["unread"] = certificate.have_tls_files_changed_since(want["certificate"], read)
+    have["open"] = redis_server.find_addresses_without_authentication(
+        want["addresses"], redis_server.list_ports(have["running"])
+    )
     have["plain"] = _list_plaintext_clients(client, have["running"])
     have["unsaved"] = {
         name: info[name] for name in redis_health.PERSISTENCE_STATUS_FIELDS if info.get(name, "ok") != "ok"
@@ -249,7 +259,7 @@ def _observe_server(want: Want, have: Have, text, link: Link):
 
 def _list_plaintext_clients(client, running):
     """Return the addresses of clients connected without TLS, excluding Cistern's own services."""
-    if redis_tls.detect_level(running) not in ("both", redis_tls.LINKED):
+    if redis_tls.detect_tls_migration_level(running) not in ("both", redis_tls.LINKED):
         return []
     found = client_list.list_addresses_by_user(client, running["port"])
     return sorted(
@@ -257,7 +267,7 @@ def _list_plaintext_clients(client, running):
     )
 
 
-def _observe_users(want: Want, have: Have, text, link: Link):
+def _read_acl_user_rules(want: Want, have: Have, text, link: Link):
     """Record each managed ACL user's desired, configured and active rules in the observed state `have`.
 
     "" means that the user does not exist.
@@ -274,7 +284,9 @@ def _observe_users(want: Want, have: Have, text, link: Link):
         have["former"] = want["default_user"] and len(digests) > 1 and not have["acl_file"]
         have["forgotten"] = has_only_new_password and len((have["acl_default"] or {"digests": ()})["digests"]) > 1
         is_disabling = have["default_on"] and not want["default_user"]
-        have["by_default"] = client_list.list_active_addresses(link.client, redis_users.DEFAULT) if is_disabling else []
+        have["by_default"] = (
+            client_list.list_client_addresses_of_user(link.client, redis_users.DEFAULT) if is_disabling else []
+        )
     names = redis_users.list_managed_users(
         [*running, *redis_users.parse_users(text)], want["users"], want["remove_users"]
     )
@@ -300,6 +312,6 @@ def get_immutable_directives(by_series, version):
     known = [
         series
         for series in by_series
-        if version and redis_server.parse_series(series) <= redis_server.parse_series(version)
+        if version and redis_server.parse_major_minor_version(series) <= redis_server.parse_major_minor_version(version)
     ]
-    return by_series[max(known, key=redis_server.parse_series)] if known else []
+    return by_series[max(known, key=redis_server.parse_major_minor_version)] if known else []

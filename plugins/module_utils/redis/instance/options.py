@@ -34,21 +34,28 @@ INSTANCE = {
 }
 
 
-def build_want(params, phase) -> Want:
+def build_desired_state(params, phase) -> Want:
     """Convert the Ansible module's options into the desired state of a Redis instance."""
-    text = _remove_unsupported(params["conf"]["secret_content"], params["since"])
+    text = _remove_unsupported_directives(params["conf"]["secret_content"], params["since"])
     found = {
         "force_restart": False,
         "default_returns": False,
         **params,
-        "users": redis_users.adapt_to_version(params["users"], redis_server.read_installed_version()),
-        "conf": {**params["conf"], "content": baseline.apply_includes(text, params["baseline"], params["aliases"])},
-        "baseline": redis_conf.split_lines(_remove_unsupported("\n".join(params["baseline"]), params["since"])),
+        "users": redis_users.remove_unsupported_acl_rules(params["users"], redis_server.read_installed_version()),
+        "conf": {
+            **params["conf"],
+            "content": baseline.comment_out_defaults_set_by_includes(text, params["baseline"], params["aliases"]),
+        },
+        "baseline": redis_conf.split_lines(
+            _remove_unsupported_directives("\n".join(params["baseline"]), params["since"])
+        ),
         "files": [
             {**file, "absent": file["absent"] or (file["unless_container"] and kernel.is_container())}
             for file in params["files"]
         ],
-        "certificate": certificate.restrict_rotation_to_phase(params["certificate"], phase in ("observe", "change")),
+        "certificate": certificate.disable_rotation_unless_allowed(
+            params["certificate"], phase in ("observe", "change")
+        ),
         "phase": phase,
         "restart": phase == "restart",
         # Only phases that make changes wait for a failover to finish.
@@ -57,12 +64,12 @@ def build_want(params, phase) -> Want:
     return typing.cast("Want", found)
 
 
-def _remove_unsupported(text, since):
+def _remove_unsupported_directives(text, since):
     """Return the configuration without directives that the installed version does not support."""
-    names = [name for name in since if redis_conf.get_value(text, name) is not None]
-    if not names or not redis_server.is_installed():
+    names = [name for name in since if redis_conf.get_directive_value(text, name) is not None]
+    if not names or not redis_server.is_redis_installed():
         return text
-    installed = redis_server.parse_series(redis_server.read_version(redis_server.BINARY))
+    installed = redis_server.parse_major_minor_version(redis_server.read_version(redis_server.BINARY))
     return redis_conf.remove_directives(
-        text, [name for name in names if installed < redis_server.parse_series(since[name])]
+        text, [name for name in names if installed < redis_server.parse_major_minor_version(since[name])]
     )

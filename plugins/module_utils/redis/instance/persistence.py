@@ -4,7 +4,7 @@ import contextlib
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
@@ -21,21 +21,21 @@ DATA_DIRECTIVES = (
 )
 
 
-def find_stored_settings(have: Have, text) -> Settings:
+def find_data_settings_of_stopped_server(have: Have, text) -> Settings:
     """Return the settings with which a stopped server loads its data. `text` is its redis.conf, or None."""
     settings = _detect_persistence_format(have["on_disk"] or _read_data_directives(text) or have["wanted"])
     moved = _override_data_paths(settings, have["wanted"])
-    if moved and not data_files.observe(settings, count_keys=True)["has_data"]:
+    if moved and not data_files.inspect_rdb_and_aof_files(settings, count_keys=True)["has_data"]:
         return moved
     return settings
 
 
-def has_data_at_destination(have: Have) -> bool:
+def has_data_at_new_data_path(have: Have) -> bool:
     """Whether an empty, running server is about to switch to a data directory or file name that already holds keys."""
     if not have["running"] or have["keys"]:
         return False
     moved = _override_data_paths(have["running"], have["wanted"])
-    return bool(moved and data_files.observe(moved, count_keys=True)["has_data"])
+    return bool(moved and data_files.inspect_rdb_and_aof_files(moved, count_keys=True)["has_data"])
 
 
 def _override_data_paths(settings, wanted):
@@ -51,7 +51,9 @@ def _detect_persistence_format(settings):
     """
     rdb, aof = (max((stat.st_mtime for stat in each.values()), default=0) for each in data_files.list_files(settings))
     with_aof = {**settings, "appendonly": "yes"}
-    if aof > rdb and (settings == with_aof or data_files.observe(with_aof, count_keys=True)["has_data"]):
+    if aof > rdb and (
+        settings == with_aof or data_files.inspect_rdb_and_aof_files(with_aof, count_keys=True)["has_data"]
+    ):
         return with_aof
     return {**settings, "appendonly": "no"} if rdb and not aof else settings
 
@@ -96,13 +98,13 @@ def discard_temporary_snapshot(settings: Settings):
         os.unlink(path)
 
 
-def verify_save(client, unit, old: Settings, new: Settings, carry):
+def save_data_before_restart(client, unit, old: Settings, new: Settings, carry):
     """Save the server's data before a restart. If that fails, raise RuntimeError with the end of the server's log."""
     try:
         if needs_aof_rewrite(old, new):
             rewrite_aof(client, old, new)
         if old["appendonly"] == "yes":
-            redis_server.wait_until_stoppable(client)
+            redis_server.wait_for_aof_rewrite_before_stop(client)
             if client.info("persistence")["aof_last_write_status"] != "ok":
                 raise RuntimeError("aof_last_write_status is not ok")
         if old["save"] or carry:
@@ -111,7 +113,7 @@ def verify_save(client, unit, old: Settings, new: Settings, carry):
     except RuntimeError as error:
         log = logs.extract_last_lines(logs.read_file_tail(old["logfile"]) or systemd.read_journal_tail(unit))
         raise RuntimeError(
-            f"[REDIS_RESTART_UNSAFE] The server was not restarted: {strip_code(error)}. "
+            f"[REDIS_RESTART_UNSAFE] The server was not restarted: {strip_error_code(error)}. "
             "It may reject writes until a save "
             "succeeds. Fix the cause and rerun. Server log:\n" + "\n".join(log)
         ) from error

@@ -31,12 +31,16 @@ def diff_settings(want: Settings, have: Settings, aliases):
     }
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_instance_changes(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that make the Redis instance match the inventory, or [] if it already does."""
-    steps = _plan_kernel(want, have) + [{"do": "make password", "name": name} for name in have["no_password"]]
+    steps = _plan_kernel_settings(want, have) + [{"do": "make password", "name": name} for name in have["no_password"]]
     changed = [file for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
     steps += [
-        {"do": "remove" if file.get("absent") else "write", "path": file["path"], **_preserve_mtime(file, have)}
+        {
+            "do": "remove" if file.get("absent") else "write",
+            "path": file["path"],
+            **_keep_mtime_if_only_comments_change(file, have),
+        }
         for file in changed
     ]
     if have["unit"]["reload"] or any(file.get("unit") or file.get("manager") for file in changed):
@@ -50,7 +54,7 @@ def plan(want: Want, have: Have) -> list[Step]:
     return steps + (_plan_start(want, have, conf) if running is None else _plan_live_changes(want, have, running, conf))
 
 
-def _preserve_mtime(file: WantedFile, have: Have):
+def _keep_mtime_if_only_comments_change(file: WantedFile, have: Have):
     """Return a unit file's current mtime if only its comments change. A newer mtime would trigger a restart.
 
     The result is {modified: mtime}, or {} for any other change.
@@ -62,13 +66,13 @@ def _preserve_mtime(file: WantedFile, have: Have):
     return {"modified": found["mtime"]} if same else {}
 
 
-def _plan_kernel(want: Want, have: Have) -> list[Step]:
+def _plan_kernel_settings(want: Want, have: Have) -> list[Step]:
     if have["container"]:
         return []
     return [
         {"do": "kernel", "name": name, "have": have["kernel"][name], "want": value}
         for name, value in want["kernel"].items()
-        if name in have["kernel"] and not kernel.is_sufficient(name, have["kernel"][name], value)
+        if name in have["kernel"] and not kernel.is_kernel_setting_sufficient(name, have["kernel"][name], value)
     ]
 
 
@@ -76,7 +80,7 @@ def _plan_config_file(want: Want, have: Have) -> list[Step]:
     """Return the step that writes redis.conf, or []. Files are compared by their parsed settings."""
     attributes = files.list_differences({**want["conf"], "content": None}, have["files"].get(want["conf"]["path"]))
     same = have["on_disk"] is not None and not diff_settings(have["wanted"], have["on_disk"], want["aliases"])
-    primary = redis_roles.select_upstream(want, have)
+    primary = redis_roles.select_primary_to_replicate(want, have)
     if have["wrong_default"] or (primary is not None and primary != have["replicaof"]):
         same = False
     step: Step = {"do": "write", "path": want["conf"]["path"]}
@@ -92,10 +96,10 @@ def _plan_start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
     if not have["version"]:
         return steps + start + enable
     if have["acl_default"]:
-        redis_acl_file.validate_password(have["acl_file"], have["acl_default"], want["password"])
+        redis_acl_file.validate_default_user_password(have["acl_file"], have["acl_default"], want["password"])
     before = have["current"][APPEND_ONLY]
     after = have["wanted"][APPEND_ONLY]
-    users = redis_access.plan_acl_file(have) if have["acl_file"] else []
+    users = redis_access.plan_acl_file_update(have) if have["acl_file"] else []
     if have["stored"] and before != after:
         # The data is in the old persistence format. Start with the old value, then switch at runtime.
         write: Step = conf[0] if conf else {"do": "write", "path": want["conf"]["path"]}
@@ -105,11 +109,13 @@ def _plan_start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
 
 def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Step]) -> list[Step]:
     drift = diff_settings(have["wanted"], running, want["aliases"])
-    steps = redis_access.plan_tls_preparation(want, have, running, drift)
+    steps = redis_access.plan_steps_before_tls_change(want, have, running, drift)
     live = {
         name: pair
         for name, pair in drift.items()
-        if name in running and not _needs_restart(name, pair, want, have) and not _has_dedicated_step(name)
+        if name in running
+        and not _needs_restart(name, pair, want, have)
+        and not _is_setting_applied_by_separate_step(name)
     }
     if live:
         steps.append(
@@ -124,8 +130,12 @@ def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Ste
     elif conf and _may_fail_to_replay_aof(want, have, running):
         # Once the file is written, a crash or reboot would replay the AOF with it.
         steps.append({"do": "rewrite aof"})
-    steps += redis_access.plan_access(want, have, running, drift) + redis_roles.plan_attach(want, have) + conf
-    steps += endpoint_change.plan_reconnect(want, have)
+    steps += (
+        redis_access.plan_acl_and_password_changes(want, have, running, drift)
+        + redis_roles.plan_attach_to_primary(want, have)
+        + conf
+    )
+    steps += endpoint_change.plan_replica_reconnect(want, have)
     if have["unit"]["enabled"] != "enabled":
         steps.append({"do": "enable", "unit": want["unit"]})
     return steps + _plan_restart(want, have, running, drift)
@@ -144,7 +154,7 @@ def _may_fail_to_replay_aof(want: Want, have: Have, running: Settings):
     return running[APPEND_ONLY] == "yes" and (old != new or needs_aof_rewrite(running, have["wanted"]))
 
 
-def _has_dedicated_step(name):
+def _is_setting_applied_by_separate_step(name):
     return name == APPEND_ONLY or name.startswith(redis_users.KEY)
 
 
@@ -175,7 +185,7 @@ def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step
         why.append(f"{have['unit']['replaced']} was replaced by an upgrade")
     for file in want["files"]:
         found = have["files"].get(file["path"])
-        changed = files.list_differences(file, found) and not _preserve_mtime(file, have)
+        changed = files.list_differences(file, found) and not _keep_mtime_if_only_comments_change(file, have)
         if file.get("unit") and (changed or (found and found["mtime"] > have["unit"]["started"])):
             why.append(file["path"])
     if want["force_restart"]:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 
 
-def select_upstream(want: Want, have: Have) -> str | None:
+def select_primary_to_replicate(want: Want, have: Have) -> str | None:
     """Return the endpoint of the instance's primary, "" if it is itself the primary, or None to keep its role.
 
     Raises Refused during a failover, or if a new instance has no known primary.
@@ -31,14 +31,14 @@ def select_upstream(want: Want, have: Have) -> str | None:
         if is_running or have["replicaof"] is not None:
             return None
         raise Refused(
-            f"[REDIS_PRIMARY_UNKNOWN] Cannot determine the primary for this instance: {strip_code(decision.why)}."
+            f"[REDIS_PRIMARY_UNKNOWN] Cannot determine the primary for this instance: {strip_error_code(decision.why)}."
         )
     return "" if decision.primary == me else decision.primary
 
 
-def plan_attach(want: Want, have: Have) -> list[Step]:
+def plan_attach_to_primary(want: Want, have: Have) -> list[Step]:
     """Return the step that runs REPLICAOF to make a running instance a replica of its primary, or [] if not needed."""
-    primary, state = select_upstream(want, have), have["state"]
+    primary, state = select_primary_to_replicate(want, have), have["state"]
     if not primary or state is None or state["of"] == primary:
         return []
     return [{"do": "replicate", "of": primary, "have": state["of"] or "primary"}]

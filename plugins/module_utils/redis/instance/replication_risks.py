@@ -11,32 +11,32 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
 
-def assess_start(_step: Step, want: Want, have: Have):
+def find_risks_of_starting_server(_step: Step, want: Want, have: Have):
     if not have["decision"]:
         return
     primary = _find_primary(want, have)
     if primary == want["deployment"]["me"]:
-        yield from _assess_primary_start(want, have)
-    elif _get_local_data(have).has_data:
-        yield from _assess_replica_start(want, have, primary)
+        yield from _find_risks_of_starting_primary(want, have)
+    elif _summarize_local_data(have).has_data:
+        yield from _find_risks_of_starting_replica(want, have, primary)
 
 
-def assess_attach(step: Step, want: Want, have: Have):
+def find_risks_of_attaching_to_primary(step: Step, want: Want, have: Have):
     """Yield a risk if running REPLICAOF on this server could overwrite data that its new primary lacks."""
-    own, source = _get_local_data(have), _get_peer_data(have, step["of"])
+    own, source = _summarize_local_data(have), _summarize_peer_data(have, step["of"])
     is_replica = step["have"] != "primary"
     if not own.has_data or _is_managed_by_sentinels(want, have):
         return
     if source is None:
         if not is_replica:
-            yield _build_unverified_risk(want, have, step["of"])
-    elif not data_sets.has_all_writes_of(source, own) and (
+            yield _build_unverified_replica_keys_risk(want, have, step["of"])
+    elif not data_sets.source_has_all_writes_of_copy(source, own) and (
         not is_replica or data_sets.has_diverged(source, own) or data_sets.has_fewer_keys(source, own)
     ):
-        yield _build_overwrite_risk(want, have, step["of"])
+        yield _build_data_overwrite_risk(want, have, step["of"])
 
 
-def assess_reconnect(_step: Step, want: Want, have: Have):
+def find_risks_of_reconnecting_replica(_step: Step, want: Want, have: Have):
     """Yield a risk if a disconnected replica could reconnect to a primary that has since lost its data.
 
     A new setting, such as masterauth, can restore the replication link.
@@ -44,26 +44,30 @@ def assess_reconnect(_step: Step, want: Want, have: Have):
     state = have["state"]
     if not have["decision"] or not state or state["link"] or state["syncs"]:
         return
-    own, source = _get_local_data(have), _get_peer_data(have, state["of"])
-    if source and not data_sets.has_all_writes_of(source, own) and data_sets.is_much_smaller(source, own):
-        yield _build_overwrite_risk(want, have, state["of"])
+    own, source = _summarize_local_data(have), _summarize_peer_data(have, state["of"])
+    if (
+        source
+        and not data_sets.source_has_all_writes_of_copy(source, own)
+        and data_sets.has_less_than_half_the_keys(source, own)
+    ):
+        yield _build_data_overwrite_risk(want, have, state["of"])
 
 
-def _assess_primary_start(want: Want, have: Have):
+def _find_risks_of_starting_primary(want: Want, have: Have):
     """Yield a risk for each replica whose data may be newer than that of the stopped primary that is about to start.
 
     A replica that is certainly newer is not at risk, because the primary copies its data before starting. If the order
     is unclear, the primary does so only when the operator names the primary in `cistern_confirm`.
     """
-    files, (source, own) = _get_local_data(have), _find_recovery_source(want, have)
-    replicas, me = _find_replica_data_sets(want, have), want["host"]
-    if source and data_sets.find_newest(files, replicas[source]) is Newest.UNCLEAR:
+    files, (source, own) = _summarize_local_data(have), _find_replica_to_recover_from(want, have)
+    replicas, me = _summarize_data_of_replicas(want, have), want["host"]
+    if source and data_sets.determine_which_has_newer_data(files, replicas[source]) is Newest.UNCLEAR:
         yield Risk(
             f"[REDIS_PRIMARY_MAY_BE_STALE] The {own} on {source} would replace the {files} on the primary {me}.",
             f"To keep the data of {me}, stop {source} first.",
             me,
         )
-    for host, data in data_sets.select_replicas(own, replicas, Newest.UNCLEAR).items():
+    for host, data in data_sets.select_replicas_by_data_recency(own, replicas, Newest.UNCLEAR).items():
         remedy = "run REPLICAOF NO ONE there and rerun" if source else f"rerun with `-e cistern_confirm={me}`"
         yield Risk(
             f"[REDIS_PRIMARY_MAY_BE_STALE] The primary {me} would start with {own} and overwrite the "
@@ -74,56 +78,56 @@ def _assess_primary_start(want: Want, have: Have):
         )
 
 
-def _assess_replica_start(want: Want, have: Have, primary):
-    own, source = _get_local_data(have), _get_peer_data(have, primary)
+def _find_risks_of_starting_replica(want: Want, have: Have, primary):
+    own, source = _summarize_local_data(have), _summarize_peer_data(have, primary)
     was_replica, is_managed = bool(have["replicaof"]), _is_managed_by_sentinels(want, have)
     if source is None:
         # For a previous replica, the controller and the primary's start guard make the comparison.
         if not was_replica and not is_managed:
-            yield _build_unverified_risk(want, have, primary)
+            yield _build_unverified_replica_keys_risk(want, have, primary)
         return
-    if data_sets.has_all_writes_of(source, own):
+    if data_sets.source_has_all_writes_of_copy(source, own):
         return
     has_diverged = data_sets.has_diverged(source, own)
-    if data_sets.has_restarted_since(source, own):
+    if data_sets.has_restarted_since_copy_was_made(source, own):
         has_lost_keys = data_sets.has_fewer_keys(source, own)
     else:
-        has_lost_keys = data_sets.is_much_smaller(source, own) and (has_diverged or not source.keys)
+        has_lost_keys = data_sets.has_less_than_half_the_keys(source, own) and (has_diverged or not source.keys)
     if has_lost_keys or (not is_managed and (not was_replica or has_diverged)):
-        yield _build_overwrite_risk(want, have, primary)
+        yield _build_data_overwrite_risk(want, have, primary)
 
 
-def _build_overwrite_risk(want: Want, have: Have, primary) -> Risk:
-    host, name = want["host"], _get_host(want, primary)
+def _build_data_overwrite_risk(want: Want, have: Have, primary) -> Risk:
+    host, name = want["host"], _get_host_for_endpoint(want, primary)
     return Risk(
-        f"[REDIS_REPLICA_HAS_KEYS] {host} has {_get_local_data(have)}. Joining {want['deployment']['name']} as a "
-        f"replica of {name} ({_get_peer_data(have, primary)}) would overwrite this data.",
+        f"[REDIS_REPLICA_HAS_KEYS] {host} has {_summarize_local_data(have)}. Joining {want['deployment']['name']} as a "
+        f"replica of {name} ({_summarize_peer_data(have, primary)}) would overwrite this data.",
         f"To keep it, stop Redis on the other members, start Redis on {host}, run REPLICAOF NO ONE there and rerun.",
         host,
     )
 
 
-def _build_unverified_risk(want: Want, have: Have, primary) -> Risk:
-    name, reason = _get_host(want, primary), _get_state(have, primary).get("why", "loading")
+def _build_unverified_replica_keys_risk(want: Want, have: Have, primary) -> Risk:
+    name, reason = _get_host_for_endpoint(want, primary), _get_node_state(have, primary).get("why", "loading")
     return Risk(
-        f"[REDIS_REPLICA_KEYS_UNVERIFIED] {want['host']} has {_get_local_data(have)} and would become a replica of "
-        f"{name}, whose data cannot be compared ({reason}).",
+        f"[REDIS_REPLICA_KEYS_UNVERIFIED] {want['host']} has {_summarize_local_data(have)} and would become a replica "
+        f"of {name}, whose data cannot be compared ({reason}).",
         "Start the member that has the current data and rerun.",
         want["host"],
     )
 
 
-def describe_candidate(want: Want, have: Have) -> dict:
+def summarize_primary_candidate(want: Want, have: Have) -> dict:
     """Describe an instance that has data and could become primary, for a deployment that has no primary yet.
 
     The result is {"candidate": {data, running, is_elected, is_hidden, confirmed}}, or {} for any other instance.
     `is_elected` means that the instance is running and found no other with keys. `is_hidden` means that it is also
     unreachable with the inventory's address and password. plugin_utils/redis/candidates.py evaluates the result.
     """
-    deployment, decision, data = want["deployment"], have["decision"], _get_local_data(have)
+    deployment, decision, data = want["deployment"], have["decision"], _summarize_local_data(have)
     if not decision or decision.why not in (topology.ONLY_ONE_WITH_KEYS, topology.NEW_DEPLOYMENT):
         return {}
-    is_discarded = _is_confirmed(want) and _find_primary(want, have) != deployment["me"]
+    is_discarded = _is_data_loss_confirmed(want) and _find_primary(want, have) != deployment["me"]
     if not data.has_data or is_discarded or (have["replicaof"] and not have["state"]):
         return {}
     [node] = [node for node in deployment["nodes"] if node["host"] == want["host"]]
@@ -133,13 +137,13 @@ def describe_candidate(want: Want, have: Have) -> dict:
             "data": str(data),
             "running": bool(have["state"]),
             "is_elected": is_elected,
-            "is_hidden": is_elected and not topology.observe_node(node, [want["password"]])["answers"],
-            "confirmed": _is_confirmed(want),
+            "is_hidden": is_elected and not topology.query_instance_state(node, [want["password"]])["answers"],
+            "confirmed": _is_data_loss_confirmed(want),
         }
     }
 
 
-def describe_stopped(want: Want, have: Have) -> dict:
+def summarize_stopped_instance(want: Want, have: Have) -> dict:
     """Summarize the role and data of a stopped instance, so that the controller can compare stopped instances.
 
     The result is {"stopped": {primary, data, unit, confirmed}}, or {} if the instance is running or not replicated.
@@ -152,59 +156,61 @@ def describe_stopped(want: Want, have: Have) -> dict:
         or not modes.get_deployment_mode(want["deployment"]).replicated
     ):
         return {}
-    primary = _get_host(want, _find_primary(want, have)) if have["decision"] else None
-    data = _find_recovery_source(want, have)[1]._asdict()
-    return {"stopped": {"primary": primary, "data": data, "unit": want["unit"], "confirmed": _is_confirmed(want)}}
+    primary = _get_host_for_endpoint(want, _find_primary(want, have)) if have["decision"] else None
+    data = _find_replica_to_recover_from(want, have)[1]._asdict()
+    return {
+        "stopped": {"primary": primary, "data": data, "unit": want["unit"], "confirmed": _is_data_loss_confirmed(want)}
+    }
 
 
-def describe_recovery(want: Want, have: Have) -> list[str]:
-    host, data = _find_recovery_source(want, have)
+def describe_recovery_from_replica(want: Want, have: Have) -> list[str]:
+    host, data = _find_replica_to_recover_from(want, have)
     if not host:
         return []
     return [
-        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_get_local_data(have)}) are superseded by the data of "
-        f"the replica {host} ({data}). The primary copies that data before it starts."
+        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_summarize_local_data(have)}) are superseded by the data "
+        f"of the replica {host} ({data}). The primary copies that data before it starts."
     ]
 
 
-def select_start_request(want: Want, have: Have) -> str:
+def select_start_mode(want: Want, have: Have) -> str:
     """Return how the pre-start check should start Redis: normally, after copying a replica's data, or as confirmed.
 
     "Confirmed" means that the operator accepted a risk of data loss. Call this only after the plan's risks were
     checked.
     """
-    if _find_recovery_source(want, have)[0]:
+    if _find_replica_to_recover_from(want, have)[0]:
         return start_guard.RECOVER
-    return start_guard.CONFIRMED if _is_confirmed(want) else start_guard.START
+    return start_guard.CONFIRMED if _is_data_loss_confirmed(want) else start_guard.START
 
 
-def _find_recovery_source(want: Want, have: Have) -> tuple[str | None, DataSet]:
+def _find_replica_to_recover_from(want: Want, have: Have) -> tuple[str | None, DataSet]:
     """Find the replica whose newer data a stopped primary would copy before it starts.
 
     Returns (that replica's host or None, the data that the primary would start with).
     """
-    own = _get_local_data(have)
+    own = _summarize_local_data(have)
     if have["running"] is not None or not have["decision"] or _find_primary(want, have) != want["deployment"]["me"]:
         return None, own
-    followers = _find_replica_data_sets(want, have)
-    newer = data_sets.select_replicas(own, followers, Newest.REPLICA)
-    if not newer and _is_confirmed(want):
-        newer = data_sets.select_replicas(own, followers, Newest.UNCLEAR)
-    host = data_sets.select_newest(newer)
+    followers = _summarize_data_of_replicas(want, have)
+    newer = data_sets.select_replicas_by_data_recency(own, followers, Newest.REPLICA)
+    if not newer and _is_data_loss_confirmed(want):
+        newer = data_sets.select_replicas_by_data_recency(own, followers, Newest.UNCLEAR)
+    host = data_sets.select_replica_with_newest_data(newer)
     return host, newer[host]._replace(origin="complete") if host else own
 
 
 def _find_primary(want: Want, have: Have):
     """Return the endpoint of the primary that this instance would have after a start, which may be itself."""
     try:
-        primary = replication.select_upstream(want, have)
+        primary = replication.select_primary_to_replicate(want, have)
     except Refused:
         return have["decision"] and have["decision"].named
     primary = (have["replicaof"] if primary is None else primary) or want["deployment"]["me"]
-    return tls.map_alternative_endpoints(want["deployment"]["nodes"]).get(str(primary), primary)
+    return tls.map_tls_and_plaintext_endpoints_to_inventory(want["deployment"]["nodes"]).get(str(primary), primary)
 
 
-def _get_local_data(have: Have) -> DataSet:
+def _summarize_local_data(have: Have) -> DataSet:
     if have["state"]:
         return data_sets.build_from_server_state(have["state"])
     # A replica without persistence has only the file from its last full synchronization.
@@ -213,20 +219,21 @@ def _get_local_data(have: Have) -> DataSet:
     return data_sets.build_from_data_files(have["data"], have["data_origin"])
 
 
-def _get_state(have: Have, endpoint):
+def _get_node_state(have: Have, endpoint):
     return have["seen"]["nodes"].get(endpoint, {}) if have["seen"] else {}
 
 
-def _get_peer_data(have: Have, endpoint) -> DataSet | None:
-    state = _get_state(have, endpoint)
+def _summarize_peer_data(have: Have, endpoint) -> DataSet | None:
+    state = _get_node_state(have, endpoint)
     return data_sets.build_from_server_state(state) if state.get("answers") and not state["loading"] else None
 
 
-def _find_replica_data_sets(want: Want, have: Have) -> dict[str, DataSet]:
+def _summarize_data_of_replicas(want: Want, have: Have) -> dict[str, DataSet]:
     return {
         host: data
         for endpoint, host in topology.map_endpoints_to_hosts(want["deployment"]).items()
-        if (data := _get_peer_data(have, endpoint)) and _get_state(have, endpoint)["of"] == want["deployment"]["me"]
+        if (data := _summarize_peer_data(have, endpoint))
+        and _get_node_state(have, endpoint)["of"] == want["deployment"]["me"]
     }
 
 
@@ -239,9 +246,9 @@ def _is_managed_by_sentinels(want: Want, have: Have) -> bool:
     return any(want["deployment"]["me"] in sentinel["replicas"] for sentinel in sentinels)
 
 
-def _get_host(want: Want, endpoint):
+def _get_host_for_endpoint(want: Want, endpoint):
     return topology.map_endpoints_to_hosts(want["deployment"]).get(endpoint, endpoint)
 
 
-def _is_confirmed(want: Want) -> bool:
+def _is_data_loss_confirmed(want: Want) -> bool:
     return want["host"] in map(str.strip, want["confirm"])

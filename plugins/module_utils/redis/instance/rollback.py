@@ -9,13 +9,13 @@ import json
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories, files, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import STARTUP_DIRECTIVES, diff_settings
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_next_settings
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_settings_after_change
 
 # CONFIG GET joins the arguments of these directives with spaces.
 MULTIPLE_ARGUMENTS = (
@@ -68,33 +68,33 @@ def _get_drop_ins(want, have):
     return {path: have["files"][path] for path in paths}
 
 
-def prepare_restart(want: Want, have: Have, client) -> dict:
+def build_rollback_files_for_restart(want: Want, have: Have, client) -> dict:
     """Return the file contents that restore the server's running configuration if its restart fails.
 
     The result is {path: observed file or None}.
     """
     record, running, path = record_running_config(want, have, client), have["current"], want["conf"]["path"]
-    conf = files.observe([path])[path]
+    conf = files.read_file_states([path])[path]
     names = [
         name
-        for name in diff_settings(get_next_settings(want, have), running, want["aliases"])
+        for name in diff_settings(get_settings_after_change(want, have), running, want["aliases"])
         if name in running and name not in STARTUP_DIRECTIVES and not name.startswith(redis_users.KEY)
     ]
     text = conf["text"]
     if names or redis_conf.select_directives(text, STARTUP_DIRECTIVES) != record["lines"]:
         text = redis_conf.remove_directives(text, [*names, *STARTUP_DIRECTIVES]) + record["lines"]
-        text += "".join(_format_line(name, running[name]) for name in names)
+        text += "".join(_format_config_line(name, running[name]) for name in names)
     if "aclfile" in names:
         users = [] if running["aclfile"] else client.execute_command("ACL", "LIST")
         text = redis_conf.remove_directives(text, ["user"]) + "".join(f"{user}\n" for user in users)
     return {**record["files"], path: {**conf, "text": text}}
 
 
-def _format_line(name, value):
+def _format_config_line(name, value):
     return f"{name} {value if value and name in MULTIPLE_ARGUMENTS else json.dumps(value, ensure_ascii=False)}\n"
 
 
-def prepare_start(want: Want, have: Have) -> dict:
+def build_rollback_files_for_start(want: Want, have: Have) -> dict:
     """Return the file contents that restore a stopped server's previous configuration if its start fails.
 
     The result is {path: observed file or None}.
@@ -106,9 +106,9 @@ def prepare_start(want: Want, have: Have) -> dict:
     identity = (*data_files.DEFAULTS, "cluster-enabled")
     if not previous or any(previous.get(name) != have["wanted"].get(name) for name in identity):
         return {}
-    if redis_conf.HEADER_MARKER not in text and files.is_package_default(path, text):
+    if redis_conf.HEADER_MARKER not in text and files.is_unmodified_package_conffile(path, text):
         return {}
-    conf = files.observe([path])[path]
+    conf = files.read_file_states([path])[path]
     if conf["text"] != text:
         text = redis_conf.remove_directives(text, GUARDED_DIRECTIVES) + redis_conf.select_directives(
             conf["text"], GUARDED_DIRECTIVES
@@ -117,13 +117,13 @@ def prepare_start(want: Want, have: Have) -> dict:
     return {**_get_drop_ins(want, have), **acl_file, path: {**conf, "text": text}}
 
 
-def list_changed(previous) -> list[str]:
+def list_changed_files(previous) -> list[str]:
     """Return the paths whose current content differs from `previous`, which is {path: observed file or None}."""
-    current = files.observe(previous)
+    current = files.read_file_states(previous)
     return [path for path in previous if (previous[path] or {}).get("text") != (current[path] or {}).get("text")]
 
 
-def _restore(previous, paths):
+def _restore_files(previous, paths):
     for path in paths:
         file = previous[path]
         files.write_managed_file(
@@ -132,9 +132,9 @@ def _restore(previous, paths):
     systemd.run_systemctl("daemon-reload")
 
 
-def revert(previous, paths):
+def revert_config_files(previous, paths):
     """Restore the configuration files in `paths` to their `previous` content, without restarting the server."""
-    _restore(previous, paths)
+    _restore_files(previous, paths)
     for path in paths:
         # A drop-in that is newer than the process would cause a restart.
         if file := previous[path]:
@@ -146,12 +146,12 @@ def restore_previous_config(unit, previous, start, error) -> StartFailed:
 
     `error` is the failure of the first start. Raises StartFailed if no file differs, or if this start fails too.
     """
-    paths = list_changed(previous)
+    paths = list_changed_files(previous)
     if not paths:
         raise StartFailed(str(error)) from error
     try:
         systemd.run_systemctl("stop", unit)
-        _restore(previous, paths)
+        _restore_files(previous, paths)
         start()
     except (RuntimeError, OSError) as second_error:
         raise StartFailed(
@@ -160,5 +160,5 @@ def restore_previous_config(unit, previous, start, error) -> StartFailed:
         ) from error
     return StartFailed(
         "[REDIS_CONFIG_ROLLED_BACK] The server did not start with the new configuration and is running with the "
-        f"previous one (restored: {', '.join(paths)}). Fix the cause before the next run: {strip_code(error)}"
+        f"previous one (restored: {', '.join(paths)}). Fix the cause before the next run: {strip_error_code(error)}"
     )

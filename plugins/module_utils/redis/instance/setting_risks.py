@@ -19,7 +19,7 @@ EVICTION_SCOPES = ("noeviction", "volatile", "allkeys")
 FSYNC_POLICIES = ("no", "everysec", "always")
 
 
-def get_next_settings(want: Want, have: Have) -> Settings:
+def get_settings_after_change(want: Want, have: Have) -> Settings:
     """Return the Redis settings that will apply after the change: the desired ones, or those on disk if forced.
 
     A forced restart does not rewrite redis.conf.
@@ -27,7 +27,7 @@ def get_next_settings(want: Want, have: Have) -> Settings:
     return (have["on_disk"] if want["force_restart"] else None) or have["wanted"]
 
 
-def assess_settings(_step: Step, want: Want, have: Have):
+def find_risks_of_new_settings(_step: Step, want: Want, have: Have):
     """Yield the risks of the new settings: lost or evicted keys, reduced durability and blocked writes.
 
     All directives are assessed together, because the effect of one depends on the others.
@@ -42,12 +42,18 @@ def assess_settings(_step: Step, want: Want, have: Have):
     if not data or not (have["keys"] if have["running"] else data["has_data"]):
         return
     amount = f"{have['keys']} keys" if have["running"] else data_files.describe_data_size(data)
-    subject, old, new = f"{want['host']} ({amount})", have["current"], get_next_settings(want, have)
-    for assess in (_assess_paths, _assess_keyspace, _assess_memory, _assess_durability, _assess_blocked_writes):
+    subject, old, new = f"{want['host']} ({amount})", have["current"], get_settings_after_change(want, have)
+    for assess in (
+        _find_risks_of_data_path_change,
+        _find_risks_of_keyspace_change,
+        _find_risks_of_maxmemory_change,
+        _find_reduced_durability_risks,
+        _find_blocked_write_risks,
+    ):
         yield from assess(subject, old, new, want, have)
 
 
-def _assess_paths(subject, old, new, _want, _have):
+def _find_risks_of_data_path_change(subject, old, new, _want, _have):
     for name in data_files.DEFAULTS:
         is_used = not name.startswith("append") or "yes" in (old["appendonly"], new["appendonly"])
         if is_used and old.get(name) and old[name] != new.get(name):
@@ -59,7 +65,7 @@ def _assess_paths(subject, old, new, _want, _have):
             )
 
 
-def _assess_keyspace(subject, old, new, want, have):
+def _find_risks_of_keyspace_change(subject, old, new, want, have):
     highest = max(have["databases"] if have["running"] else have["data"]["databases"], default=0)
     # An AOF can also contain commands for databases that are empty by now.
     is_known = have["running"] or (have["data"]["exact"] and old["appendonly"] == "no")
@@ -70,7 +76,7 @@ def _assess_keyspace(subject, old, new, want, have):
             f"Set databases to at least {highest + 1}, or empty that database first.",
         )
     elif int(new["databases"]) < int(old["databases"]) and not is_known:
-        yield _build_unverified_risk(subject, f"databases {new['databases']}", want)
+        yield _build_unverifiable_setting_risk(subject, f"databases {new['databases']}", want)
     if old["cluster-enabled"] != new["cluster-enabled"]:
         yield Risk(
             f"[REDIS_CLUSTER_MODE_CHANGED] cluster-enabled would change to {new['cluster-enabled']} on {subject}. "
@@ -80,7 +86,7 @@ def _assess_keyspace(subject, old, new, want, have):
         )
 
 
-def _build_unverified_risk(subject, setting, want):
+def _build_unverifiable_setting_risk(subject, setting, want):
     return Risk(
         f"[REDIS_SETTING_UNVERIFIED] {subject} is stopped, and Cistern cannot determine from its data files whether "
         f"{setting} is safe for the existing data.",
@@ -89,18 +95,18 @@ def _build_unverified_risk(subject, setting, want):
     )
 
 
-def _get_eviction_scope(settings):
+def _rank_eviction_policy_scope(settings):
     return EVICTION_SCOPES.index(settings["maxmemory-policy"].split("-")[0])
 
 
-def _assess_memory(subject, old, new, want, have):
-    limit, data, scope = int(new["maxmemory"]), have["data"], _get_eviction_scope(new)
+def _find_risks_of_maxmemory_change(subject, old, new, want, have):
+    limit, data, scope = int(new["maxmemory"]), have["data"], _rank_eviction_policy_scope(new)
     if not limit:
         return
     is_lowered = not 0 < int(old["maxmemory"]) <= limit
     is_stricter = (
         is_lowered
-        or scope != _get_eviction_scope(old)
+        or scope != _rank_eviction_policy_scope(old)
         or _is_setting_changing_to(old, new, "replica-ignore-maxmemory", "no")
     )
     setting = f"maxmemory {format_redis_size(limit)} with maxmemory-policy {new['maxmemory-policy']}"
@@ -129,7 +135,7 @@ def _assess_memory(subject, old, new, want, have):
             remedy += f", or keep maxmemory {previous}mb and maxmemory-policy {old['maxmemory-policy']}"
         yield Risk(loss, f"{remedy}.", want["deployment_name"])
     elif is_stricter and not have["running"] and not data["exact"] and (data["loads"] == "aof" or not used):
-        yield _build_unverified_risk(subject, setting, want)
+        yield _build_unverifiable_setting_risk(subject, setting, want)
 
 
 def _is_setting_changing_to(old, new, name, value):
@@ -142,7 +148,7 @@ def _parse_save_points(settings):
     return [(max(changes, 1), seconds) for seconds, changes in zip(numbers[::2], numbers[1::2])]
 
 
-def _find_weakened_directives(old, new, have):
+def _find_directives_reducing_durability(old, new, have):
     if new["appendonly"] == "no":
         if old["appendonly"] == "yes":
             yield "appendonly"
@@ -163,8 +169,8 @@ def _find_weakened_directives(old, new, have):
         yield "min-replicas-to-write" if new["min-replicas-to-write"] == "0" else "min-replicas-max-lag"
 
 
-def _assess_durability(subject, old, new, want, have):
-    for name in _find_weakened_directives(old, new, have):
+def _find_reduced_durability_risks(subject, old, new, want, have):
+    for name in _find_directives_reducing_durability(old, new, have):
         value = old.get(name, "default")
         yield Risk(
             f"[REDIS_SETTING_REDUCES_DURABILITY] {name} would change from '{value}' to '{new[name]}' on {subject}. "
@@ -193,30 +199,30 @@ def _stops_writes_after_failed_save(settings):
     return settings["save"] and settings["stop-writes-on-bgsave-error"] == "yes"
 
 
-def _assess_blocked_writes(subject, old, new, want, have):
-    def build_risk(reason, remedy):
+def _find_blocked_write_risks(subject, old, new, want, have):
+    def build_blocked_write_risk(reason, remedy):
         return Risk(f"[REDIS_SETTING_BLOCKS_WRITES] {subject} would reject {reason}.", remedy, want["deployment_name"])
 
     required = _count_required_replicas(new)
     if required > _count_required_replicas(old) and required > (available := _count_available_replicas(want, have)):
-        yield build_risk(
+        yield build_blocked_write_risk(
             f"writes: min-replicas-to-write is {required}, and {available} replicas are available",
             "Add or start the replicas first, and raise the value in a later run.",
         )
     if int(old["maxclients"]) > int(new["maxclients"]) <= have["clients"]:
-        yield build_risk(
+        yield build_blocked_write_risk(
             f"new connections: maxclients is {new['maxclients']}, and {have['clients']} clients are connected",
             "Raise maxclients in redis_config.",
         )
     is_enabled = _stops_writes_after_failed_save(new) and not _stops_writes_after_failed_save(old)
     if is_enabled and "rdb_last_bgsave_status" in have["unsaved"]:
-        yield build_risk(
+        yield build_blocked_write_risk(
             "writes: its last snapshot failed, and stop-writes-on-bgsave-error would take effect",
             "Fix the cause shown in the server log and run BGSAVE first.",
         )
 
 
-def assess_disk_space(_step: Step, want: Want, have: Have):
+def find_disk_space_risks(_step: Step, want: Want, have: Have):
     """Yield a risk if the disk may be too full for a snapshot. After a failed BGSAVE, Redis would reject writes."""
     data = have["data"]
     if not data or not have["running"]:
@@ -232,12 +238,12 @@ def assess_disk_space(_step: Step, want: Want, have: Have):
         )
 
 
-def assess_restart(step: Step, want: Want, have: Have):
+def find_risks_of_restart(step: Step, want: Want, have: Have):
     """Yield the risks of a restart: too little disk space to save, or a redis.conf that would not load the data."""
-    old, new = have["current"], get_next_settings(want, have)
+    old, new = have["current"], get_settings_after_change(want, have)
     is_primary = have["online_replicas"] is not None
     if data_files.is_persistent(new) or (is_primary and have["keys"]):
-        yield from assess_disk_space(step, want, have)
+        yield from find_disk_space_risks(step, want, have)
     if want["force_restart"] and (not have["on_disk"] or (have["keys"] and old["appendonly"] != new["appendonly"])):
         problem = "differs from the running server in appendonly" if have["on_disk"] else "is missing or invalid"
         yield Risk(

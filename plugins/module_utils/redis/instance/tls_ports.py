@@ -16,20 +16,20 @@ def check_tls_ports(want: Want, have: Have) -> list[str]:
     A refused connection is acceptable, because this run opens the port. A timeout indicates a firewall.
     """
     running, deployment = have["running"] or {}, want["deployment"]
-    if redis_tls.detect_level(running) != "both" or str(want["port"]) != running["tls-port"]:
+    if redis_tls.detect_tls_migration_level(running) != "both" or str(want["port"]) != running["tls-port"]:
         return []
     others = [node for node in deployment["nodes"] if "other" in node] if deployment else []
     with ThreadPoolExecutor(max_workers=16) as pool:
         found = pool.map(_is_tls_port_blocked, others)
-        return [_format_error(node) for node, closed in zip(others, found) if closed]
+        return [_format_unreachable_port_error(node) for node, closed in zip(others, found) if closed]
 
 
 def _is_tls_port_blocked(node):
     address, port = node["other"].rsplit(" ", 1)
-    return not _is_unfiltered(node["address"], node["port"]) and _is_unfiltered(address, port)
+    return not _is_port_not_firewalled(node["address"], node["port"]) and _is_port_not_firewalled(address, port)
 
 
-def _is_unfiltered(address, port):
+def _is_port_not_firewalled(address, port):
     try:
         socket.create_connection((address, int(port)), timeout=CONNECT_TIMEOUT_SECONDS).close()
     except ConnectionRefusedError:
@@ -39,7 +39,7 @@ def _is_unfiltered(address, port):
     return True
 
 
-def _format_error(node):
+def _format_unreachable_port_error(node):
     return (
         f"[TLS_PORT_UNREACHABLE] redis_tls: {node['address']} port {node['port']} is unreachable from this host, "
         "although its plaintext port is reachable. Open it in the firewall between the deployment's hosts, or change "

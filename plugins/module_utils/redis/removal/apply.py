@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contrac
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import connect_to_local_instance
 
 
-def apply(want: Want, step: Step) -> None:
+def apply_removal_step(want: Want, step: Step) -> None:
     """Apply one step of a server's removal. Missing files are ignored: an empty server may have no snapshot."""
     if step["do"] == "save":
         redis_server.save_snapshot(connect_to_local_instance(want))

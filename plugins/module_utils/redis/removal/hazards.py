@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Step, Want
 
 
-def describe_unique_data(have: Have) -> str:
+def describe_data_missing_on_primary(have: Have) -> str:
     """Return the size of the instance's data, such as "120 keys", if removing it could lose data; otherwise "".
 
     Data could be lost if the primary does not have all of it.
@@ -38,8 +38,8 @@ def _is_data_on_primary(primary: NodeState, replication_id: str | None, offset: 
     return primary["keys"] >= max(1, keys)
 
 
-def _assess_last_data_copy(_step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
-    primary, amount = have["primary"], describe_unique_data(have)
+def _find_risk_of_removing_last_data_copy(_step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
+    primary, amount = have["primary"], describe_data_missing_on_primary(have)
     if primary and amount:
         name = want["deployment"]["name"]
         others = f"its primary has only {primary['keys']} keys" if primary["answers"] else "no primary responds"
@@ -51,8 +51,8 @@ def _assess_last_data_copy(_step: Step, want: Want, have: Have) -> typing.Iterat
         )
 
 
-def _assess_removal(step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
-    yield from _assess_last_data_copy(step, want, have)
+def _find_risks_of_removal(step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
+    yield from _find_risk_of_removing_last_data_copy(step, want, have)
     for name in have.get("monitors", []):
         if name not in want["monitors"]:
             yield Risk(
@@ -62,7 +62,7 @@ def _assess_removal(step: Step, want: Want, have: Have) -> typing.Iterator[Risk]
             )
 
 
-_REMOVES_COPY = Hazard(Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY, _assess_removal)
+_REMOVES_COPY = Hazard(Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY, _find_risks_of_removal)
 STEP_HAZARDS = {
     "save": HARMLESS,
     "stop": _REMOVES_COPY,

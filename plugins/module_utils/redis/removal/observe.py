@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, Node, NodeState
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Want
@@ -22,13 +22,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 NO_PRIMARY: NodeState = {"answers": False, "why": "no primary responds"}
 
 
-def observe(want: Want) -> Have:
+def read_state_before_removal(want: Want) -> Have:
     """Return the server's unit, files and data, and the state of its primary."""
     conf = _read_conf(want)
-    unit = systemd.observe(want["unit"])
+    unit = systemd.read_service_state(want["unit"])
     if want["deployment"] and unit["active"] == "active":
         _refuse_during_tls_migration(want["deployment"], conf)
-    state = _observe_state(want) if want["data_dir"] and unit["active"] == "active" else None
+    state = _query_local_instance_state(want) if want["data_dir"] and unit["active"] == "active" else None
     have: Have = {
         "unit": unit,
         "files": [path for path in [want["conf"], *want["files"]] if os.path.lexists(path)],
@@ -42,19 +42,22 @@ def observe(want: Want) -> Have:
         "primary": None,
     }
     if want["deployment"] and want["data_dir"] and not state:
-        settings = {name: redis_conf.get_value(conf, name) for name in (*data_files.DEFAULTS, "appendonly")}
-        have["stored"] = data_files.observe({**settings, "dir": want["data_dir"]}, count_keys=True)
-    passwords = [want["password"], redis_conf.get_value(conf, "requirepass")]
+        settings = {name: redis_conf.get_directive_value(conf, name) for name in (*data_files.DEFAULTS, "appendonly")}
+        have["stored"] = data_files.inspect_rdb_and_aof_files({**settings, "dir": want["data_dir"]}, count_keys=True)
+    passwords = [want["password"], redis_conf.get_directive_value(conf, "requirepass")]
     if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
-        view = Nodes([_build_local_instance_entry(want["deployment"])], passwords).query_view(want["deployment"]["me"])
+        view = Nodes([_build_local_instance_entry(want["deployment"])], passwords).query_node_state(
+            want["deployment"]["me"]
+        )
         have["serves"] = view["knows"][view["id"]]["slots"] if view["answers"] else None
-        path = os.path.join(want["data_dir"], redis_conf.get_value(conf, "cluster-config-file", "nodes.conf"))
+        path = os.path.join(want["data_dir"], redis_conf.get_directive_value(conf, "cluster-config-file", "nodes.conf"))
         have["membership"] = [path] if os.path.exists(path) else []
         have["data"] = [each for each in have["data"] if each != path]
-        have["primary"] = _observe_shard_primary(want["deployment"], passwords, view.get("id"))
+        have["primary"] = _query_shard_primary(want["deployment"], passwords, view.get("id"))
     elif want["deployment"]:
         seen, decision = redis_topology.wait_for_primary(
-            lambda: _observe_members(want["deployment"], passwords, want["sentinel_password"]), want["deployment"]
+            lambda: _query_instances_and_sentinels(want["deployment"], passwords, want["sentinel_password"]),
+            want["deployment"],
         )
         have["decision"] = decision
         primary = seen["nodes"].get(decision.primary or "", NO_PRIMARY)
@@ -64,33 +67,36 @@ def observe(want: Want) -> Have:
 
 def _read_conf(want: Want) -> str:
     """Return the text of the configuration file, which an earlier removal may have renamed."""
-    found = files.observe([want["conf"], want["conf"] + ".removed"])
+    found = files.read_file_states([want["conf"], want["conf"] + ".removed"])
     return next((each["text"] for each in found.values() if each), "")
 
 
 def connect_to_local_instance(want: Want):
     """Return a client of the local instance. Raises ERRORS."""
     conf = _read_conf(want)
-    addresses = [address.lstrip("-") for address in redis_conf.get_value(conf, "bind", "127.0.0.1").split()]
+    addresses = [address.lstrip("-") for address in redis_conf.get_directive_value(conf, "bind", "127.0.0.1").split()]
     ports = redis_server.list_ports(
-        {"port": redis_conf.get_value(conf, "port", "6379"), "tls-port": redis_conf.get_value(conf, "tls-port", "0")}
+        {
+            "port": redis_conf.get_directive_value(conf, "port", "6379"),
+            "tls-port": redis_conf.get_directive_value(conf, "tls-port", "0"),
+        }
     )
     return redis_server.connect_to_server(
-        addresses, ports, [want["password"], redis_conf.get_value(conf, "requirepass")], 0
+        addresses, ports, [want["password"], redis_conf.get_directive_value(conf, "requirepass")], 0
     )
 
 
-def _observe_state(want: Want) -> NodeState | None:
+def _query_local_instance_state(want: Want) -> NodeState | None:
     try:
         return redis_topology.parse_node_state(connect_to_local_instance(want).info())
     except ERRORS:
         return None
 
 
-def _observe_shard_primary(deployment, passwords, own_id) -> NodeState | None:
+def _query_shard_primary(deployment, passwords, own_id) -> NodeState | None:
     """Return the state of the primary of this node's shard, or None if the node belongs to no shard with slots."""
     nodes = Nodes([*deployment["nodes"], *deployment.get("leaving", [])], passwords)
-    views = select_reachable(nodes.observe())
+    views = select_reachable_nodes(nodes.query_all_nodes())
     if not views:
         return NO_PRIMARY
     knows = max((view["knows"] for view in views.values()), key=len)
@@ -105,7 +111,9 @@ def _observe_shard_primary(deployment, passwords, own_id) -> NodeState | None:
 def _refuse_during_tls_migration(deployment: Deployment, conf):
     """Raise Refused if the deployment is switching TLS on or off, because its ports may differ from the inventory."""
     names = ("port", "tls-port", "tls-cert-file", "tls-replication", "tls-cluster")
-    present = redis_tls.detect_level({name: redis_conf.get_value(conf, name, "0") for name in names} if conf else {})
+    present = redis_tls.detect_tls_migration_level(
+        {name: redis_conf.get_directive_value(conf, name, "0") for name in names} if conf else {}
+    )
     if present and present != deployment.get("tls", present):
         raise Refused(
             f"[TLS_MIGRATION_IN_PROGRESS] redis_tls: {deployment['name']} is migrating from {present} to "
@@ -114,24 +122,24 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
         )
 
 
-def _observe_members(deployment: Deployment, passwords, sentinel_password):
+def _query_instances_and_sentinels(deployment: Deployment, passwords, sentinel_password):
     """Query the deployment's members, including the instance being removed, which may still be the primary."""
     whole: Deployment = {
         **deployment,
         "me": None,
         "nodes": [*deployment["nodes"], _build_local_instance_entry(deployment)],
     }
-    return redis_topology.observe_deployment(whole, passwords, sentinel_password)
+    return redis_topology.query_deployment_state(whole, passwords, sentinel_password)
 
 
-def wait_until_stoppable(want: Want) -> None:
+def wait_for_aof_rewrite_before_stop(want: Want) -> None:
     """Wait for any AOF rewrite that would prevent the instance from stopping.
 
     Does nothing if the instance is unreachable, or if no deployment remains after the removal.
     """
     if want["deployment"]:
         with contextlib.suppress(*ERRORS):
-            redis_server.wait_until_stoppable(connect_to_local_instance(want))
+            redis_server.wait_for_aof_rewrite_before_stop(connect_to_local_instance(want))
 
 
 def _build_local_instance_entry(deployment: Deployment) -> Node:
@@ -150,7 +158,7 @@ def list_data_files(directory, text, runs):
         "appendfilename": "appendonly.aof",
         "cluster-config-file": "nodes.conf",
     }
-    names = {name: redis_conf.get_value(text, name, default) for name, default in default_names.items()}
+    names = {name: redis_conf.get_directive_value(text, name, default) for name, default in default_names.items()}
     found = {path for pattern in names.values() for path in glob.glob(os.path.join(directory, pattern))}
     if runs:
         found.add(os.path.join(directory, names["dbfilename"]))

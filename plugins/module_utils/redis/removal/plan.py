@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import describe_unique_data
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import describe_data_missing_on_primary
 
 ACTIONS = {
     "save": "[REDIS_SAVE_SNAPSHOT] save a snapshot of",
@@ -15,7 +15,7 @@ ACTIONS = {
 }
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_server_removal(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that stop a server and remove its files. Raises Refused if that is unsafe."""
     decision = have["decision"]
     if decision and have["unit"]["active"] == "active":
@@ -38,7 +38,7 @@ def plan(want: Want, have: Have) -> list[Step]:
             f"{want['deployment']['name']}. Nothing was removed; rerun to migrate the slots first."
         )
     steps: list[Step] = []
-    is_unique = bool(describe_unique_data(have))
+    is_unique = bool(describe_data_missing_on_primary(have))
     deletes = want["data"] and not is_unique
     if have["state"] and have["state"]["keys"] and not deletes and (is_unique or not want["deployment"]):
         steps.append({"do": "save", "what": want["unit"]})

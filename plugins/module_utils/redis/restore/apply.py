@@ -8,7 +8,7 @@ import shutil
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -21,7 +21,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan im
     MIN_REPLICAS_OFFSET,
     REPLICAS,
     describe_step,
-    validate_capacity,
+    validate_backup_fits_server,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import (
     ADDRESS,
@@ -53,7 +53,7 @@ class Restore:
         self._clients: dict = {}
         self._backup_keyspace: dict = {}
 
-    def take(self, steps, check_keys=None):
+    def apply_steps(self, steps, check_keys=None):
         """Apply all steps of the restore. On an error, raise Failed with a description of the resulting state.
 
         `check_keys` receives the key count of the fetched backup before anything changes, and may raise LosesData.
@@ -63,16 +63,31 @@ class Restore:
         try:
             for step in steps:
                 self.step = step
-                getattr(self, step["do"])(step)
+                self.apply_step(step)
                 self.report(describe_step(step, self.want, self.servers.hosts, self.servers.sentinels))
         except LosesData:
             raise
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
-            raise self._handle_failure(add_default_code("[RESTORE_FAILED]", error)) from error
+            raise self._handle_failure(add_default_error_code("[RESTORE_FAILED]", error)) from error
         finally:
             if self.source:
                 self.source.__exit__()
             self._remove_temporary_files()
+
+    def apply_step(self, step):
+        """Call the method that implements this kind of step, and return its result."""
+        handlers: dict = {
+            "fetch": self.fetch_backup,
+            "hold": self.suspend_sentinel_failover,
+            "close": self.block_writes,
+            "save": self.create_rollback_backup,
+            "load": self.load_backup_by_replication,
+            "follow": self.wait_for_replicas_and_persist,
+            "compare": self.compare_data_with_backup,
+            "open": self.unblock_writes,
+            "release": self.resume_sentinel_failover,
+        }
+        return handlers[step["do"]](step)
 
     def _register_undo_for_interrupted_run(self):
         """Register rollback actions for the temporary settings that an interrupted restore has left behind."""
@@ -83,7 +98,9 @@ class Restore:
             )
         for endpoint, timeout in self.have["timeout"].items():
             if timeout and timeout >= DOWN_AFTER_OFFSET_MS:
-                self._undo.append(functools.partial(self._set_timeout, endpoint, timeout % DOWN_AFTER_OFFSET_MS))
+                self._undo.append(
+                    functools.partial(self._set_sentinel_down_after, endpoint, timeout % DOWN_AFTER_OFFSET_MS)
+                )
 
     def _handle_failure(self, error):
         host = self.servers.hosts[self.me]
@@ -125,10 +142,12 @@ class Restore:
 
     # -- Preparation
 
-    def fetch(self, _step):
+    def fetch_backup(self, _step):
         path = self.want["snapshot"].get("path")
         if not path:
-            found = self.programs.run("fetch", {**self._build_backup_selector(), "source": self.want["source"]})
+            found = self.programs.run_backup_operation(
+                "fetch", {**self._build_backup_fetch_request(), "source": self.want["source"]}
+            )
             path = os.path.join(found["folder"], DUMP)
         directory = f"{self.programs.state}.restore"
         shutil.rmtree(directory, ignore_errors=True)
@@ -139,14 +158,14 @@ class Restore:
         self.source = TemporaryServer(directory, login, settings).__enter__()
         if self._check_keys:
             self._check_keys(sum(count_keys_by_database(self.source.client).values()))
-        self.source.filter_keys(self.want["include_patterns"], self.want["exclude_patterns"])
+        self.source.delete_excluded_keys(self.want["include_patterns"], self.want["exclude_patterns"])
         self._backup_keyspace = self.source.client.info("keyspace")
         memory = int(self.source.client.info("memory")["used_memory_dataset"])
-        validate_capacity(
+        validate_backup_fits_server(
             self.have, {"memory": memory, "databases": max(count_keys_by_database(self.source.client), default=0) + 1}
         )
 
-    def _build_backup_selector(self):
+    def _build_backup_fetch_request(self):
         snapshot = self.want["snapshot"]
         return {"from": snapshot["id"], "moment": snapshot.get("moment")}
 
@@ -156,21 +175,21 @@ class Restore:
 
     # -- Suspending failover and writes
 
-    def hold(self, step):
+    def suspend_sentinel_failover(self, step):
         original = self.have["timeout"][step["endpoint"]] or 0
-        self._undo.append(lambda: self._set_timeout(step["endpoint"], original))
-        self._set_timeout(step["endpoint"], original + DOWN_AFTER_OFFSET_MS)
+        self._undo.append(lambda: self._set_sentinel_down_after(step["endpoint"], original))
+        self._set_sentinel_down_after(step["endpoint"], original + DOWN_AFTER_OFFSET_MS)
 
-    def release(self, step):
-        self._set_timeout(step["endpoint"], step["to"])
+    def resume_sentinel_failover(self, step):
+        self._set_sentinel_down_after(step["endpoint"], step["to"])
 
-    def _set_timeout(self, endpoint, value):
+    def _set_sentinel_down_after(self, endpoint, value):
         name = redis_topology.get_monitor_name(self.servers.deployment)
         if value < DOWN_AFTER_OFFSET_MS:
             restore_observe.wait_for_primary_role(self.servers, endpoint)
-        self.servers.sentinel(endpoint, "SET", name, "down-after-milliseconds", value)
+        self.servers.run_sentinel_command(endpoint, "SET", name, "down-after-milliseconds", value)
 
-    def close(self, step):
+    def block_writes(self, step):
         original = self.have["settings"][REPLICAS]
         self._undo.append(lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, original))
         if int(self.have["settings"][LAG]) == 0:  # A lag of 0 disables min-replicas-to-write.
@@ -180,7 +199,7 @@ class Restore:
             )
         self.servers.command(self.me, "CONFIG", "SET", REPLICAS, step["to"])
 
-    def open(self, step):
+    def unblock_writes(self, step):
         # New writes follow, so a later restore must take its own rollback backup.
         restore_observe.delete_journal(self.programs.state)
         # A role change may have written the temporary value to redis.conf.
@@ -188,7 +207,7 @@ class Restore:
 
     # -- Replacing the data
 
-    def save(self, _step):
+    def create_rollback_backup(self, _step):
         client = self._get_client(self.me)
         if has_data(client):
             saved = self._back_up_current_data(client)
@@ -204,12 +223,12 @@ class Restore:
         path = os.path.join(settings["dir"], settings["dbfilename"])
         existed = os.path.exists(path)
         redis_server.save_snapshot(client)
-        self.programs.copy(path, f"copy/{DUMP}")
+        self.programs.copy_into_state_directory(path, f"copy/{DUMP}")
         if not existed and not settings.get("save"):
             os.unlink(path)  # A server without persistence would load this file at its next start.
-        return self.programs.run("store")["id"]
+        return self.programs.run_backup_operation("store")["id"]
 
-    def load(self, _step):
+    def load_backup_by_replication(self, _step):
         client, source = self._get_client(self.me), self.source.client
         original_id = _read_replication_id(client)
         # Register the undo action first, in case the command succeeds but its reply is lost.
@@ -245,13 +264,15 @@ class Restore:
         self._loaded = True
         client.execute_command("REPLICAOF", "NO", "ONE")
 
-    def follow(self, _step):
+    def wait_for_replicas_and_persist(self, _step):
         deployment = self.servers.deployment
-        redis_topology.wait_in_sync(self.servers.look, {**deployment, "me": None}, self.me, TOTAL_TIMEOUT_SECONDS)
+        redis_topology.wait_until_replicas_in_sync(
+            self.servers.query_deployment_state, {**deployment, "me": None}, self.me, TOTAL_TIMEOUT_SECONDS
+        )
         for endpoint in self.servers.hosts:
             persist_data_to_disk(self._get_client(endpoint))
 
-    def compare(self, _step):
+    def compare_data_with_backup(self, _step):
         for endpoint, host in self.servers.hosts.items():
             key_counts = count_keys_by_database(self._get_client(endpoint))
             for name in {*(f"db{number}" for number in key_counts), *self._backup_keyspace}:
@@ -263,9 +284,9 @@ class Restore:
                         f"{key_counts.get(number, 0)} keys in database {number}, but the backup has {expected['keys']}"
                     )
                     raise Failed(f"[RESTORE_KEY_COUNT_MISMATCH] after the restore, {host} has {counts}")
-        self._compare_values()
+        self._compare_sampled_values_with_backup()
 
-    def _compare_values(self):
+    def _compare_sampled_values_with_backup(self):
         client, source = self._get_client(self.me), self.source.client
         for number, keys in count_keys_by_database(source).items():
             for each in (client, source):

@@ -6,7 +6,7 @@ SAVED_FIRST = "The current data is saved to the repository first."
 UNBLOCKED = "Writes are allowed again after success and after a rollback; a rerun finishes an interrupted restore."
 
 
-def assess_replacement(deployment, snapshot, journal):
+def find_risk_of_restoring_much_smaller_backup(deployment, snapshot, journal):
     """Yield a risk if the backup to restore is much smaller than an earlier one, which suggests data loss.
 
     There is no risk if an interrupted run has already begun to restore this backup.
@@ -22,8 +22,8 @@ def assess_replacement(deployment, snapshot, journal):
         )
 
 
-def _assess_load(_step, want, have):
-    return assess_replacement(want["deployment"]["name"], want["snapshot"], have["journal"])
+def _find_risks_of_loading_backup(_step, want, have):
+    return find_risk_of_restoring_much_smaller_backup(want["deployment"]["name"], want["snapshot"], have["journal"])
 
 
 STEP_HAZARDS = {
@@ -31,7 +31,7 @@ STEP_HAZARDS = {
     "hold": Hazard(Effect.BLOCKS_WRITES, safeguard="Failover is resumed after success and after a rollback."),
     "close": Hazard(Effect.BLOCKS_WRITES, safeguard=UNBLOCKED),
     "save": HARMLESS,
-    "load": Hazard(Effect.DESTROYS_DATA, _assess_load, SAVED_FIRST),
+    "load": Hazard(Effect.DESTROYS_DATA, _find_risks_of_loading_backup, SAVED_FIRST),
     "follow": HARMLESS,
     "compare": HARMLESS,
     "open": HARMLESS,

@@ -15,12 +15,12 @@ JOURNAL = "journal.json"
 ROLE_REFRESH_TIMEOUT_SECONDS = 30
 
 
-def observe(servers, me, state, seconds=30) -> Have:
+def read_state_before_restore(servers, me, state, seconds=30) -> Have:
     """Return the state that a restore depends on: the primary, its settings, Sentinel timeouts and the journal.
 
     `servers` is a switchover Servers object, and `state` is the backup state directory.
     """
-    seen, decision = redis_topology.wait_for_primary(servers.look, servers.deployment, seconds)
+    seen, decision = redis_topology.wait_for_primary(servers.query_deployment_state, servers.deployment, seconds)
     local = seen["nodes"][me]
     return {
         **seen,
@@ -30,14 +30,16 @@ def observe(servers, me, state, seconds=30) -> Have:
         "settings": redis_server.read_running_settings(servers.connect(me, redis_topology.TIMEOUT))
         if local["answers"]
         else {},
-        "timeout": {endpoint: _read_down_after(servers, endpoint) for endpoint in seen["sentinels"]},
+        "timeout": {endpoint: _read_sentinel_down_after(servers, endpoint) for endpoint in seen["sentinels"]},
         "journal": read_journal(state),
     }
 
 
-def _read_down_after(servers, endpoint):
+def _read_sentinel_down_after(servers, endpoint):
     try:
-        master = parse_pairs(servers.sentinel(endpoint, "MASTER", redis_topology.get_monitor_name(servers.deployment)))
+        master = parse_pairs(
+            servers.run_sentinel_command(endpoint, "MASTER", redis_topology.get_monitor_name(servers.deployment))
+        )
     except (redis_server.RedisError, redis_server.WrongPassword, OSError):
         return None
     return int(master["down-after-milliseconds"])
@@ -51,9 +53,9 @@ def wait_for_primary_role(servers, endpoint):
     """
     until = time.monotonic() + ROLE_REFRESH_TIMEOUT_SECONDS
     while (
-        parse_pairs(servers.sentinel(endpoint, "MASTER", redis_topology.get_monitor_name(servers.deployment))).get(
-            "role-reported"
-        )
+        parse_pairs(
+            servers.run_sentinel_command(endpoint, "MASTER", redis_topology.get_monitor_name(servers.deployment))
+        ).get("role-reported")
         == "slave"
     ):
         if time.monotonic() > until:

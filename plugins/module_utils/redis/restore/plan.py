@@ -28,7 +28,7 @@ MIN_REPLICAS_OFFSET = 1_000_000
 DOWN_AFTER_OFFSET_MS = 1_000_000_000
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_restore(want: Want, have: Have) -> list[Step]:
     """Return the steps that restore a backup into the local instance, or [] if it is not primary. Raises Refused."""
     me = want["deployment"]["me"] or ""
     if not is_restore_target(me, have):
@@ -39,7 +39,7 @@ def plan(want: Want, have: Have) -> list[Step]:
             f"({have['nodes'][me].get('why', '')}); start it first"
         )
     if have["journal"] is None:
-        _require_healthy(want, have, me)
+        _require_healthy_deployment(want, have, me)
     steps: list[Step] = [{"do": "fetch"}]
     steps += [
         {"do": "hold", "endpoint": each}
@@ -72,11 +72,11 @@ def is_restore_target(me, have: Have) -> bool:
     return have["journal"] is not None or have["primary"] == me
 
 
-def _require_healthy(want: Want, have: Have, me):
+def _require_healthy_deployment(want: Want, have: Have, me):
     deployment = want["deployment"]
     if not have["settled"]:
         raise Refused(have["why"])
-    problems = redis_topology.find_sync_problems(deployment, have, me)
+    problems = redis_topology.find_replication_problems(deployment, have, me)
     if problems:
         raise Refused("; ".join(problems))
     for endpoint, state in have["sentinels"].items():
@@ -92,7 +92,7 @@ def _require_healthy(want: Want, have: Have, me):
             )
 
 
-def validate_capacity(have: Have, found) -> None:
+def validate_backup_fits_server(have: Have, found) -> None:
     """Raise Refused if the backup needs more memory or databases than the server has.
 
     `found` is {memory: bytes, databases: count}.

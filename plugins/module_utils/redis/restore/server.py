@@ -108,7 +108,7 @@ class TemporaryServer:
             f"[RESTORE_TEMPORARY_SERVER_TIMEOUT] the temporary server did not load the backup within {LOAD_SECONDS} s"
         )
 
-    def filter_keys(self, only, without):
+    def delete_excluded_keys(self, only, without):
         """Delete keys from the temporary server that holds the backup, so that they are not restored.
 
         A key is deleted if it matches a regex in `without`. If `only` is set, a key must also match one of its regexes
@@ -117,9 +117,9 @@ class TemporaryServer:
         includes, excludes = ([re.compile(text.encode(), re.DOTALL) for text in texts] for texts in (only, without))
         for number in count_keys_by_database(self.client) if includes or excludes else ():
             self.client.execute_command("SELECT", number)
-            for page in scan_batches(self.client):
+            for page in scan_keys_in_batches(self.client):
                 excluded = [
-                    key for key in page if _is_excluded(key.encode("utf-8", "surrogateescape"), includes, excludes)
+                    key for key in page if _is_key_excluded(key.encode("utf-8", "surrogateescape"), includes, excludes)
                 ]
                 if excluded:
                     self.client.execute_command("UNLINK", *excluded)
@@ -151,13 +151,13 @@ def persist_data_to_disk(client):
         redis_server.save_snapshot(client)
 
 
-def _is_excluded(key, includes, excludes):
+def _is_key_excluded(key, includes, excludes):
     return (includes and not any(each.fullmatch(key) for each in includes)) or any(
         each.fullmatch(key) for each in excludes
     )
 
 
-def scan_batches(client):
+def scan_keys_in_batches(client):
     """Yield the keys of the selected database in SCAN batches."""
     cursor = "0"
     while True:

@@ -18,15 +18,15 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.forget import reset_monitor
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import (
     check_quorum,
-    connect_local,
-    observe_members,
+    connect_to_local_sentinel,
+    query_instances_and_sentinels,
 )
 
 # Suffix of the copy of a drop-in that a rollback restores. systemd reads only *.conf.
 PREVIOUS = ".previous"
 
 
-def apply(step: Step, want: Want, have: Have, link: Link):
+def apply_sentinel_step(step: Step, want: Want, have: Have, link: Link):
     """Apply one planned change to a Sentinel, such as writing a file, changing a monitor or a restart."""
     do = step["do"]
     if do in ("write", "remove") and "monitors" not in step:
@@ -63,17 +63,17 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         # The role has already installed it.
         pass
     elif do == "make password":
-        redis_users.apply(step, want["users"], None)
+        redis_users.apply_acl_user_step(step, want["users"], None)
     elif do in ("user", "remove user"):
-        redis_users.apply(step, want["users"], link.client)
+        redis_users.apply_acl_user_step(step, want["users"], link.client)
         link.client.execute_command("SENTINEL", "FLUSHCONFIG")
     elif do == "forget":
-        _forget_departed_members(step, want, have, link)
+        _forget_removed_replicas_and_sentinels(step, want, have, link)
     else:
-        log = _get_log_path(want) if conf.logs_passwords(have["running_version"] or have["version"]) else ""
+        log = _get_log_path(want) if conf.version_logs_passwords(have["running_version"] or have["version"]) else ""
         before = os.path.getsize(log) if log and os.path.exists(log) else 0
         try:
-            _apply_at_runtime(step, want, link.client)
+            _apply_step_to_running_sentinel(step, want, link.client)
         finally:
             # The password is logged even if a later argument of the command is rejected.
             mask_logged_password(log, before, step.get("set", step.get("want", {})).get("auth-pass"))
@@ -92,9 +92,9 @@ def mask_logged_password(log, before, password):
             file.write(b"*" * len(secret))
 
 
-def _forget_departed_members(step: Step, want: Want, have: Have, link: Link):
+def _forget_removed_replicas_and_sentinels(step: Step, want: Want, have: Have, link: Link):
     deployment = next(each for each in want["deployments"] if each["name"] == step["name"])
-    seen = observe_members(want, deployment)
+    seen = query_instances_and_sentinels(want, deployment)
     # Only connected members can be discovered again.
     replicas = {*seen["nodes"][have["primaries"][step["name"]]].get("replicas", [])} & {*seen["nodes"]}
     own = redis_topology.normalize_endpoint(have["own"]["announce-ip"], have["own"]["announce-port"])
@@ -102,7 +102,7 @@ def _forget_departed_members(step: Step, want: Want, have: Have, link: Link):
     reset_monitor(link.client, step["name"], replicas, peers, step["endpoints"])
 
 
-def _apply_at_runtime(step: Step, want: Want, client):
+def _apply_step_to_running_sentinel(step: Step, want: Want, client):
     """Apply a step to a running Sentinel. Sentinel saves its file automatically, except after ACL changes."""
     do = step["do"]
     if do == "unmonitor":
@@ -141,7 +141,7 @@ def _update_config_file(want: Want, have: Have):
     One backup of a hand-written file is kept.
     """
     path = want["conf"]["path"]
-    on_disk = files.observe([path])[path]
+    on_disk = files.read_file_states([path])[path]
     text = on_disk["text"] if on_disk else ""
     original = path + ".before-cistern"
     if on_disk and redis_conf.HEADER_MARKER not in text and not os.path.exists(original):
@@ -155,7 +155,7 @@ def _update_config_file(want: Want, have: Have):
 
 def _reconnect_to_sentinel(want: Want):
     with open(want["conf"]["path"], encoding="utf-8", errors="surrogateescape") as file:
-        return connect_local(want, conf.parse_config(file.read()))
+        return connect_to_local_sentinel(want, conf.parse_config(file.read()))
 
 
 def _list_drop_ins(want: Want) -> list[str]:
@@ -177,7 +177,7 @@ def _start_or_roll_back(want: Want, have: Have, link: Link, previous):
     """Start the Sentinel. If that fails, roll back to `previous`, the earlier content of sentinel.conf or None."""
     kept = [path for path in _list_drop_ins(want) if os.path.exists(path + PREVIOUS)]
     try:
-        unit_start.run("start", want["unit"], _get_log_path(want))
+        unit_start.start_or_restart_unit("start", want["unit"], _get_log_path(want))
         link.client = _reconnect_to_sentinel(want)
     except (RuntimeError, OSError, redis_server.WrongPassword) as error:
         if previous is None:
@@ -196,7 +196,7 @@ def _restore_previous_files(want: Want, previous, drop_ins) -> str:
         for path in drop_ins:
             os.replace(path + PREVIOUS, path)
         systemd.run_systemctl("daemon-reload")
-        unit_start.run("start", want["unit"], conf.get_log_file(previous))
+        unit_start.start_or_restart_unit("start", want["unit"], conf.get_log_file(previous))
     except (RuntimeError, OSError) as error:
         return f"[SENTINEL_ROLLBACK_FAILED] The Sentinel does not start on its previous configuration either: {error}"
     return "[SENTINEL_ROLLED_BACK] The Sentinel is running on its previous configuration."

@@ -53,22 +53,22 @@ GLOBAL_DEFAULTS = {
 }
 
 
-def supports_live_config(version):
+def supports_runtime_config_changes(version):
     """Whether this version can change its global options and passwords at runtime."""
-    return _is_at_least(version, [6, 2])
+    return _is_version_at_least(version, [6, 2])
 
 
-def connects_from_bind_address(version):
+def uses_bind_address_as_source_address(version):
     """Whether this version uses its first bind address as the source address of outgoing connections."""
-    return not _is_at_least(version, [7, 0])
+    return not _is_version_at_least(version, [7, 0])
 
 
-def logs_passwords(version):
+def version_logs_passwords(version):
     """Whether this version logs auth-pass in plain text when it is set (redis/redis#9652)."""
-    return not _is_at_least(version, [7, 0])
+    return not _is_version_at_least(version, [7, 0])
 
 
-def _is_at_least(version, first_version):
+def _is_version_at_least(version, first_version):
     return not version or [int(part) for part in version.split(".")[:2]] >= first_version
 
 
@@ -77,7 +77,7 @@ def hash_password(password):
     return hashlib.sha256(password.encode(errors="surrogateescape")).hexdigest()
 
 
-def is_safe_unquoted(password):
+def is_password_safe_without_quotes(password):
     """Whether a password survives a rewrite of sentinel.conf, in which Sentinel does not quote it."""
     return bool(password) and not re.search(r"[\s\0\"']", password)
 
@@ -120,7 +120,7 @@ def parse_config(text):
 def get_primary(monitor):
     """Return the endpoint of a monitor's primary, from SENTINEL MASTER or the file; '' if it is incomplete."""
     address, port = monitor.get("ip") or monitor.get("address"), str(monitor.get("port"))
-    return Endpoint(address, int(port)).key() if address and port.isdigit() else ""
+    return Endpoint(address, int(port)).format_for_comparison() if address and port.isdigit() else ""
 
 
 def _extract_password_hashes(rules):
@@ -129,10 +129,10 @@ def _extract_password_hashes(rules):
 
 def adapt_to_version(text, version):
     """Return sentinel.conf adapted to a Redis version: unsupported options removed, and bind addresses reordered."""
-    refused = [] if supports_live_config(version) else [f"sentinel {option}" for option in SINCE_6_2]
+    refused = [] if supports_runtime_config_changes(version) else [f"sentinel {option}" for option in SINCE_6_2]
     drop = {line for name, _args, line in _parse_lines(text) if name in refused}
     ordered = {}
-    if connects_from_bind_address(version):
+    if uses_bind_address_as_source_address(version):
         announced = [args for name, args, _line in _parse_lines(text) if name == "sentinel announce-ip"]
         ordered = {
             line: " ".join([name, *_sort_bind_addresses(args, announced)])
@@ -144,7 +144,7 @@ def adapt_to_version(text, version):
 
 def is_same_setting(name, args, found, version):
     """Whether a sentinel.conf directive has the desired arguments. From Redis 7.0, `bind` order is ignored."""
-    if name == "bind" and found and not connects_from_bind_address(version):
+    if name == "bind" and found and not uses_bind_address_as_source_address(version):
         return sorted(found) == sorted(args)
     return found == args
 
@@ -180,7 +180,7 @@ def update_config(text, content, deployments, hooks):
     result only while Sentinel is stopped, or Sentinel overwrites it.
     """
     names = {each["name"]: each["settings"] for each in deployments}
-    current_endpoints = redis_tls.map_alternative_endpoints(
+    current_endpoints = redis_tls.map_tls_and_plaintext_endpoints_to_inventory(
         [server for each in deployments for server in each["nodes"] + each["sentinels"]]
     )
     managed = {name for name, _args, _line in _parse_lines(content)} | {"requirepass", *TLS}
@@ -189,7 +189,7 @@ def update_config(text, content, deployments, hooks):
         hook = name[len("sentinel ") :] in HOOKS and args[:1] and args[0] in names
         user = name == "user" and args[:1] == ["default"]
         if name.partition(" ")[2] in ("monitor", *MEMBER_OPTIONS):
-            line = _update_endpoint(name, args, line, current_endpoints)
+            line = _replace_endpoint_in_config_line(name, args, line, current_endpoints)
             if line in servers:  # The member was listed under both of its ports.
                 continue
             servers.add(line)
@@ -210,9 +210,9 @@ def update_config(text, content, deployments, hooks):
     return content + "".join(line + "\n" for line in kept + added)
 
 
-def _update_endpoint(name, args, line, current_endpoints):
+def _replace_endpoint_in_config_line(name, args, line, current_endpoints):
     """Return a sentinel.conf line with the server's endpoint replaced by its current plaintext or TLS endpoint."""
-    endpoint = current_endpoints.get(Endpoint(args[1], int(args[2])).key())
+    endpoint = current_endpoints.get(Endpoint(args[1], int(args[2])).format_for_comparison())
     return " ".join([name, args[0], *endpoint.split(), *args[3:]]) if endpoint else line
 
 

@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Reason, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
     PASSWORD,
-    find_unknown_members,
+    find_replicas_and_sentinels_not_in_inventory,
     list_unmanaged_monitors,
 )
 
@@ -16,7 +16,7 @@ UNKNOWN_MEMBER = {
 }
 
 
-def format_reasons(why: list[Reason]) -> str:
+def format_change_reasons(why: list[Reason]) -> str:
     """Format the reasons for a Sentinel restart or change as a comma-separated string, with secrets masked."""
     return ", ".join(
         f"{each['name']}: {secrets.mask_setting(each['name'], each['have'])} -> "
@@ -44,11 +44,11 @@ def describe_step(step: Step) -> str:
     if do in USER_MESSAGES:
         return USER_MESSAGES[do].format(**step)
     if do == "certificate":
-        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {format_reasons(step['why'])}"
+        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {format_change_reasons(step['why'])}"
     if do == "client certificate":
         return (
             "[TLS_INSTALL_CLIENT_CERTIFICATE] install a client certificate for local services: "
-            f"{format_reasons(step['why'])}"
+            f"{format_change_reasons(step['why'])}"
         )
     if do == "monitor":
         return f"[SENTINEL_ADD_MONITOR] {_format_monitor(step)}"
@@ -57,9 +57,9 @@ def describe_step(step: Step) -> str:
     if do == "unmonitor":
         return f"[SENTINEL_REMOVE_MONITOR] remove the monitor {step['name']}"
     if do == "restart":
-        return f"[UNIT_RESTART] restart {step['unit']}: {format_reasons(step['why'])}"
+        return f"[UNIT_RESTART] restart {step['unit']}: {format_change_reasons(step['why'])}"
     if do == "edit":
-        return f"[SENTINEL_EDIT_CONFIG] edit {step['path']}: {format_reasons(step['why'])}"
+        return f"[SENTINEL_EDIT_CONFIG] edit {step['path']}: {format_change_reasons(step['why'])}"
     if do == "write" and "monitors" in step:
         monitors = "; ".join(map(_format_monitor, step["monitors"]))
         return f"[FILE_WRITE] write {step['path']}: {monitors}".removesuffix(": ")
@@ -79,30 +79,30 @@ def describe_step(step: Step) -> str:
 
 def describe_pending_restart(step: Step) -> str:
     """Return the message that a Sentinel needs a restart, which happens later in the playbook."""
-    return f"[SENTINEL_RESTART_PENDING] pending restart of {step['unit']}: {format_reasons(step['why'])}"
+    return f"[SENTINEL_RESTART_PENDING] pending restart of {step['unit']}: {format_change_reasons(step['why'])}"
 
 
-def revokes_password(steps: list[Step]) -> bool:
+def do_steps_revoke_password(steps: list[Step]) -> bool:
     """Whether the planned steps make the Sentinel stop accepting one of its current passwords."""
     reasons = [reason["name"] for step in steps if step["do"] == "restart" for reason in step["why"]]
     return PASSWORD in reasons or any(step["do"] == "accept only" for step in steps)
 
 
-def list_notices(want: Want, have: Have) -> list[str]:
+def list_operator_warnings(want: Want, have: Have) -> list[str]:
     """Return notices about monitors and members that are not in the inventory, and about unsupported users."""
     found = [
         f"[SENTINEL_UNMANAGED_MONITOR] the monitor {name} is not in the inventory and is left unchanged"
         for name in list_unmanaged_monitors(want, have)
     ]
     version = have["running_version"] or have["version"]
-    if not conf.supports_live_config(version):
+    if not conf.supports_runtime_config_changes(version):
         found += [
             f"[SENTINEL_ACL_UNSUPPORTED] Sentinel {version} does not support ACLs, so the user {user['name']} is not "
             "created"
             for user in want["users"]
         ]
     for each in want["deployments"]:
-        for kind, endpoints in find_unknown_members(each, have).items():
+        for kind, endpoints in find_replicas_and_sentinels_not_in_inventory(each, have).items():
             found += [
                 f"{UNKNOWN_MEMBER[kind]} {endpoint} for {each['name']}, which is not in the inventory"
                 for endpoint in endpoints

@@ -14,9 +14,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
     Step,
     Want,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import list_notices
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import list_operator_warnings
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import list_monitors_to_query, plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
+    list_monitors_to_query,
+    plan_sentinel_changes,
+)
 
 FAILURES = (Refused, redis_server.WrongPassword, redis_server.RedisError, OSError, RuntimeError)
 
@@ -27,15 +30,17 @@ def detect_sentinel_drift(want: Want) -> dict:
     The result is {differs, notes, health, ...}. `wrong` lists the errors that must stop the playbook.
     """
     try:
-        have = redis_sentinel_state.observe(want, redis_server.Link())
-        client_renewal = "" if have["unread"] else certificate.find_client_ca_change(want["certificate"])
+        have = redis_sentinel_state.read_sentinel_state(want, redis_server.Link())
+        client_renewal = (
+            "" if have["unread"] else certificate.detect_client_certificate_from_old_ca(want["certificate"])
+        )
         monitored = [each for each in want["deployments"] if each["name"] in have["monitors"]]
         may_reset = any(_has_replica_changed_address(have, each) for each in monitored)
         differs = bool(_plan_and_check_data_safety(want, have) or have["blocked"] or client_renewal or may_reset)
-        health = key_by_deployment(want, redis_health.check_sentinel(want, have))
+        health = rekey_by_deployment_name(want, redis_health.check_sentinel(want, have))
         return {
             "differs": differs,
-            "notes": list_notices(want, have),
+            "notes": list_operator_warnings(want, have),
             "health": health,
             "certificate": have["certificate"],
             "client_certificate": have["client_certificate"] or client_renewal,
@@ -49,16 +54,21 @@ def detect_sentinel_drift(want: Want) -> dict:
         }
     except FAILURES as error:
         errors = list(error.args) if isinstance(error, Refused) else []
-        return {"differs": True, "notes": [], "wrong": errors, **certificate.observe_offline(want["certificate"])}
+        return {
+            "differs": True,
+            "notes": [],
+            "wrong": errors,
+            **certificate.check_certificate_files_for_renewal(want["certificate"]),
+        }
 
 
-def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
+def read_state_and_plan_changes(want: Want, link: Link) -> tuple[Have, list[Step]]:
     """Inspect the local Sentinel, and return its state and the steps that would make it match the inventory."""
-    have = redis_sentinel_state.observe(want, link)
+    have = redis_sentinel_state.read_sentinel_state(want, link)
     names = sorted({*list_monitors_to_query(want, have), *have["blocked"]})
     if names:
         try:
-            redis_sentinel_state.resolve_primaries(want, have, names)
+            redis_sentinel_state.look_up_current_primaries(want, have, names)
         except LibraryMissing:
             # In check mode, a new host does not have its packages yet. The plan then assumes the initial primaries.
             if not want["check"]:
@@ -68,7 +78,7 @@ def observe_and_plan(want: Want, link: Link) -> tuple[Have, list[Step]]:
 
 
 def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
-    steps = plan(want, have)
+    steps = plan_sentinel_changes(want, have)
     safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 
@@ -78,11 +88,11 @@ def _has_replica_changed_address(have: Have, each: MonitoredDeployment) -> bool:
 
     The Sentinel may then need SENTINEL RESET.
     """
-    unknown = redis_sentinel_state.list_unknown_replicas(have, each)
+    unknown = redis_sentinel_state.list_replicas_not_in_inventory(have, each)
     return bool(unknown) and len(have["knows"][each["name"]]["replica"]) - len(unknown) < len(each["nodes"]) - 1
 
 
-def key_by_deployment(want: Want, by_monitor: dict) -> dict:
+def rekey_by_deployment_name(want: Want, by_monitor: dict) -> dict:
     """Return a mapping with deployment names instead of monitor names as its keys."""
     return {each["deployment"]: by_monitor[each["name"]] for each in want["deployments"] if each["name"] in by_monitor}
 

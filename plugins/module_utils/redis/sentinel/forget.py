@@ -22,7 +22,9 @@ def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted,
     client.execute_command("SENTINEL", "RESET", name)
     deadline = time.monotonic() + seconds
     while True:
-        problems = _find_problems(client, name, before["endpoint"], expected_replicas, expected_sentinels, unwanted)
+        problems = _find_problems_after_reset(
+            client, name, before["endpoint"], expected_replicas, expected_sentinels, unwanted
+        )
         if not problems:
             return
         if time.monotonic() > deadline:
@@ -38,7 +40,7 @@ def _read_primary(client, name):
     return {"endpoint": redis_sentinel_state.parse_endpoint(reported), "trouble": trouble}
 
 
-def _find_problems(client, name, primary, replicas, sentinels, unwanted):
+def _find_problems_after_reset(client, name, primary, replicas, sentinels, unwanted):
     reported = _read_primary(client, name)
     problems = [f"flags the primary as {', '.join(reported['trouble'])}"] if reported["trouble"] else []
     if reported["endpoint"] != primary:

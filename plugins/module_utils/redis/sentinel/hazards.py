@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import list_unmanaged_monitors
 
 
-def _assess_second_monitor(step: Step, want: Want, have: Have):
+def _find_duplicate_monitor_risks(step: Step, want: Want, have: Have):
     """Yield a risk if the Sentinel already monitors the same servers under another name.
 
     Two monitors of the same servers fail over independently, and each demotes the other's primary.
@@ -27,7 +27,7 @@ def _assess_second_monitor(step: Step, want: Want, have: Have):
 _CHANGES_ACCESS = Hazard(Effect.BLOCKS_WRITES, safeguard="Only credentials that the inventory revokes stop working.")
 
 STEP_HAZARDS = {
-    "monitor": Hazard(Effect.DESTROYS_DATA, _assess_second_monitor),
+    "monitor": Hazard(Effect.DESTROYS_DATA, _find_duplicate_monitor_risks),
     "unmonitor": Hazard(Effect.BLOCKS_WRITES, safeguard="Only monitors of the inventory's deployments are removed."),
     "set": Hazard(Effect.BLOCKS_WRITES, safeguard="New credentials are tested on the primary first."),
     "restart": Hazard(Effect.BLOCKS_WRITES, safeguard="Sentinels restart one at a time and roll back on failure."),

@@ -4,7 +4,7 @@ import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host import names as host_names
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
@@ -27,22 +27,22 @@ def read_installed_version():
     return redis_server.read_version(redis_server.SENTINEL) if os.path.exists(redis_server.SENTINEL) else ""
 
 
-def observe(want: Want, link: Link) -> Have:
+def read_sentinel_state(want: Want, link: Link) -> Have:
     """Return the current state of the local Sentinel. If it is stopped, its monitors are read from sentinel.conf.
 
     Sets `link.client` to a connection if the Sentinel is running.
     """
     link.client = None
     path = want["conf"]["path"]
-    found = files.observe([path, *[file["path"] for file in want["files"]]])
+    found = files.read_file_states([path, *[file["path"] for file in want["files"]]])
     text = found[path]["text"] if found[path] else None
     reported = conf.parse_config(text)
     have: Have = {
         "files": found,
-        "unit": systemd.observe(want["unit"]),
+        "unit": systemd.read_service_state(want["unit"]),
         "text": text,
         "ours": text is not None and redis_conf.HEADER_MARKER in text,
-        "first": text is None or files.is_package_default(path, text),
+        "first": text is None or files.is_unmodified_package_conffile(path, text),
         "version": read_installed_version(),
         "running_version": None,
         "settings": reported["settings"],
@@ -56,13 +56,13 @@ def observe(want: Want, link: Link) -> Have:
         "lost": {},
         "open": [],
         "expected": {each["name"]: _list_expected_endpoints(each) for each in want["deployments"]},
-        # resolve_primaries() replaces the initial primaries with the current ones.
+        # look_up_current_primaries() replaces the initial primaries with the current ones.
         "primaries": {each["name"]: each["initial"] for each in want["deployments"]},
         "blocked": {},
         "unknown": {},
         "stale": {},
         "uninspected": [],
-        "no_password": redis_users.list_missing_passwords(want["users"]),
+        "no_password": redis_users.list_users_needing_password_file(want["users"]),
         "users": {},
         "users_running": {},
         "users_on_disk": True,
@@ -72,22 +72,25 @@ def observe(want: Want, link: Link) -> Have:
     }
     if want["certificate"]:
         have["certificate"] = certificate.find_renewal_reason(want["certificate"])
-        have["client_certificate"] = certificate.find_urgent_client_renewal_reason(want["certificate"])
-        have["unread"] = certificate.has_unloaded_changes(want["certificate"], have["unit"]["started"])
+        have["client_certificate"] = certificate.find_reason_to_renew_client_certificate_now(want["certificate"])
+        have["unread"] = certificate.have_tls_files_changed_since(want["certificate"], have["unit"]["started"])
     if have["unit"]["active"] in ("active", "reloading") and have["version"]:
-        _observe_sentinel(want, have, reported, link)
+        _read_running_sentinel_state(want, have, reported, link)
         have["stale"] = {each["name"]: _find_stale_replicas(want, have, each) for each in want["deployments"]}
     elif have["first"]:
         # The package's example monitor is replaced with its file.
         have["monitors"] = {}
-    if have["version"] and conf.supports_live_config(have["running_version"] or have["version"]):
-        _observe_users(want, have, link)
+    if have["version"] and conf.supports_runtime_config_changes(have["running_version"] or have["version"]):
+        _read_acl_user_rules(want, have, link)
     return have
 
 
-def list_unknown_replicas(have: Have, each: MonitoredDeployment) -> list[str]:
+def list_replicas_not_in_inventory(have: Have, each: MonitoredDeployment) -> list[str]:
     """Return the replica endpoints that the Sentinel lists but that belong to no instance in the inventory."""
-    declared = {*map(redis_topology.get_endpoint, each["nodes"]), *redis_tls.map_alternative_endpoints(each["nodes"])}
+    declared = {
+        *map(redis_topology.get_endpoint, each["nodes"]),
+        *redis_tls.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"]),
+    }
     return sorted({*have["knows"].get(each["name"], {}).get("replica", [])} - declared)
 
 
@@ -96,10 +99,10 @@ def _find_stale_replicas(want: Want, have: Have, each: MonitoredDeployment) -> l
 
     A reset is unsafe if it would lose track of a member.
     """
-    name, unknown = each["name"], list_unknown_replicas(have, each)
+    name, unknown = each["name"], list_replicas_not_in_inventory(have, each)
     if not unknown or have["flags"][name] != ["master"] or have["quorum"][name]:
         return []
-    seen = observe_members(want, each)
+    seen = query_instances_and_sentinels(want, each)
     primary = conf.get_primary(have["monitors"][name])
     state = seen["nodes"].get(primary)
     if not state or state.get("role") != "primary":
@@ -110,13 +113,13 @@ def _find_stale_replicas(want: Want, have: Have, each: MonitoredDeployment) -> l
     return stale if is_complete or {*stale} - {*have["lost"][name]["replica"]} else []
 
 
-def observe_members(want: Want, each: MonitoredDeployment) -> View:
+def query_instances_and_sentinels(want: Want, each: MonitoredDeployment) -> View:
     """Query all instances and Sentinels of a monitored deployment."""
     deployment: Deployment = {"name": each["name"], "me": None, "nodes": each["nodes"], "sentinels": each["sentinels"]}
-    return redis_topology.observe_deployment(deployment, [each["password"]], want["password"])
+    return redis_topology.query_deployment_state(deployment, [each["password"]], want["password"])
 
 
-def _observe_users(want: Want, have: Have, link: Link):
+def _read_acl_user_rules(want: Want, have: Have, link: Link):
     """Add the wanted and the running ACL rules of the Sentinel's managed users to `have`.
 
     The rules are normalized. "" means that a user is absent.
@@ -145,7 +148,7 @@ def _observe_users(want: Want, have: Have, link: Link):
         have["users_on_disk"] &= normalized.get(("file", name), "") == wanted
 
 
-def connect_local(want: Want, reported, seconds=10):
+def connect_to_local_sentinel(want: Want, reported, seconds=10):
     """Connect to the local Sentinel, trying the addresses and passwords of its parsed file and of the inventory."""
     wanted = conf.parse_config(want["conf"]["content"])["settings"]
     current = reported["settings"]
@@ -161,8 +164,8 @@ def connect_local(want: Want, reported, seconds=10):
     )
 
 
-def _observe_sentinel(want: Want, have: Have, reported, link: Link):
-    client = connect_local(want, reported)
+def _read_running_sentinel_state(want: Want, have: Have, reported, link: Link):
+    client = connect_to_local_sentinel(want, reported)
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
@@ -173,8 +176,8 @@ def _observe_sentinel(want: Want, have: Have, reported, link: Link):
     have["running_version"] = info["redis_version"]
     addresses = conf.parse_config(want["conf"]["content"])["settings"]["bind"]
     own_ports = redis_server.list_ports({name: words[0] for name, words in reported["settings"].items() if words})
-    have["open"] = redis_server.find_unprotected_addresses(addresses, own_ports)
-    if conf.supports_live_config(have["running_version"]):
+    have["open"] = redis_server.find_addresses_without_authentication(addresses, own_ports)
+    if conf.supports_runtime_config_changes(have["running_version"]):
         own = parse_pairs(client.execute_command("SENTINEL", "CONFIG", "GET", "*"))
         have["own"] = {**have["own"], **{name: str(value) for name, value in own.items()}}
         user = parse_pairs(client.execute_command("ACL", "GETUSER", "default"))
@@ -189,8 +192,8 @@ def _observe_sentinel(want: Want, have: Have, reported, link: Link):
         have["monitors"][name] = {**in_file, **hooks, **{key: str(value) for key, value in master.items()}}
         have["flags"][name], have["quorum"][name] = master["flags"].split(","), check_quorum(client, name)
         others = {
-            "replica": list_members(client, "REPLICAS", name),
-            "sentinel": list_members(client, "SENTINELS", name),
+            "replica": list_replicas_or_sentinels(client, "REPLICAS", name),
+            "sentinel": list_replicas_or_sentinels(client, "SENTINELS", name),
         }
         have["knows"][name] = {kind: list(endpoints) for kind, endpoints in others.items()}
         have["lost"][name] = {
@@ -210,7 +213,7 @@ def check_quorum(client, name):
         return str(error)
 
 
-def list_members(client, kind, name):
+def list_replicas_or_sentinels(client, kind, name):
     """Return {endpoint: flags} from SENTINEL REPLICAS or SENTINEL SENTINELS, as selected by `kind`."""
     found = map(parse_pairs, client.execute_command("SENTINEL", kind, name))
     return {parse_endpoint(each): each["flags"].split(",") for each in found}
@@ -240,7 +243,7 @@ def resolve_endpoints(endpoints):
     return found
 
 
-def resolve_primaries(want: Want, have: Have, names, seconds=30):
+def look_up_current_primaries(want: Want, have: Have, names, seconds=30):
     """Look up the current primary of each named Sentinel monitor, and store it in the observed state `have`.
 
     Waits up to `seconds` for a failover to finish.
@@ -259,10 +262,10 @@ def resolve_primaries(want: Want, have: Have, names, seconds=30):
         old_password = have["monitors"].get(each["name"], {}).get("auth-pass", "")
         nodes = list(dict.fromkeys([each["password"], each["auth_pass"], old_password]))
 
-        def observe_view(deployment=deployment, nodes=nodes):
-            return redis_topology.observe_deployment(deployment, nodes, want["password"])
+        def query_deployment_state(deployment=deployment, nodes=nodes):
+            return redis_topology.query_deployment_state(deployment, nodes, want["password"])
 
-        seen, decision = redis_topology.wait_for_primary(observe_view, deployment, seconds)
+        seen, decision = redis_topology.wait_for_primary(query_deployment_state, deployment, seconds)
         all_flags = [state["flags"] for state in seen["sentinels"].values()]
         if any("failover_in_progress" in each for each in all_flags):
             have["blocked"][each["name"]] = (
@@ -274,7 +277,7 @@ def resolve_primaries(want: Want, have: Have, names, seconds=30):
         state = seen["nodes"].get(decision.primary or "", {"answers": True})
         if decision.primary is None:
             have["unknown"][each["name"]] = (
-                f"[REDIS_PRIMARY_UNKNOWN] Cannot add the monitor {each['name']}: {strip_code(decision.why)}."
+                f"[REDIS_PRIMARY_UNKNOWN] Cannot add the monitor {each['name']}: {strip_error_code(decision.why)}."
             )
         elif not state["answers"] and not want["check"]:
             have["unknown"][each["name"]] = (
@@ -284,7 +287,7 @@ def resolve_primaries(want: Want, have: Have, names, seconds=30):
         else:
             have["primaries"][each["name"]] = decision.primary
         monitor = have["monitors"].get(each["name"], {})
-        if "ip" in monitor and not want["check"] and not _accepts_credentials(each, monitor):
+        if "ip" in monitor and not want["check"] and not _primary_accepts_new_credentials(each, monitor):
             have["blocked"][each["name"]] = (
                 f"[SENTINEL_AUTH_PASS_REJECTED] The primary of {each['name']} rejects the new credentials for "
                 "Sentinel, so its monitor was not changed. Rerun without --limit, so that the instances are updated "
@@ -292,7 +295,7 @@ def resolve_primaries(want: Want, have: Have, names, seconds=30):
             )
 
 
-def _accepts_credentials(each: MonitoredDeployment, monitor):
+def _primary_accepts_new_credentials(each: MonitoredDeployment, monitor):
     """Whether the primary accepts Sentinel's new auth-user and auth-pass. True if they are unchanged or it is down."""
     user, password = each["settings"].get("auth-user", ""), each["auth_pass"]
     if (monitor.get("auth-user", ""), monitor.get("auth-pass")) == (user, password):
@@ -301,7 +304,7 @@ def _accepts_credentials(each: MonitoredDeployment, monitor):
     try:
         client.execute_command("PING")
     except redis_server.RedisError as error:
-        return redis_server.is_logged_in_error(error)
+        return redis_server.is_error_after_successful_login(error)
     except OSError:
         return True
     finally:

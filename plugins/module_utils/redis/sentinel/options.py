@@ -38,14 +38,16 @@ SENTINEL = {
 }
 
 
-def build_want(params, phase, check=False) -> Want:
+def build_desired_state(params, phase, check=False) -> Want:
     """Convert the Ansible module's options into the desired state of a Sentinel."""
     conf = {**params["conf"], "content": params["conf"]["secret_content"]}
     found = {
         "failed_hosts": [],
         **params,
         "conf": conf,
-        "certificate": certificate.restrict_rotation_to_phase(params["certificate"], phase in ("observe", "change")),
+        "certificate": certificate.disable_rotation_unless_allowed(
+            params["certificate"], phase in ("observe", "change")
+        ),
         "phase": phase,
         "check": check,
         "forget": phase == "forget",

@@ -26,11 +26,11 @@ PHASES = ("change", "rotate", "move", "restart", "reset", "finish", "forget")
 PASSWORD = "requirepass"
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_sentinel_changes(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that make the Sentinel match the inventory, or [] if it already does."""
     validate_settings(want, have)
     steps = _plan_steps(want, have)
-    if not has_failed_member(want):
+    if not has_failed_instance_or_sentinel(want):
         return steps
     # After a failure, only the monitors of unaffected deployments change. They may need the Sentinel to be started.
     unaffected = _list_monitors_without_failures(want)
@@ -42,7 +42,7 @@ def plan(want: Want, have: Have) -> list[Step]:
     ]
 
 
-def has_failed_member(want: Want) -> bool:
+def has_failed_instance_or_sentinel(want: Want) -> bool:
     """Whether an Ansible task has failed in this run on the host of a monitored Redis instance or of a Sentinel."""
     members = (member for each in want["deployments"] for member in each["nodes"] + each["sentinels"])
     return bool(want["failed_hosts"]) and any(member["host"] in want["failed_hosts"] for member in members)
@@ -57,7 +57,7 @@ def _list_monitors_without_failures(want: Want) -> list[str]:
 def _plan_steps(want: Want, have: Have) -> list[Step]:
     text = want["conf"]["content"]
     wanted = conf.parse_config(conf.adapt_to_version(text, have["running_version"] or have["version"]))
-    steps = [_build_step("make password", name=name) for name in have["no_password"]] + _plan_files(want, have)
+    steps = [_build_step("make password", name=name) for name in have["no_password"]] + _plan_file_changes(want, have)
     if have["certificate"]:
         steps.append(_build_step("certificate", why=[{"name": have["certificate"]}]))
     if have["client_certificate"]:
@@ -70,23 +70,27 @@ def _plan_steps(want: Want, have: Have) -> list[Step]:
         start = [_build_step("start", unit=want["unit"])]
         if have["first"]:
             names = [name for name in _list_monitors_without_failures(want) if _can_add_monitor(name, have)]
-            monitors = [_build_monitor(each, have) for each in want["deployments"] if each["name"] in names]
+            monitors = [_build_monitor_definition(each, have) for each in want["deployments"] if each["name"] in names]
             steps.append(_build_step("write", path=want["conf"]["path"], monitors=monitors))
-            return steps + start + enable + _plan_users(want, have)
-        edit = [_build_step("edit", path=want["conf"]["path"], why=why)] if why else _plan_permissions(want, have)
-        return steps + edit + start + enable + changes + _plan_users(want, have)
+            return steps + start + enable + _plan_acl_user_changes(want, have)
+        edit = (
+            [_build_step("edit", path=want["conf"]["path"], why=why)]
+            if why
+            else _plan_config_file_permissions(want, have)
+        )
+        return steps + edit + start + enable + changes + _plan_acl_user_changes(want, have)
     if why and not have["blocked"]:
         phase = "move" if "tls-replication" in at_start else "restart"
         steps.append(_build_step("restart", phase, unit=want["unit"], why=why))
     steps += (
-        _plan_permissions(want, have)
+        _plan_config_file_permissions(want, have)
         + changes
         + enable
-        + _plan_users(want, have)
+        + _plan_acl_user_changes(want, have)
         + _plan_password_rotation(want, have, wanted)
     )
     steps += _plan_file_removal(want, have) + (
-        _plan_unknown_member_removal(want, have) if want["forget"] else _plan_stale_replica_removal(have)
+        _plan_reset_for_servers_not_in_inventory(want, have) if want["forget"] else _plan_stale_replica_removal(have)
     )
     return sorted(steps, key=lambda step: PHASES.index(step["phase"]))
 
@@ -94,7 +98,7 @@ def _plan_steps(want: Want, have: Have) -> list[Step]:
 def list_monitors_to_query(want: Want, have: Have) -> list[str]:
     """Return the Sentinel monitors that the plan affects. Their current primaries must be looked up first."""
     names = _list_monitors_without_failures(want)
-    steps = plan(want, have)
+    steps = plan_sentinel_changes(want, have)
     if any(step["do"] in ("restart", "write") for step in steps):
         return sorted(names)
     return sorted({step["name"] for step in steps if "name" in step and step["name"] in names})
@@ -107,10 +111,10 @@ def _build_step(do, phase="change", **more) -> Step:
 # -- Files
 
 
-def _plan_files(want: Want, have: Have) -> list[Step]:
+def _plan_file_changes(want: Want, have: Have) -> list[Step]:
     changed = [file for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
     steps = [
-        _build_step("write", path=file["path"], **_preserve_mtime(file, have))
+        _build_step("write", path=file["path"], **_keep_mtime_if_only_comments_change(file, have))
         for file in changed
         if not file.get("absent")
     ]
@@ -119,7 +123,7 @@ def _plan_files(want: Want, have: Have) -> list[Step]:
     return steps
 
 
-def _preserve_mtime(file: WantedFile, have: Have):
+def _keep_mtime_if_only_comments_change(file: WantedFile, have: Have):
     """Return a unit file's current mtime if only its comments change. A newer mtime would trigger a restart.
 
     The result is {modified: mtime}, or {} for any other change.
@@ -140,7 +144,7 @@ def _plan_file_removal(want: Want, have: Have) -> list[Step]:
     ]
 
 
-def find_unknown_members(each: MonitoredDeployment, have: Have) -> dict[str, list[str]]:
+def find_replicas_and_sentinels_not_in_inventory(each: MonitoredDeployment, have: Have) -> dict[str, list[str]]:
     """Return the replicas and peer Sentinels that this Sentinel lists but that are not in the inventory.
 
     The result is {"replica": endpoints, "sentinel": endpoints}.
@@ -149,13 +153,13 @@ def find_unknown_members(each: MonitoredDeployment, have: Have) -> dict[str, lis
     return {kind: [endpoint for endpoint in knows.get(kind, []) if endpoint not in expected[kind]] for kind in expected}
 
 
-def _plan_unknown_member_removal(want: Want, have: Have) -> list[Step]:
+def _plan_reset_for_servers_not_in_inventory(want: Want, have: Have) -> list[Step]:
     """Return the SENTINEL RESET steps that remove replicas and Sentinels which are not in the inventory.
 
     Sentinel would otherwise count them indefinitely.
     """
     found = {
-        each["name"]: find_unknown_members(each, have)
+        each["name"]: find_replicas_and_sentinels_not_in_inventory(each, have)
         for each in want["deployments"]
         if each["name"] not in have["blocked"]
     }
@@ -188,7 +192,7 @@ def list_unmanaged_monitors(want: Want, have: Have) -> list[str]:
     ]
 
 
-def _plan_permissions(want: Want, have: Have) -> list[Step]:
+def _plan_config_file_permissions(want: Want, have: Have) -> list[Step]:
     found = have["files"].get(want["conf"]["path"])
     differs = found and files.list_differences({**want["conf"], "content": None}, found)
     return [_build_step("attributes", path=want["conf"]["path"])] if differs else []
@@ -201,15 +205,17 @@ def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
     """Return the configuration changes that take effect only after a restart of the Sentinel."""
     if have["first"] and have["running_version"] is None:
         return []
-    is_live_configurable = have["running_version"] is not None and conf.supports_live_config(have["running_version"])
+    is_live_configurable = have["running_version"] is not None and conf.supports_runtime_config_changes(
+        have["running_version"]
+    )
     why: list[Reason] = [] if have["ours"] else [{"name": f"{want['conf']['path']} was not written by Cistern"}]
     why += [
-        _build_reason(name, have["settings"].get(name), args)
+        _build_restart_reason(name, have["settings"].get(name), args)
         for name, args in wanted["settings"].items()
         if name != PASSWORD and not conf.is_same_setting(name, args, have["settings"].get(name), have["version"])
     ]
     surplus = [name for name in conf.TLS if name in have["settings"] and name not in wanted["settings"]]
-    why += [_build_reason(name, have["settings"][name], []) for name in surplus]
+    why += [_build_restart_reason(name, have["settings"][name], []) for name in surplus]
     moved = any(reason["name"] in ("port", "tls-port", "bind") for reason in why)
     why += [
         {"name": option, "have": have["own"].get(option), "want": value}
@@ -229,7 +235,7 @@ def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
     return why + _find_unit_restart_reasons(want, have)
 
 
-def _build_reason(name, before, after) -> Reason:
+def _build_restart_reason(name, before, after) -> Reason:
     return {"name": name, "have": None if before is None else " ".join(before), "want": " ".join(after)}
 
 
@@ -245,7 +251,7 @@ def _find_unit_restart_reasons(want: Want, have: Have) -> list[Reason]:
         why.append({"name": "Sentinel loads its certificate only at startup"})
     for file in want["files"]:
         found = have["files"].get(file["path"])
-        changed = files.list_differences(file, found) and not _preserve_mtime(file, have)
+        changed = files.list_differences(file, found) and not _keep_mtime_if_only_comments_change(file, have)
         if file.get("unit") and (changed or (found and found["mtime"] > have["unit"]["started"])):
             why.append({"name": file["path"]})
     return why
@@ -258,7 +264,7 @@ def _can_add_monitor(name, have: Have) -> bool:
     return name not in have["blocked"] and name not in have["unknown"]
 
 
-def _build_monitor(each: MonitoredDeployment, have: Have) -> Monitor:
+def _build_monitor_definition(each: MonitoredDeployment, have: Have) -> Monitor:
     address, port = have["primaries"][each["name"]].rsplit(" ", 1)
     return {
         "name": each["name"],
@@ -291,13 +297,15 @@ def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
         monitor = have["monitors"].get(each["name"])
         moved = "tls-replication" not in at_start and conf.get_primary(
             monitor or {}
-        ) in redis_tls.map_alternative_endpoints(each["nodes"])
+        ) in redis_tls.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"])
         if moved and _can_add_monitor(each["name"], have):
             steps.append(_build_step("unmonitor", name=each["name"]))
             monitor = None
         if monitor is None:
             steps += (
-                [_build_step("monitor", **_build_monitor(each, have))] if _can_add_monitor(each["name"], have) else []
+                [_build_step("monitor", **_build_monitor_definition(each, have))]
+                if _can_add_monitor(each["name"], have)
+                else []
             )
         elif each["name"] not in have["blocked"]:
             steps += _plan_monitor_settings(
@@ -319,15 +327,15 @@ def _plan_monitor_settings(each: MonitoredDeployment, monitor, deferred) -> list
     ]
 
 
-def _plan_users(want: Want, have: Have) -> list[Step]:
+def _plan_acl_user_changes(want: Want, have: Have) -> list[Step]:
     """Return the steps that create, update or remove the Sentinel's ACL users. Each also saves sentinel.conf."""
-    steps = [_build_step(**step) for step in redis_users.plan_changes(have["users"], have["users_running"])]
+    steps = [_build_step(**step) for step in redis_users.plan_acl_user_changes(have["users"], have["users_running"])]
     return steps if steps or have["users_on_disk"] else [_build_step("flush", path=want["conf"]["path"])]
 
 
 def _plan_password_rotation(want: Want, have: Have, wanted) -> list[Step]:
     """Return the steps that rotate the Sentinel's own password, if its version supports that at runtime."""
-    if not conf.supports_live_config(have["running_version"]):
+    if not conf.supports_runtime_config_changes(have["running_version"]):
         return []
     new, steps = conf.hash_password(want["password"]), []
     if new not in have["passwords"]:

@@ -11,13 +11,13 @@ def validate_settings(want: Want, have: Have) -> None:
         ("redis_sentinel_password", want["password"]),
         *[(f"redis_password of {each['name']}", each["auth_pass"]) for each in want["deployments"]],
     ]:
-        if not conf.is_safe_unquoted(password):
+        if not conf.is_password_safe_without_quotes(password):
             raise Refused(
                 f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {variable} is empty or contains whitespace or quotes. "
                 "Sentinel writes it to sentinel.conf unquoted and would fail to restart. Choose another password."
             )
     version, own = have["running_version"] or have["version"], conf.parse_config(want["conf"]["content"])["own"]
-    if not conf.supports_live_config(version) and "yes" in (
+    if not conf.supports_runtime_config_changes(version) and "yes" in (
         own.get("resolve-hostnames"),
         own.get("announce-hostnames"),
     ):
@@ -25,7 +25,7 @@ def validate_settings(want: Want, have: Have) -> None:
             f"[SENTINEL_HOSTNAMES_UNSUPPORTED] Sentinel {version} does not support host names. Set redis_address to "
             "IP addresses, or install Redis 6.2 or later."
         )
-    if conf.logs_passwords(version) and not have["first"] and not conf.get_log_file(want["conf"]["content"]):
+    if conf.version_logs_passwords(version) and not have["first"] and not conf.get_log_file(want["conf"]["content"]):
         for each in want["deployments"]:
             known = have["monitors"].get(each["name"], {}).get("auth-pass")
             if known != each["auth_pass"] and each["name"] not in have["blocked"]:

@@ -48,24 +48,31 @@ class Guard:
             self.messages.append(message)
             sys.stderr.write(message + "\n")
 
-    def check(self, request) -> bool:
+    def check_if_safe_to_start(self, request) -> bool:
         """Compare the local data with that of the other instances, and return whether the server may start.
 
         Where possible, first make the start safe by recovering newer data or joining as a replica.
         """
         peers = Peers(self.job["host"], self.job["members"], self.settings)
-        files = data_files.observe(self.settings, count_keys=request != state.OVERRIDE)
-        own = data_sets.build_from_data_files(files, state.find_origin(self.unit, self.settings))
-        kind = (peers.is_replica, files["persistent"], modes.get_mode(self.job["mode"]).has_sentinels, peers.is_cluster)
+        files = data_files.inspect_rdb_and_aof_files(self.settings, count_keys=request != state.OVERRIDE)
+        own = data_sets.build_from_data_files(
+            files, state.compare_data_files_with_last_shutdown(self.unit, self.settings)
+        )
+        kind = (
+            peers.is_replica,
+            files["persistent"],
+            modes.get_mode_by_name(self.job["mode"]).has_sentinels,
+            peers.is_cluster,
+        )
         began, attempts, next_attempt = time.monotonic(), 0, 0.0
         while request != state.OVERRIDE:
-            found, missing = peers.observe()
+            found, missing = peers.query_other_instances()
             elapsed = time.monotonic() - began
             data = own._replace(age=files["age_seconds"] + int(elapsed))
             situation = Situation(data, found, missing, *kind, request, elapsed >= self.job["timeout"])
             decision = decide_start_action(situation)
             if decision.action is Action.JOIN:
-                self.join(decision, situation, peers)
+                self.start_as_replica_of_peer(decision, situation, peers)
             if decision.action in (Action.START, Action.JOIN):
                 return True
             is_due = decision.action is Action.RECOVER and time.monotonic() >= next_attempt
@@ -73,35 +80,35 @@ class Guard:
                 is_due and attempts == RECOVERY_ATTEMPTS
             )
             if decision.action is Action.BLOCK or has_given_up:
-                self.report_block(decision.reason, [] if any(peer.is_primary for peer in found) else missing)
+                self.report_blocked_start(decision.reason, [] if any(peer.is_primary for peer in found) else missing)
                 # Polling until the timeout is cheaper than counting the keys again after each RestartSec.
                 if request or has_given_up or situation.is_overdue:
                     return False
             elif is_due:
-                if self.recover(decision, situation, peers):
+                if self.recover_data_from_replica(decision, situation, peers):
                     return True
                 attempts, next_attempt = attempts + 1, time.monotonic() + RECOVERY_RETRY_SECONDS
             elif decision.action is not Action.RECOVER:
                 self.log(f"[REDIS_START_DELAYED] Waiting to start Redis. {decision.reason}")
             time.sleep(POLL_SECONDS)
-            request = new if (new := state.take_request(self.unit)) is not None else request
+            request = new if (new := state.consume_start_override_file(self.unit)) is not None else request
         self.log(f"[REDIS_START_OVERRIDDEN] Starting {self.unit} without comparing its data with the other members.")
         self.make_safety_copy(is_confirmed=True)
         return True
 
-    def report_block(self, reason, waits_for=()):
+    def report_blocked_start(self, reason, waits_for=()):
         message = (
             f"[REDIS_START_BLOCKED] {self.unit} was not started. {reason} See "
-            f"docs/redis-start-guard.md. To start it anyway: touch {state.get_path(self.unit, 'override')}"
+            f"docs/redis-start-guard.md. To start it anyway: touch {state.get_state_file_path(self.unit, 'override')}"
         )
         if message not in self.messages:
             with contextlib.suppress(OSError):
                 state.write_state_file(self.unit, "blocked", json.dumps({"message": message, "waits_for": waits_for}))
         self.log(message)
 
-    def join(self, decision: Decision, situation: Situation, peers: Peers):
+    def start_as_replica_of_peer(self, decision: Decision, situation: Situation, peers: Peers):
         primary = next((peer.data for peer in situation.peers if peer.host == decision.peer), data_sets.DataSet())
-        if not data_sets.has_all_writes_of(primary, situation.data):
+        if not data_sets.source_has_all_writes_of_copy(primary, situation.data):
             self.make_safety_copy(is_confirmed=situation.request == state.CONFIRMED)
         # A cluster node learns its new role from the other nodes.
         if decision.peer and not situation.is_replica and not situation.is_cluster:
@@ -109,7 +116,7 @@ class Guard:
                 file.write(f"\nreplicaof {peers.reached[decision.peer]}\n")
             self.log(f"[REDIS_START_AS_REPLICA] Starting as a replica of {decision.peer}, which is now the primary.")
 
-    def recover(self, decision: Decision, situation: Situation, peers: Peers) -> bool:
+    def recover_data_from_replica(self, decision: Decision, situation: Situation, peers: Peers) -> bool:
         """Recover a replica's newer data: download it or, in a cluster, promote the replica.
 
         Returns whether the local server can start immediately.
@@ -119,15 +126,17 @@ class Guard:
         try:
             if situation.is_cluster:
                 # Without a vote only if no other replica can have been promoted behind a network partition.
-                peers.promote(decision.peer, without_vote=not situation.missing)
+                peers.promote_cluster_replica(decision.peer, without_vote=not situation.missing)
                 return False
-            self.replace_files(lambda file: peers.download(decision.peer, file), situation.data.has_data)
+            self.replace_data_files_with_snapshot(
+                lambda file: peers.download_rdb(decision.peer, file), situation.data.has_data
+            )
         except ERRORS as error:
             self.log(f"[REDIS_START_RECOVERY_FAILED] Cannot recover the data of {decision.peer}: {error}")
             return False
         return True
 
-    def replace_files(self, download, has_data):
+    def replace_data_files_with_snapshot(self, download, has_data):
         """Replace the local data files with the RDB snapshot that `download(file)` writes.
 
         An RDB file is also a valid single-file AOF, which Redis 7 converts if there is no manifest.
@@ -153,7 +162,7 @@ class Guard:
             pattern = f"{glob.escape(data_files.get_path(self.settings))}/{data_files.COPY_PREFIX}automatic-*"
             for directory in sorted(sorted(glob.glob(pattern)), key=_measure_directory_size)[:-1]:
                 shutil.rmtree(directory, ignore_errors=True)
-        files = data_files.observe(self.settings)
+        files = data_files.inspect_rdb_and_aof_files(self.settings)
         if files["free_bytes"] < 2 * sum(files["files"].values()):
             self.log(
                 "[REDIS_DATA_NOT_KEPT] The previous data files are not kept, because a copy would leave no disk "
@@ -179,15 +188,15 @@ def main(operation, unit) -> int:
     elif operation == "stopped":
         # systemd sets EXIT_STATUS only if the server process ran.
         if "EXIT_STATUS" in os.environ and state.read_state_file(unit, "stopped") is None:
-            state.record_stop(unit, Guard(unit).settings, is_clean=os.environ["EXIT_STATUS"] == "0")
+            state.record_data_files_at_shutdown(unit, Guard(unit).settings, is_clean=os.environ["EXIT_STATUS"] == "0")
     else:
-        if (request := state.take_request(unit)) != state.RESTART:
+        if (request := state.consume_start_override_file(unit)) != state.RESTART:
             guard = Guard(unit)
             try:
-                if not guard.check(request):
+                if not guard.check_if_safe_to_start(request):
                     return 1
             except LibraryMissing as error:
-                guard.report_block(
+                guard.report_blocked_start(
                     f"The start guard cannot import redis-py ({error.__cause__}). Install python3-redis."
                 )
                 return 1

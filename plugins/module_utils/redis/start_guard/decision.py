@@ -51,14 +51,18 @@ class Decision(typing.NamedTuple):
 
 
 def decide_start_action(situation: Situation) -> Decision:
-    return _decide_for_replica(situation) if situation.is_replica else _decide_for_primary(situation)
+    return (
+        _decide_whether_replica_may_start(situation)
+        if situation.is_replica
+        else _decide_whether_primary_may_start(situation)
+    )
 
 
-def _decide_to_wait_for_load(peer: Peer) -> Decision:
+def _decide_to_wait_for_loading_peer(peer: Peer) -> Decision:
     return Decision(Action.WAIT_FOR_LOAD, reason=f"{peer.host} is loading its data.")
 
 
-def _decide_for_replica(situation: Situation) -> Decision:
+def _decide_whether_replica_may_start(situation: Situation) -> Decision:
     """Decide whether a replica may start, given that its primary will overwrite its data.
 
     A replica need not wait for an unreachable primary, because a starting primary waits for its replicas.
@@ -69,38 +73,44 @@ def _decide_for_replica(situation: Situation) -> Decision:
     if not primaries:
         return Decision(Action.JOIN)
     primary = max(primaries, key=lambda peer: (peer.is_upstream, peer.data.keys))
-    return _decide_to_wait_for_load(primary) if primary.is_loading else _decide_to_join_primary(situation, primary)
+    return (
+        _decide_to_wait_for_loading_peer(primary) if primary.is_loading else _decide_to_join_primary(situation, primary)
+    )
 
 
 def _decide_to_join_primary(situation: Situation, primary: Peer) -> Decision:
     own = situation.data
     is_suspect = data_sets.has_diverged(primary.data, own) or (
-        data_sets.has_restarted_since(primary.data, own)
-        and not data_sets.has_all_writes_of(primary.data, own)
+        data_sets.has_restarted_since_copy_was_made(primary.data, own)
+        and not data_sets.source_has_all_writes_of_copy(primary.data, own)
         and (own.replication_id or own.keys >= data_sets.SIGNIFICANT_KEYS)
     )
-    if is_suspect and data_sets.is_much_smaller(primary.data, own) and situation.request != state.CONFIRMED:
+    if is_suspect and data_sets.has_less_than_half_the_keys(primary.data, own) and situation.request != state.CONFIRMED:
         reason = f"The primary {primary.host} has {primary.data}, and would overwrite the {own} on this host."
         return Decision(Action.BLOCK, reason=reason)
     return Decision(Action.JOIN, primary.host)
 
 
-def _decide_for_primary(situation: Situation) -> Decision:
+def _decide_whether_primary_may_start(situation: Situation) -> Decision:
     followers = {peer.host: peer.data for peer in situation.peers if peer.is_follower and not peer.is_loading}
-    if successor := _find_successor(situation, followers):
+    if successor := _find_new_primary(situation, followers):
         return _decide_to_join_primary(situation, successor)
     loading = [peer for peer in situation.peers if peer.is_loading]
     if loading and situation.data.origin != "complete":
-        return _decide_to_wait_for_load(loading[0])
-    if decision := _wait_for_replicas(situation, followers):
+        return _decide_to_wait_for_loading_peer(loading[0])
+    if decision := _decide_whether_to_wait_for_replicas(situation, followers):
         return decision
-    newest = data_sets.select_newest(
+    newest = data_sets.select_replica_with_newest_data(
         {host: data for host, data in followers.items() if _is_replica_newer(situation, data)}
     )
-    unclear = {} if situation.is_cluster else data_sets.select_replicas(situation.data, followers, Newest.UNCLEAR)
+    unclear = (
+        {}
+        if situation.is_cluster
+        else data_sets.select_replicas_by_data_recency(situation.data, followers, Newest.UNCLEAR)
+    )
     if not newest and situation.request == state.RECOVER:
         # The operator has confirmed the loss of the local files.
-        newest = data_sets.select_newest(unclear)
+        newest = data_sets.select_replica_with_newest_data(unclear)
     if not newest and unclear and situation.data.origin == "replaced" and not situation.request:
         replicas = ", ".join(f"{host} ({data})" for host, data in unclear.items())
         reason = f"The files on this host ({situation.data}) changed after Redis stopped, and {replicas} may be newer."
@@ -132,7 +142,7 @@ def _decide_start_as_primary(situation: Situation, followers) -> Decision:
     )
 
 
-def _find_successor(situation: Situation, followers) -> typing.Optional[Peer]:
+def _find_new_primary(situation: Situation, followers) -> typing.Optional[Peer]:
     """Return the peer that has replaced the local server as primary."""
     own = situation.data
     if situation.request and not situation.is_cluster and not situation.has_sentinels:
@@ -140,18 +150,18 @@ def _find_successor(situation: Situation, followers) -> typing.Optional[Peer]:
     for peer in situation.peers:
         if not peer.is_primary or peer.is_loading:
             continue
-        has_all = all(data_sets.has_all_writes_of(peer.data, data) for data in followers.values())
-        was_promoted = peer.data.fork_offset >= 0 and not data_sets.has_restarted_since(peer.data, own)
+        has_all = all(data_sets.source_has_all_writes_of_copy(peer.data, data) for data in followers.values())
+        was_promoted = peer.data.fork_offset >= 0 and not data_sets.has_restarted_since_copy_was_made(peer.data, own)
         if (
             situation.is_cluster
-            or (has_all and peer.data.has_data and data_sets.has_all_writes_of(peer.data, own))
+            or (has_all and peer.data.has_data and data_sets.source_has_all_writes_of_copy(peer.data, own))
             or (has_all and situation.has_sentinels and was_promoted)
         ):
             return peer
     return None
 
 
-def _wait_for_replicas(situation: Situation, followers) -> typing.Optional[Decision]:
+def _decide_whether_to_wait_for_replicas(situation: Situation, followers) -> typing.Optional[Decision]:
     if not situation.missing or any(data.age is not None for data in followers.values()):
         return None
     if followers and situation.has_sentinels:
@@ -178,11 +188,11 @@ def _is_replica_newer(situation: Situation, replica: DataSet) -> bool:
     whose data is overwritten keeps a copy of its files.
     """
     own = situation.data
-    newest = data_sets.find_newest(own, replica)
+    newest = data_sets.determine_which_has_newer_data(own, replica)
     if newest is not Newest.UNCLEAR or own.origin == "complete" or (situation.request and not situation.is_cluster):
         return newest is Newest.REPLICA
     if own.origin == "unknown" and not data_sets.has_fewer_keys(own, replica):
         # This is the usual state after a power failure.
         return False
     # Offsets continue across restarts from Redis 7.0. A replica that loaded an AOF reports 0 or 1.
-    return data_sets.is_much_smaller(own, replica) or replica.offset > max(own.offset, 1)
+    return data_sets.has_less_than_half_the_keys(own, replica) or replica.offset > max(own.offset, 1)

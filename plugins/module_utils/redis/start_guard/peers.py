@@ -47,19 +47,21 @@ class Peers:
         except (FileNotFoundError, ValueError):
             return {}, ""
 
-    def observe(self) -> tuple[list[Peer], list[str]]:
+    def query_other_instances(self) -> tuple[list[Peer], list[str]]:
         """Query the other instances. Return those that responded, and the hosts of possible replicas that did not."""
         hosts = [host for host in self.members if host != self.host]
         with ThreadPoolExecutor(max_workers=16) as pool:
-            infos = dict(zip(hosts, pool.map(self._query, hosts)))
-        peers = [peer for host, info in infos.items() if info and (peer := self._build_peer(host, info))]
+            infos = dict(zip(hosts, pool.map(self._query_instance, hosts)))
+        peers = [
+            peer for host, info in infos.items() if info and (peer := self._build_peer_state_from_info(host, info))
+        ]
         missing = [host for host in hosts if not infos[host]]
         if self.is_cluster:
             replicas = [node["endpoint"] for node in self.nodes.values() if node["of"] == self.node_id]
             missing = [host for host in missing if any(self._has_endpoint(host, endpoint) for endpoint in replicas)]
         return peers, missing
 
-    def _query(self, host):
+    def _query_instance(self, host):
         for endpoint in self.members[host]:
             timeouts = {"seconds": QUERY_TIMEOUT_SECONDS, "connect_seconds": QUERY_TIMEOUT_SECONDS}
             address, port = endpoint.split()
@@ -77,8 +79,8 @@ class Peers:
                 return info
         return None
 
-    def _build_peer(self, host, info) -> Peer | None:
-        data = data_sets.build_from_server_state(data_sets.parse_info(info))
+    def _build_peer_state_from_info(self, host, info) -> Peer | None:
+        data = data_sets.build_from_server_state(data_sets.parse_keys_and_replication_info(info))
         is_primary, is_loading = info["role"] == "master", bool(info["loading"])
         if not is_primary and info.get("save") == "" and not info["aof_enabled"]:
             # A restarted replica without persistence has only the file from its last full synchronization.
@@ -109,12 +111,12 @@ class Peers:
         address, port = self.reached[host].split()
         return Connection(address, port, None, self.settings.get("requirepass"), TRANSFER_TIMEOUT_SECONDS)
 
-    def promote(self, host, without_vote):
+    def promote_cluster_replica(self, host, without_vote):
         """Make a cluster replica the primary of its shard."""
         with self._connect_to_host(host) as connection:
             connection.call("CLUSTER", "FAILOVER", "TAKEOVER" if without_vote else "FORCE")
 
-    def download(self, host, file):
+    def download_rdb(self, host, file):
         """Write a replica's data to a binary file in RDB format.
 
         A replica without a link refuses SYNC, so it is a primary for the duration of the transfer. If Sentinel promotes
@@ -146,4 +148,4 @@ def _resolve_endpoint_aliases(endpoint) -> set[str]:
     addresses = {address}
     with contextlib.suppress(OSError):
         addresses |= {str(entry[4][0]) for entry in socket.getaddrinfo(address, None, type=socket.SOCK_STREAM)}
-    return {Endpoint(each, int(port)).key() for each in addresses}
+    return {Endpoint(each, int(port)).format_for_comparison() for each in addresses}

@@ -29,31 +29,31 @@ OVERRIDE_LIFETIME_SECONDS = 600
 SHUTDOWN_SAVE_SECONDS = 30
 
 
-def get_path(unit, kind) -> str:
+def get_state_file_path(unit, kind) -> str:
     return os.path.join(DIRECTORY, f"{unit}.{kind}")
 
 
 def read_state_file(unit, kind) -> str | None:
     try:
-        with open(get_path(unit, kind), encoding="utf-8") as file:
+        with open(get_state_file_path(unit, kind), encoding="utf-8") as file:
             return file.read()
     except FileNotFoundError:
         return None
 
 
 def write_state_file(unit, kind, text):
-    atomic.write_atomically(get_path(unit, kind), text)
+    atomic.write_atomically(get_state_file_path(unit, kind), text)
 
 
 def remove_state_file(unit, kind):
     with contextlib.suppress(FileNotFoundError):
-        os.unlink(get_path(unit, kind))
+        os.unlink(get_state_file_path(unit, kind))
 
 
-def take_request(unit) -> str | None:
+def consume_start_override_file(unit) -> str | None:
     """Read and delete the override file, which alters the pre-start check for one start. None if missing or expired."""
     try:
-        stat = os.stat(get_path(unit, "override"))
+        stat = os.stat(get_state_file_path(unit, "override"))
     except FileNotFoundError:
         return None
     # With a restrictive umask, the operator's empty file is not readable.
@@ -63,10 +63,10 @@ def take_request(unit) -> str | None:
 
 
 @contextlib.contextmanager
-def pass_start_request(unit, request):
+def provide_start_override_file(unit, request):
     """Write the override file that instructs the pre-start check of a Redis unit, and delete it after the block."""
     remove_state_file(unit, "report")
-    if os.path.exists(get_path(unit, "json")):
+    if os.path.exists(get_state_file_path(unit, "json")):
         write_state_file(unit, "override", request)
     try:
         yield
@@ -74,14 +74,14 @@ def pass_start_request(unit, request):
         remove_state_file(unit, "override")
 
 
-def record_stop(unit, settings, is_clean):
+def record_data_files_at_shutdown(unit, settings, is_clean):
     files = _fingerprint_data_files(settings)
     has_saved = is_clean and all(time.time() - modified < SHUTDOWN_SAVE_SECONDS for _size, modified in files.values())
     is_complete = bool(files) and (settings.get("appendonly") == "yes" or has_saved)
     write_state_file(unit, "stopped", json.dumps({"files": files, "complete": is_complete}))
 
 
-def find_origin(unit, settings) -> str:
+def compare_data_files_with_last_shutdown(unit, settings) -> str:
     """Determine whether the RDB and AOF files are still as Redis left them when it last stopped.
 
     Returns "complete" if they have the server's last write, "replaced" if they have changed since, or "unknown".

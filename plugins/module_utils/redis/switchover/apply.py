@@ -19,7 +19,7 @@ with Redis 6.0         from `close` on, the primary rejects writes until the nex
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
@@ -48,9 +48,9 @@ def switch_over_to_replica(deployment: Deployment, passwords, sentinel_password,
     """Make `target`, or the best replica, primary. Returns the endpoint of the new primary."""
     servers = Servers(deployment, passwords, sentinel_password)
     try:
-        have, steps = servers.wait_for_plan(target)
+        have, steps = servers.wait_until_ready_and_plan_switchover(target)
     except (Refused, *ERRORS) as error:
-        raise Failed(add_default_code("[SWITCHOVER_FAILED]", error)) from error
+        raise Failed(add_default_error_code("[SWITCHOVER_FAILED]", error)) from error
     return apply_steps(servers, steps, have, report)
 
 
@@ -59,7 +59,7 @@ def apply_steps(servers, steps: list[Step], have: Have, report):
     run = Run(servers, have)
     try:
         for step in steps:
-            getattr(run, step["do"].replace(" ", "_"))(step)
+            run.apply_step(step)
             report(describe_step(step, servers.hosts, run.took))
     except BaseException as error:
         rollback_errors = run.roll_back()
@@ -71,12 +71,14 @@ def apply_steps(servers, steps: list[Step], have: Have, report):
             if run.new
             else "[SWITCHOVER_PRIMARY_UNCHANGED] the primary has not changed"
         )
-        raise Failed("; ".join([add_default_code("[SWITCHOVER_FAILED]", error), *rollback_errors, outcome])) from error
+        raise Failed(
+            "; ".join([add_default_error_code("[SWITCHOVER_FAILED]", error), *rollback_errors, outcome])
+        ) from error
     return run.new or have["primary"]
 
 
 class Run(TemporaryChanges):
-    """Applies and rolls back the steps of a switchover. Each kind of step has a method of the same name."""
+    """Applies and rolls back the steps of a switchover."""
 
     def __init__(self, servers, have: Have):
         super().__init__(servers, have)
@@ -89,9 +91,29 @@ class Run(TemporaryChanges):
 
     # -- Promotion
 
+    def apply_step(self, step):
+        """Call the method that implements this kind of step, and return its result."""
+        handlers: dict = {
+            "prefer": self.set_temporary_replica_priority,
+            "wait_priorities": self.wait_until_sentinel_sees_priorities,
+            "pause": self.pause_writes,
+            "close": self.reject_writes_with_min_replicas,
+            "catch up": self.wait_for_replicas_and_extend_pause,
+            "fail over": self.fail_over,
+            "promote": self.promote_replica,
+            "follow": self.replicate_from_new_primary,
+            "resume": self.resume_writes,
+            "lower": self.restore_replica_priority,
+            "restore": self.restore_setting_after_interruption,
+            "wait_in_sync": self.wait_until_replicas_in_sync,
+        }
+        return handlers[step["do"]](step)
+
     def fail_over(self, step):
         self.waiting, self.failover_deadline = step, time.monotonic() + FAILOVER_TIMEOUT_SECONDS
-        self.servers.sentinel(step["by"], "FAILOVER", redis_topology.get_monitor_name(self.servers.deployment))
+        self.servers.run_sentinel_command(
+            step["by"], "FAILOVER", redis_topology.get_monitor_name(self.servers.deployment)
+        )
         self._wait_for_failover()
         if not self.new:
             raise Failed("[SWITCHOVER_ABORTED_BY_SENTINEL] the Sentinel aborted the failover; see its log")
@@ -103,7 +125,10 @@ class Run(TemporaryChanges):
         while time.monotonic() - began < limit:
             self._demote_old_primary_early()
             try:
-                reported, state = self.servers.query_reported_primary(coordinator), self.servers.master(coordinator)
+                reported, state = (
+                    self.servers.query_reported_primary(coordinator),
+                    self.servers.query_sentinel_master(coordinator),
+                )
                 last_reply, limit = time.monotonic(), state["failover_timeout"] + AGREEMENT_TIMEOUT_SECONDS
                 if reported == self.old and "failover_in_progress" not in state["flags"]:
                     reported = self.servers.query_reported_primary(coordinator)
@@ -152,19 +177,19 @@ class Run(TemporaryChanges):
 
     def _is_primary(self, endpoint):
         try:
-            return self.servers.state(endpoint)["role"] == "primary"
+            return self.servers.query_instance_state(endpoint)["role"] == "primary"
         except ERRORS:
             return False
 
-    def promote(self, step):
+    def promote_replica(self, step):
         endpoint = step["endpoint"]
         self.promoted = endpoint
-        self.require_replicas(endpoint, 1)
+        self.set_min_replicas_to_write(endpoint, 1)
         self.servers.execute_transaction(endpoint, ["REPLICAOF", "NO", "ONE"], ["CONFIG", "REWRITE"])
-        if self.servers.state(endpoint)["role"] != "primary":
+        if self.servers.query_instance_state(endpoint)["role"] != "primary":
             raise Failed(f"[SWITCHOVER_PROMOTION_FAILED] {self.hosts[endpoint]} did not become primary")
 
-    def follow(self, step):
+    def replicate_from_new_primary(self, step):
         endpoint = step["endpoint"]
         if self.promoted and endpoint == self.old:
             # From here on, the switchover cannot be rolled back.
@@ -177,16 +202,16 @@ class Run(TemporaryChanges):
             del self.changed[endpoint][name]
         if self.began is None:
             # An interrupted run may have left the instance paused.
-            self._disconnect_and_unpause(endpoint)
+            self._disconnect_clients_and_resume_writes(endpoint)
 
     # -- Resuming writes
 
-    def resume(self, step):
+    def resume_writes(self, step):
         """Let clients write again once all Sentinels report the new primary and it has a replica, or after 0.5 s."""
         until = time.monotonic() + 0.5
         while time.monotonic() < until and not self._is_new_primary_ready():
             time.sleep(POLL_SECONDS)
-        self._disconnect_and_unpause(step["endpoint"])
+        self._disconnect_clients_and_resume_writes(step["endpoint"])
         self.paused = False
         self.took = time.monotonic() - (self.began or time.monotonic())
         for endpoint in list(self.changed):
@@ -195,9 +220,9 @@ class Run(TemporaryChanges):
     def _is_new_primary_ready(self):
         required = min(1, self.have["nodes"][self.new or self.old]["settings"][REPLICAS] % TEMPORARY_OFFSET)
         reported = all(self._query_primary(endpoint) == self.new for endpoint in self._list_monitoring_sentinels())
-        return reported and len(self.servers.state(self.new)["replicas"]) >= required
+        return reported and len(self.servers.query_instance_state(self.new)["replicas"]) >= required
 
-    def _disconnect_and_unpause(self, endpoint):
+    def _disconnect_clients_and_resume_writes(self, endpoint):
         """Disconnect the clients, which discards their blocked writes, and then end the pause."""
         commands = [["CLIENT", "KILL", "TYPE", kind] for kind in ("normal", "pubsub")]
         self.servers.execute_transaction(endpoint, *commands, *self.build_unpause_commands(endpoint))
@@ -211,17 +236,19 @@ class Run(TemporaryChanges):
         except ERRORS:
             return None
 
-    def wait_in_sync(self, _step):
+    def wait_until_replicas_in_sync(self, _step):
         primary, until = self.new or self.old, time.monotonic() + SYNC_TIMEOUT_SECONDS
         while True:
-            seen = self.servers.look()
+            seen = self.servers.query_deployment_state()
             decision = redis_topology.determine_primary(self.servers.deployment, seen)
-            problems = redis_topology.find_sync_problems(self.servers.deployment, seen, primary)
+            problems = redis_topology.find_replication_problems(self.servers.deployment, seen, primary)
             if decision.settled and decision.primary == primary and not problems:
                 return
             if time.monotonic() > until:
                 reasons = "; ".join(problems or [decision.why])
-                raise Failed(add_default_code("[SWITCHOVER_SYNC_TIMEOUT]", f"{reasons} after {SYNC_TIMEOUT_SECONDS} s"))
+                raise Failed(
+                    add_default_error_code("[SWITCHOVER_SYNC_TIMEOUT]", f"{reasons} after {SYNC_TIMEOUT_SECONDS} s")
+                )
             time.sleep(0.1)
 
     # -- Rollback
@@ -230,7 +257,7 @@ class Run(TemporaryChanges):
         """Undo the temporary changes on all reachable servers. Return a message for each action that failed."""
         failures = []
 
-        def attempt(action, function, *args):
+        def try_rollback_action(action, function, *args):
             try:
                 function(*args)
             except (Failed, RuntimeError, *ERRORS) as error:
@@ -239,31 +266,37 @@ class Run(TemporaryChanges):
                 )
 
         if self.waiting:
-            attempt("waiting for the end of the failover", self._wait_for_failover)
+            try_rollback_action("waiting for the end of the failover", self._wait_for_failover)
         if self.promoted:
-            attempt(f"making {self.hosts[self.promoted]} a replica again", self._undo_promotion, self.promoted)
+            try_rollback_action(
+                f"making {self.hosts[self.promoted]} a replica again", self._undo_promotion, self.promoted
+            )
         if self.new and self.took is None:
-            attempt(f"making {self.hosts[self.old]} a replica", self.follow, {"endpoint": self.old, "of": self.new})
+            try_rollback_action(
+                f"making {self.hosts[self.old]} a replica",
+                self.replicate_from_new_primary,
+                {"endpoint": self.old, "of": self.new},
+            )
         # After a failed action there may be two primaries, so keep writes blocked until a demotion or the next run.
         if not failures:
             if self.paused:
-                attempt(f"ending the pause of {self.hosts[self.old]}", self._end_write_pause)
+                try_rollback_action(f"ending the pause of {self.hosts[self.old]}", self._end_write_pause)
             for endpoint in list(self.changed):
                 action = f"restoring {', '.join(self.changed[endpoint])} on {self.hosts[endpoint]}"
-                attempt(action, self.restore_settings, endpoint)
+                try_rollback_action(action, self.restore_settings, endpoint)
         for endpoint, value in list(self.priorities.items()):
             action = f"restoring replica-priority on {self.hosts[endpoint]}"
-            attempt(action, self.lower, {"endpoint": endpoint, "to": value})
+            try_rollback_action(action, self.restore_replica_priority, {"endpoint": endpoint, "to": value})
         return failures
 
     def _end_write_pause(self):
         if self.new:
-            self._disconnect_and_unpause(self.old)
+            self._disconnect_clients_and_resume_writes(self.old)
         else:
             self.servers.command(self.old, "CLIENT", "UNPAUSE")
 
     def _undo_promotion(self, endpoint):
         if self.early:
             self.servers.execute_transaction(self.old, ["REPLICAOF", "NO", "ONE"], ["CONFIG", "REWRITE"])
-        if self.servers.state(self.old)["role"] == "primary":
+        if self.servers.query_instance_state(self.old)["role"] == "primary":
             self.servers.execute_transaction(endpoint, ["REPLICAOF", *self.old.rsplit(" ", 1)], ["CONFIG", "REWRITE"])

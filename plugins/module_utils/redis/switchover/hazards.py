@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import NodeState
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import plan_switchover
 
 
 def plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
@@ -18,12 +18,12 @@ def plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
 
     A switchover never discards writes, so it accepts no confirmation.
     """
-    steps = plan(want, have)
+    steps = plan_switchover(want, have)
     refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 
 
-def _assess_attach_replica(step: Step, want: Want, have: Have):
+def _find_risks_of_attaching_replica(step: Step, want: Want, have: Have):
     endpoint, primary = step["endpoint"], str(have["primary"])
     state, source = have["nodes"][endpoint], have["nodes"][primary]
     if primary in (endpoint, state["of"]):
@@ -56,7 +56,7 @@ def _has_diverged_writes(state: NodeState, source: NodeState) -> bool:
 _PROMOTES = Hazard(Effect.DESTROYS_DATA, safeguard="Writes are stopped, and every candidate has caught up.")
 
 STEP_HAZARDS = {
-    "follow": Hazard(Effect.DESTROYS_DATA, _assess_attach_replica),
+    "follow": Hazard(Effect.DESTROYS_DATA, _find_risks_of_attaching_replica),
     "fail over": _PROMOTES,
     "promote": _PROMOTES,
     "pause": Hazard(Effect.BLOCKS_WRITES, safeguard="The server ends the pause after a timeout."),

@@ -29,14 +29,14 @@ class Servers:
         self._sentinel_password = sentinel_password
         self._clients: dict = {}
 
-    def wait_for_plan(self, target, seconds=20) -> tuple[Have, list[Step]]:
+    def wait_until_ready_and_plan_switchover(self, target, seconds=20) -> tuple[Have, list[Step]]:
         """Return the deployment's state and the switchover steps, waiting up to `seconds` for a Sentinel to be ready.
 
         After a restart, the Sentinels must first discover the replicas.
         """
         until = time.monotonic() + seconds
         while True:
-            have = self.observe()
+            have = self.query_state_after_pending_failover()
             try:
                 return have, plan_and_check_data_safety({"deployment": self.deployment, "target": target}, have)
             except SentinelsNotReady:
@@ -70,7 +70,7 @@ class Servers:
     def command(self, endpoint, *words):
         return self._call_with_retry(endpoint, False, lambda client: client.execute_command(*words))
 
-    def state(self, endpoint):
+    def query_instance_state(self, endpoint):
         return redis_topology.parse_node_state(self._call_with_retry(endpoint, False, lambda client: client.info()))
 
     def execute_transaction(self, endpoint, *commands):
@@ -81,16 +81,20 @@ class Servers:
         answer = parse_pairs(self.command(endpoint, "CONFIG", "GET", name))
         return int(answer[name])
 
-    def sentinel(self, endpoint, *words):
+    def run_sentinel_command(self, endpoint, *words):
         return self._call_with_retry(endpoint, True, lambda client: client.execute_command("SENTINEL", *words))
 
     def query_reported_primary(self, endpoint):
         """Return the primary that this Sentinel reports to clients, which changes as soon as it sees the promotion."""
-        address = self.sentinel(endpoint, "GET-MASTER-ADDR-BY-NAME", redis_topology.get_monitor_name(self.deployment))
+        address = self.run_sentinel_command(
+            endpoint, "GET-MASTER-ADDR-BY-NAME", redis_topology.get_monitor_name(self.deployment)
+        )
         return redis_topology.normalize_endpoint(*address) if address else None
 
-    def master(self, endpoint):
-        state = parse_pairs(self.sentinel(endpoint, "MASTER", redis_topology.get_monitor_name(self.deployment)))
+    def query_sentinel_master(self, endpoint):
+        state = parse_pairs(
+            self.run_sentinel_command(endpoint, "MASTER", redis_topology.get_monitor_name(self.deployment))
+        )
         return {"flags": state["flags"], "failover_timeout": int(state["failover-timeout"]) / 1000}
 
     def list_known_replicas(self, endpoint):
@@ -100,7 +104,9 @@ class Servers:
         """
         known = [
             parse_pairs(each)
-            for each in self.sentinel(endpoint, "REPLICAS", redis_topology.get_monitor_name(self.deployment))
+            for each in self.run_sentinel_command(
+                endpoint, "REPLICAS", redis_topology.get_monitor_name(self.deployment)
+            )
         ]
         return {
             redis_topology.normalize_endpoint(each["ip"], each["port"]): {
@@ -113,12 +119,12 @@ class Servers:
 
     # -- The whole deployment
 
-    def look(self) -> View:
-        return redis_topology.observe_deployment(self.deployment, self._passwords, self._sentinel_password)
+    def query_deployment_state(self) -> View:
+        return redis_topology.query_deployment_state(self.deployment, self._passwords, self._sentinel_password)
 
-    def observe(self, seconds=30) -> Have:
+    def query_state_after_pending_failover(self, seconds=30) -> Have:
         """Return the state of all instances and Sentinels, after waiting up to `seconds` for any failover to finish."""
-        seen, decision = redis_topology.wait_for_primary(self.look, self.deployment, seconds)
+        seen, decision = redis_topology.wait_for_primary(self.query_deployment_state, self.deployment, seconds)
         for endpoint, state in seen["nodes"].items():
             if state["answers"]:
                 # INFO reports the priority only for replicas.
@@ -126,16 +132,16 @@ class Servers:
                 state["settings"] = {name: self.read_setting(endpoint, name) for name in (REPLICAS, LAG, PING)}
         for endpoint, sentinel in seen["sentinels"].items():
             if sentinel["answers"] and sentinel["primary"]:
-                sentinel.update(self._observe_readiness(endpoint))
+                sentinel.update(self._query_sentinel_failover_readiness(endpoint))
         return {**seen, "primary": decision.primary, "settled": decision.settled, "why": decision.why}
 
-    def _observe_readiness(self, endpoint):
+    def _query_sentinel_failover_readiness(self, endpoint):
         """Return whether a Sentinel is ready for a failover: its quorum check, TILT mode and known replicas.
 
         The result is {quorum, tilt, knows}. `quorum` is an error message, or "".
         """
         try:
-            self.sentinel(endpoint, "CKQUORUM", redis_topology.get_monitor_name(self.deployment))
+            self.run_sentinel_command(endpoint, "CKQUORUM", redis_topology.get_monitor_name(self.deployment))
             quorum = ""
         except redis_server.RedisError as error:
             quorum = str(error)

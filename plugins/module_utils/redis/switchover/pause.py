@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan
     PING,
     REPLICAS,
     TEMPORARY_OFFSET,
-    can_pause,
+    supports_client_pause_write,
 )
 
 # Milliseconds. A pause also blocks Sentinel's messages, so the first one is too short to trigger failure detection.
@@ -33,18 +33,18 @@ class TemporaryChanges:
         self.changed: dict = {}
         self.priorities: dict = {}
 
-    def prefer(self, step):
+    def set_temporary_replica_priority(self, step):
         self.priorities[step["endpoint"]] = step["to"] % TEMPORARY_OFFSET
         self.servers.command(step["endpoint"], "CONFIG", "SET", "replica-priority", step["to"])
 
-    def lower(self, step):
+    def restore_replica_priority(self, step):
         # A promotion may have written the raised priority to redis.conf.
         self.servers.execute_transaction(
             step["endpoint"], ["CONFIG", "SET", "replica-priority", step["to"]], ["CONFIG", "REWRITE"]
         )
         self.priorities.pop(step["endpoint"], None)
 
-    def restore(self, step):
+    def restore_setting_after_interruption(self, step):
         """Restore a setting that an interrupted switchover has left changed, and end that server's write pause."""
         endpoint, setting = step["endpoint"], step["setting"]
         self.servers.execute_transaction(
@@ -56,7 +56,7 @@ class TemporaryChanges:
         self.have["nodes"][endpoint]["settings"][setting] = step["to"]
 
     def build_unpause_commands(self, endpoint):
-        return [["CLIENT", "UNPAUSE"]] if can_pause(self.have["nodes"][endpoint]["version"]) else []
+        return [["CLIENT", "UNPAUSE"]] if supports_client_pause_write(self.have["nodes"][endpoint]["version"]) else []
 
     def restore_settings(self, endpoint):
         self.servers.execute_transaction(
@@ -64,7 +64,7 @@ class TemporaryChanges:
         )
         self.changed.pop(endpoint)
 
-    def change(self, endpoint, settings):
+    def change_settings_temporarily(self, endpoint, settings):
         """Change Redis settings for the duration of the switchover, and record their original values for rollback."""
         original = {name: self.have["nodes"][endpoint]["settings"][name] for name in settings}
         changes = {name: value for name, value in settings.items() if value != original[name]}
@@ -75,19 +75,19 @@ class TemporaryChanges:
             }
             self.servers.execute_transaction(endpoint, *build_config_commands(changes))
 
-    def require_replicas(self, endpoint, minimum):
+    def set_min_replicas_to_write(self, endpoint, minimum):
         """Make a server reject writes unless it has `minimum` replicas. A maximum lag of 0 would disable the check."""
         settings = self.have["nodes"][endpoint]["settings"]
         required = max(minimum, settings[REPLICAS] % TEMPORARY_OFFSET)
-        self.change(endpoint, {REPLICAS: required, LAG: settings[LAG] or 10})
+        self.change_settings_temporarily(endpoint, {REPLICAS: required, LAG: settings[LAG] or 10})
 
-    def stop_pings(self, endpoint):
+    def disable_replication_pings(self, endpoint):
         """Stop the primary's replication pings. One that the new primary missed would force a full synchronization."""
-        self.change(
+        self.change_settings_temporarily(
             endpoint, {PING: TEMPORARY_OFFSET + self.have["nodes"][endpoint]["settings"][PING] % TEMPORARY_OFFSET}
         )
 
-    def wait_priorities(self, step):
+    def wait_until_sentinel_sees_priorities(self, step):
         """Wait until the Sentinel reports the changed replica-priority values. It refreshes them every 10 s."""
         until = time.monotonic() + REFRESH_TIMEOUT_SECONDS
         while True:
@@ -104,7 +104,7 @@ class TemporaryChanges:
 
     # -- Pausing writes
 
-    def _align_with_sentinel_poll(self, moment):
+    def _delay_pause_to_match_sentinel_poll(self, moment):
         """Time the start of the failover to Sentinel's INFO polling, so that writes are paused as briefly as possible.
 
         Sentinel detects the promotion at its next poll: every 10 s, or 1 s after the previous poll during a failover.
@@ -117,36 +117,36 @@ class TemporaryChanges:
                 return
             time.sleep(POLL_SECONDS)
 
-    def pause(self, step):
-        self._align_with_sentinel_poll(step["moment"])
-        self.stop_pings(step["endpoint"])
+    def pause_writes(self, step):
+        self._delay_pause_to_match_sentinel_poll(step["moment"])
+        self.disable_replication_pings(step["endpoint"])
         self.began, self.paused = time.monotonic(), True
         self.servers.command(step["endpoint"], "CLIENT", "PAUSE", SHORT_PAUSE, "WRITE")
 
-    def close(self, step):
-        self._align_with_sentinel_poll(step["moment"])
-        self.stop_pings(step["endpoint"])
+    def reject_writes_with_min_replicas(self, step):
+        self._delay_pause_to_match_sentinel_poll(step["moment"])
+        self.disable_replication_pings(step["endpoint"])
         self.began = time.monotonic()
-        self.require_replicas(
+        self.set_min_replicas_to_write(
             step["endpoint"],
             TEMPORARY_OFFSET + self.have["nodes"][step["endpoint"]]["settings"][REPLICAS] % TEMPORARY_OFFSET,
         )
 
-    def catch_up(self, step):
-        self._wait_caught_up(step["among"])
+    def wait_for_replicas_and_extend_pause(self, step):
+        self._wait_until_replicas_catch_up(step["among"])
         if self.paused:
             # The short pause may have expired if this host stalled. Extend it, then check the offsets again.
             self.servers.command(self.old, "CLIENT", "PAUSE", LONG_PAUSE, "WRITE")
-            self.require_replicas(self.old, 1)
-        self._wait_caught_up(step["among"])
+            self.set_min_replicas_to_write(self.old, 1)
+        self._wait_until_replicas_catch_up(step["among"])
 
-    def _wait_caught_up(self, replicas):
-        primary_state, until = self.servers.state(self.old), time.monotonic() + CATCH_UP_TIMEOUT_SECONDS
+    def _wait_until_replicas_catch_up(self, replicas):
+        primary_state, until = self.servers.query_instance_state(self.old), time.monotonic() + CATCH_UP_TIMEOUT_SECONDS
         if primary_state["role"] != "primary":
             raise Failed(f"[SWITCHOVER_PRIMARY_DEMOTED] {self.hosts[self.old]} is no longer primary")
         for endpoint in replicas:
             while True:
-                state = self.servers.state(endpoint)
+                state = self.servers.query_instance_state(endpoint)
                 behind = primary_state["offset"] - state["offset"]
                 if state["role"] == "replica" and state["history"][0] == primary_state["history"][0] and behind <= 0:
                     break

@@ -1,6 +1,6 @@
 """Plan a switchover, or refuse it if it is unsafe. Does no I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -17,7 +17,7 @@ class SentinelsNotReady(Refused):
     """No Sentinel is ready for a failover. This is temporary after a restart, until the Sentinels have reconnected."""
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_switchover(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps of a switchover, or [] if the target is already primary and no cleanup is needed."""
     deployment, target, primary = want["deployment"], want["target"], have["primary"]
     hosts = redis_topology.map_endpoints_to_hosts(deployment)
@@ -27,9 +27,9 @@ def plan(want: Want, have: Have) -> list[Step]:
             f"{', '.join(hosts.values())}"
         )
     if primary is None or primary not in hosts or not have["settled"]:
-        why = add_default_code("[REDIS_PRIMARY_UNKNOWN]", have["why"])
+        why = add_default_error_code("[REDIS_PRIMARY_UNKNOWN]", have["why"])
         raise Refused(why if have["settled"] else f"{why}; rerun once this is resolved")
-    steps = _plan_cleanup(have, primary)
+    steps = _plan_cleanup_after_interruption(have, primary)
     # An instance that was left paused or detached must resynchronize first.
     recovering = {step["endpoint"] for step in steps if step["do"] in ("follow", "restore")} - {primary}
     if recovering:
@@ -37,7 +37,9 @@ def plan(want: Want, have: Have) -> list[Step]:
     if target == primary:
         return steps
     others = {endpoint: state for endpoint, state in have["nodes"].items() if endpoint not in recovering}
-    problems = redis_topology.find_sync_problems(deployment, {"nodes": others, "sentinels": have["sentinels"]}, primary)
+    problems = redis_topology.find_replication_problems(
+        deployment, {"nodes": others, "sentinels": have["sentinels"]}, primary
+    )
     if problems:
         raise Refused("; ".join(problems))
     priorities = {
@@ -59,7 +61,7 @@ def plan(want: Want, have: Have) -> list[Step]:
     return steps + _plan_without_sentinel(deployment, best, have, primary)
 
 
-def _plan_cleanup(have: Have, primary: str) -> list[Step]:
+def _plan_cleanup_after_interruption(have: Have, primary: str) -> list[Step]:
     """Return the steps that clean up after an interrupted switchover."""
     steps: list[Step] = []
     for endpoint, state in have["nodes"].items():
@@ -81,7 +83,7 @@ def _compute_promotion_rank(state):
 
 
 def _plan_with_sentinel(deployment: Deployment, target, have: Have, primary: str, candidates, priorities) -> list[Step]:
-    coordinator = _select_coordinator(deployment, have, [target] if target else candidates)
+    coordinator = _select_sentinel_to_run_failover(deployment, have, [target] if target else candidates)
     # Sentinel selects the lowest priority value. The offset only breaks ties.
     rivals = [
         endpoint
@@ -135,7 +137,7 @@ def _plan_without_sentinel(deployment: Deployment, target, have: Have, primary: 
 def _plan_write_pause(have: Have, primary: str, candidates, moment=None) -> list[Step]:
     return [
         {
-            "do": "pause" if can_pause(have["nodes"][primary]["version"]) else "close",
+            "do": "pause" if supports_client_pause_write(have["nodes"][primary]["version"]) else "close",
             "endpoint": primary,
             "moment": moment,
         },
@@ -143,12 +145,12 @@ def _plan_write_pause(have: Have, primary: str, candidates, moment=None) -> list
     ]
 
 
-def can_pause(version):
+def supports_client_pause_write(version):
     """Whether CLIENT PAUSE WRITE is available. Before Redis 6.2, a pause blocks all commands and only delays writes."""
     return [int(part) for part in version.split(".")[:2]] >= [6, 2]
 
 
-def _select_coordinator(deployment: Deployment, have: Have, needed):
+def _select_sentinel_to_run_failover(deployment: Deployment, have: Have, needed):
     """Return the endpoint of a Sentinel that has a quorum and can promote the `needed` replicas, or raise.
 
     Prefer the last one in the inventory: clients query the first, and the failover leader is the last to report the new

@@ -97,7 +97,7 @@ def _check_pending_restart(case, part, host, want, state):
         # The playbooks save the data before they restart an instance.
         if part != "redis":
             fix = f"systemctl restart {quote_word(want['unit'])}"
-        elif modes.get_mode(want.get("mode")).linked:
+        elif modes.get_mode_by_name(want.get("mode")).linked:
             fix = case.format_playbook("redis_restart", f"-e cistern_target={quote_word(want['deployment'])}")
         else:
             fix = case.format_converge(host, "-e redis_restart_policy=rolling")

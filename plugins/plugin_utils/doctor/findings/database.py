@@ -1,7 +1,7 @@
 """Check the Citus nodes, the application's database connection and certificate expiry. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import membership
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_code, strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code, strip_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_duration,
     format_port_test,
@@ -42,17 +42,17 @@ def _check_data(case):
         if states[node["host"]].get("metadata")
     ]
     has_coordinator = members and members[0].host == nodes[0]["host"]
-    damage = membership.find_damage(members[0], members[1:]) if has_coordinator else {}
+    damage = membership.find_nodes_with_lost_or_foreign_data(members[0], members[1:]) if has_coordinator else {}
     preview = case.format_playbook("citus", "--check")
     for host, state in states.items():
         if risk := damage.get(host):
-            is_lost = risk.target or extract_code(risk.loss) == "CITUS_SHARDS_MISSING"
+            is_lost = risk.target or extract_error_code(risk.loss) == "CITUS_SHARDS_MISSING"
             name = "citus-shards-missing" if is_lost else "citus-node-mismatch"
             list_points = case.format_playbook(
                 "citus_restore", f"-e cistern_target={quote_word(case.want['cluster']['database'])}"
             )
             fix = list_points if is_lost and state["data"]["is_initialized"] else preview
-            yield case.make_finding(name, host, strip_code(risk.loss), {"recovery": risk.alternative}, fix)
+            yield case.make_finding(name, host, strip_error_code(risk.loss), {"recovery": risk.alternative}, fix)
         elif state.get("data") and not state["data"]["is_initialized"] and state["unit"]["load"] != "not-found":
             text = f"The data directory {state['data']['path']} is missing, empty or incomplete."
             yield case.make_finding("citus-data-missing", host, text, {"recovery": membership.REBUILD}, preview)

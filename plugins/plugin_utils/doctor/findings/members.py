@@ -4,7 +4,7 @@ import collections
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -61,12 +61,12 @@ def iter_clusters(case):
         for endpoint, host in hosts.items():
             state = case.get_observed(host, "redis") or {}
             views[endpoint] = {"answers": bool(state.get("node")), "why": state.get("why", ""), **state.get("node", {})}
-        while answering := cluster_state.select_reachable({"nodes": views}):
+        while answering := cluster_state.select_reachable_nodes({"nodes": views}):
             try:
                 now = cluster_state.build_topology(deployment, {"nodes": views})
             except Refused as error:
                 # The error starts with the host's name. Exclude that host and evaluate the rest.
-                named = [each for each in answering if strip_code(error).startswith(f"{hosts[each]} ")]
+                named = [each for each in answering if strip_error_code(error).startswith(f"{hosts[each]} ")]
                 endpoint = (named or [*answering])[0]
                 foreign[hosts[endpoint]] = str(error)
                 views[endpoint] = {"answers": False, "why": ""}
@@ -115,7 +115,7 @@ def _check_unknown_nodes(case, cluster):
     """Report cluster nodes that are not in the inventory, including failed nodes that the cluster still lists."""
     first, *_others = cluster.views
     nodes = " ".join(str(Endpoint(*endpoint.rsplit(" ", 1))) for endpoint in cluster.views)
-    for each in cluster_state.find_unknown_nodes(cluster.want, {"nodes": cluster.views}):
+    for each in cluster_state.find_nodes_not_in_inventory(cluster.want, {"nodes": cluster.views}):
         if each.id in cluster.now.endpoints or _may_be_inventory_node(cluster, each):
             continue
         follows = cluster.now.of.get(each.id)

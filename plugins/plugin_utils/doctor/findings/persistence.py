@@ -32,7 +32,7 @@ def _check_saves(case, host, want, state, info):
     inspect = f"tail --lines 20 {quote_word(want['log'])}; " if want["log"] else ""
     inspect += f"df --human-readable {quote_word(want['directory'])}"
     if info.get("rdb_last_bgsave_status") != "ok":
-        blocks_writes = writes.is_blocked_by_snapshot(info, state.get("config", {}))
+        blocks_writes = writes.are_writes_blocked_by_failed_snapshot(info, state.get("config", {}))
         evidence = {
             "rdb_last_bgsave_status": info.get("rdb_last_bgsave_status"),
             "rdb_changes_since_last_save": f"{info.get('rdb_changes_since_last_save')} changes",
@@ -42,7 +42,7 @@ def _check_saves(case, host, want, state, info):
         yield case.make_finding(
             "save-failed", host, "The last snapshot failed.", evidence, fix, "" if blocks_writes else "warning"
         )
-    if writes.is_blocked_by_aof(info):
+    if writes.are_writes_blocked_by_aof_error(info):
         evidence = {"aof_last_write_status": info["aof_last_write_status"]}
         yield case.make_finding(
             "aof-failed", host, "The server cannot write its AOF, and rejects writes.", evidence, inspect

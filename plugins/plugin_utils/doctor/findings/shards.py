@@ -140,7 +140,9 @@ def _check_replica_placement(case, cluster):
     follows = {
         now.endpoints[name]: now.endpoints.get(of, "") for name, of in now.of.items() if of and name in now.endpoints
     }
-    for replica, primary in placement.find_colocated(cluster.want["nodes"], follows, "machine"):
+    for replica, primary in placement.find_replicas_in_failure_domain_of_primary(
+        cluster.want["nodes"], follows, "machine"
+    ):
         host, of = cluster.hosts[replica], cluster.hosts[primary]
         message = f"The replica is on the same machine as its primary {of}, so one machine failure loses both copies."
         yield case.make_finding("cluster-replica-colocated", host, message, {}, case.format_playbook("redis"))

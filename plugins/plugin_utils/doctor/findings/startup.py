@@ -32,7 +32,7 @@ def describe_corruption(case, host, want, corruption):
     prepare, start = f"systemctl stop {unit} && kept=$(mktemp -d {template})", f"systemctl start {unit}"
     check = f"redis-check-{corruption['format']} {quote_word(corruption['file'])}"
     is_redundant = host in replication.find_redundant_hosts(case)
-    if modes.get_mode(want.get("mode")).linked and not is_redundant and not corruption["has_guard"]:
+    if modes.get_mode_by_name(want.get("mode")).linked and not is_redundant and not corruption["has_guard"]:
         fix = check
         recovery = "Without the start guard, this server could overwrite its replicas. Promote a replica first."
     elif _has_running_copy(case, host, is_redundant):

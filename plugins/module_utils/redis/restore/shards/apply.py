@@ -7,7 +7,7 @@ import shutil
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_code
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
@@ -22,8 +22,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards 
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have, Journal, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
     describe_step,
-    list_parts,
-    validate_capacity,
+    list_shard_backups,
+    validate_backup_fits_maxmemory,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
 
@@ -48,7 +48,7 @@ class Restore:
     def way_back(self):
         return self.journal.get("way_back", "")
 
-    def take(self, steps, check_keys=None):
+    def apply_steps(self, steps, check_keys=None):
         """Apply all steps of the cluster restore. On an error, raise Failed with a description of the resulting state.
 
         For `check_keys`, see ../apply.py.
@@ -56,7 +56,7 @@ class Restore:
         self._check_keys = check_keys
         try:
             for step in steps:
-                getattr(self, step["do"])(step)
+                self.apply_step(step)
                 self.report(describe_step(step, self.want))
         except LosesData:
             raise
@@ -65,8 +65,21 @@ class Restore:
         finally:
             shutil.rmtree(self._directory, ignore_errors=True)
 
+    def apply_step(self, step):
+        """Call the method that implements this kind of step, and return its result."""
+        handlers: dict = {
+            "fetch": self.fetch_backup,
+            "close": self.block_writes,
+            "save": self.create_rollback_backup,
+            "empty": self.delete_all_cluster_keys,
+            "send": self.copy_shard_backup_to_cluster,
+            "compare": self.compare_data_with_backup,
+            "open": self.unblock_writes,
+        }
+        return handlers[step["do"]](step)
+
     def _handle_failure(self, cause):
-        error = add_default_code("[RESTORE_FAILED]", cause)
+        error = add_default_error_code("[RESTORE_FAILED]", cause)
         if self._replaced:
             hint = f" The previous data is in backup {self.way_back}." if self.way_back else ""
             return Failed(
@@ -75,7 +88,7 @@ class Restore:
             )
         try:
             if self._write_block or "users" in self.journal:
-                self.open({})
+                self.unblock_writes({})
         except ERRORS as rollback_error:
             return Failed(
                 f"{error}. [RESTORE_ROLLBACK_INCOMPLETE] Nothing was restored, but writes are still blocked "
@@ -86,11 +99,11 @@ class Restore:
     def _get_shard_path(self, number):
         return os.path.join(self._directory, str(number))
 
-    def fetch(self, _step):
+    def fetch_backup(self, _step):
         """Download and verify the backup of every shard, before anything in the cluster is changed."""
         snapshot, memory, keys = self.want["snapshot"], [], 0
         shutil.rmtree(self._directory, ignore_errors=True)
-        for number, part in enumerate(list_parts(snapshot)):
+        for number, part in enumerate(list_shard_backups(snapshot)):
             part_selector = {"part": part["was"]} if "parts" in snapshot else {}
             request = {
                 "from": snapshot["id"],
@@ -98,7 +111,7 @@ class Restore:
                 "source": self.want["source"],
                 **part_selector,
             }
-            found = self.programs.run("fetch", request)
+            found = self.programs.run_backup_operation("fetch", request)
             if set(found["databases"]) - {0}:
                 raise Refused(
                     "[RESTORE_MULTIPLE_DATABASES] the backup has keys outside database 0, which a cluster does not "
@@ -112,50 +125,50 @@ class Restore:
         if self._check_keys:
             self._check_keys(keys)
         if not (self.want["include_patterns"] or self.want["exclude_patterns"]):
-            validate_capacity(self.want, self.have, memory)
+            validate_backup_fits_maxmemory(self.want, self.have, memory)
 
-    def close(self, _step):
+    def block_writes(self, _step):
         # Check slot coverage before blocking writes or deleting data.
         Sender(self.nodes, "").list_slot_owners()
         present = {
             endpoint: users.read_user_rules(self.nodes, endpoint)
-            for endpoint in cluster_state.select_reachable(self.nodes.observe())
+            for endpoint in cluster_state.select_reachable_nodes(self.nodes.query_all_nodes())
         }
         # For nodes that an interrupted run has blocked, the journal has the original rules.
         self.journal["users"] = {**present, **self.journal.get("users", {})}
         restore_observe.write_journal(self.programs.state, self.journal)
         self._write_block = users.WriteBlock(self.nodes, self.journal["users"])
-        self._write_block.close()
+        self._write_block.revoke_write_permissions()
         self._sender = Sender(self.nodes, self._write_block.password)
 
-    def save(self, _step):
+    def create_rollback_backup(self, _step):
         if any(has_data(self.nodes.client(each)) for each in set(self._sender.list_slot_owners())):
-            saved = self.programs.run("save")["id"]
+            saved = self.programs.run_backup_operation("save")["id"]
             self.journal.setdefault("way_back", saved)
             self.report(f"[RESTORE_ROLLBACK_BACKUP] to undo this restore, use -e redis_restore_to={saved}")
         self.journal["snapshot"] = self.want["snapshot"]["id"]
         restore_observe.write_journal(self.programs.state, self.journal)
 
-    def empty(self, _step):
+    def delete_all_cluster_keys(self, _step):
         self._replaced = True
         self._sender.flush_all_primaries()
 
-    def send(self, step):
-        part = list_parts(self.want["snapshot"])[step["part"]]
+    def copy_shard_backup_to_cluster(self, step):
+        part = list_shard_backups(self.want["snapshot"])[step["part"]]
         with TemporaryServer(
             self._get_shard_path(step["part"]), ("", self._write_block.password), self.have["settings"]
         ) as source:
-            source.filter_keys(self.want["include_patterns"], self.want["exclude_patterns"])
+            source.delete_excluded_keys(self.want["include_patterns"], self.want["exclude_patterns"])
             self._expires += source.client.info("keyspace").get("db0", {}).get("expires", 0)
             if conflict := self._sender.copy_functions(source.client, "REPLACE" if step["part"] else "FLUSH"):
                 self.report(
                     f"[RESTORE_FUNCTION_CONFLICT] The function libraries of {part.get('host')} conflict with those of "
                     f"another shard and were not restored ({conflict}). Load them with FUNCTION LOAD."
                 )
-            self._sent += self._sender.send(source.client, part["slots"])
-            self._sender.compare(source.client, part["slots"])
+            self._sent += self._sender.copy_keys_to_cluster(source.client, part["slots"])
+            self._sender.compare_sampled_values_with_backup(source.client, part["slots"])
 
-    def compare(self, _step):
+    def compare_data_with_backup(self, _step):
         self._wait_for_replicas()
         missing = self._sent - self._sender.count_keys()
         # Keys with a TTL may have expired.
@@ -164,14 +177,14 @@ class Restore:
                 f"[RESTORE_KEY_COUNT_MISMATCH] {self.want['name']} has {self._sent - missing} keys after the restore, "
                 f"but {self._sent} keys were sent to it from the backup"
             )
-        for endpoint in cluster_state.select_reachable(self.nodes.observe()):
+        for endpoint in cluster_state.select_reachable_nodes(self.nodes.query_all_nodes()):
             persist_data_to_disk(self.nodes.client(endpoint))
 
     def _wait_for_replicas(self):
         """Wait until all reachable replicas have synchronized."""
         until = time.monotonic() + REPLICA_SYNC_TIMEOUT_SECONDS
         while True:
-            views = cluster_state.select_reachable(self.nodes.observe())
+            views = cluster_state.select_reachable_nodes(self.nodes.query_all_nodes())
             replicas = [each for each, view in views.items() if view["knows"][view["id"]]["of"]]
             behind = [each for each in replicas if views[each]["syncs"] or not views[each]["linked"]]
             if not behind:
@@ -183,8 +196,10 @@ class Restore:
                 )
             time.sleep(0.5)
 
-    def open(self, _step):
-        for endpoint in (self._write_block or users.WriteBlock(self.nodes, self.journal["users"])).open():
+    def unblock_writes(self, _step):
+        for endpoint in (
+            self._write_block or users.WriteBlock(self.nodes, self.journal["users"])
+        ).restore_write_permissions():
             host = self.nodes.hosts.get(endpoint, endpoint)
             self.report(
                 f"[RESTORE_NODE_STILL_READ_ONLY] {host} is unreachable, and will reject writes until it is restarted"

@@ -10,13 +10,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards 
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have
 
 
-def observe(nodes: Nodes, me: str, state: str) -> Have:
+def read_cluster_state_before_restore(nodes: Nodes, me: str, state: str) -> Have:
     """Return the cluster's nodes, whether writes are blocked, the local settings and any saved restore progress.
 
     `me` is the local endpoint, and `state` is the backup state directory.
     """
-    found = nodes.observe()
-    reachable = cluster_state.select_reachable(found)
+    found = nodes.query_all_nodes()
+    reachable = cluster_state.select_reachable_nodes(found)
     return {
         "nodes": found["nodes"],
         "closed": any(users.is_write_blocked(nodes, endpoint) for endpoint in reachable),

@@ -32,26 +32,26 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.
 ALL_SLOTS = [f"0-{redis_slots.COUNT - 1}"]
 
 
-def _assess_flush(_step, want, have):
-    return hazards.assess_replacement(want["name"], want["snapshot"], have["journal"])
+def _find_risks_of_flushing_cluster(_step, want, have):
+    return hazards.find_risk_of_restoring_much_smaller_backup(want["name"], want["snapshot"], have["journal"])
 
 
 STEP_HAZARDS = {
     "fetch": HARMLESS,
     "close": Hazard(Effect.BLOCKS_WRITES, safeguard=hazards.UNBLOCKED),
     "save": HARMLESS,
-    "empty": Hazard(Effect.DESTROYS_DATA, _assess_flush, hazards.SAVED_FIRST),
+    "empty": Hazard(Effect.DESTROYS_DATA, _find_risks_of_flushing_cluster, hazards.SAVED_FIRST),
     "send": Hazard(Effect.DESTROYS_DATA, safeguard=hazards.SAVED_FIRST),
     "compare": HARMLESS,
     "open": HARMLESS,
 }
 
 
-def get_skip_reason(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
+def explain_why_host_skips_restore(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
     """Return why this host skips the cluster restore, or "" if it is the one host that runs it."""
     if have["journal"] is not None:
         return ""
-    first = next(iter(cluster_state.select_reachable(have)), "")
+    first = next(iter(cluster_state.select_reachable_nodes(have)), "")
     if first != me:
         return f"[RESTORE_ON_OTHER_HOST] {hosts.get(first, 'no host')} performs the restore"
     if have["closed"]:
@@ -62,12 +62,12 @@ def get_skip_reason(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str
     return ""
 
 
-def list_parts(snapshot: dict[str, typing.Any]) -> list[dict]:
+def list_shard_backups(snapshot: dict[str, typing.Any]) -> list[dict]:
     """Return the per-shard parts of a backup, each with the slots to restore from it."""
     return snapshot.get("parts") or [{**snapshot, "slots": ALL_SLOTS}]
 
 
-def plan(want: Want, have: Have) -> list[Step]:
+def plan_cluster_restore(want: Want, have: Have) -> list[Step]:
     """Return the steps that restore a backup into a cluster, to run on the coordinating host. Raises Refused."""
     missing_slots = want["snapshot"].get("lacks")
     if missing_slots:
@@ -85,25 +85,25 @@ def plan(want: Want, have: Have) -> list[Step]:
     if not have["closed"] or not (have["journal"] or {}).get("snapshot"):
         steps.append({"do": "save"})
     steps.append({"do": "empty"})
-    steps += [{"do": "send", "part": number} for number in range(len(list_parts(want["snapshot"])))]
+    steps += [{"do": "send", "part": number} for number in range(len(list_shard_backups(want["snapshot"])))]
     steps += [{"do": "compare"}, {"do": "open"}]
     refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 
 
-def validate_capacity(want: Want, have: Have, memory: list[int]) -> None:
+def validate_backup_fits_maxmemory(want: Want, have: Have, memory: list[int]) -> None:
     """Raise Refused if the restored keys would exceed a node's maxmemory.
 
     `memory` has the size in bytes of each shard's part of the backup.
 
     The estimate assumes that keys are spread evenly over the slots of a part.
     """
-    views = cluster_state.select_reachable(have)
+    views = cluster_state.select_reachable_nodes(have)
     serving = cluster_state.compute_slot_owners(views.values())
     for endpoint, view in views.items():
         own = {slot for slot, owner in enumerate(serving) if owner == view["id"]}
         needed = 0.0
-        for part, size in zip(list_parts(want["snapshot"]), memory):
+        for part, size in zip(list_shard_backups(want["snapshot"]), memory):
             slots = set(redis_slots.expand_ranges(part["slots"]))
             needed += size * len(slots & own) / len(slots)
         limit = view.get("maxmemory", 0)
@@ -120,7 +120,7 @@ def describe_step(step: Step, want: Want) -> str:
     """Return the operator message for a step of a cluster restore."""
     snapshot, hosts = want["snapshot"], want["hosts"]
     me = hosts[want["me"]]
-    count = len(list_parts(snapshot))
+    count = len(list_shard_backups(snapshot))
     part = f"part {step.get('part', 0) + 1} of {count} of the backup" if count > 1 else "the backup"
     filter_note = " that matches the filters" if want["include_patterns"] or want["exclude_patterns"] else ""
     return {

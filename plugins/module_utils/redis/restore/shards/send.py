@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import value
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import scan_batches
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import scan_keys_in_batches
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.users import USER
 
 # The idle timeout of MIGRATE in milliseconds.
@@ -34,7 +34,7 @@ class Sender:
         Raises Failed if a slot has no owner that is reachable and in the inventory.
         """
         if not self._serving:
-            views = cluster_state.select_reachable(self.nodes.observe())
+            views = cluster_state.select_reachable_nodes(self.nodes.query_all_nodes())
             endpoints = {view["id"]: endpoint for endpoint, view in views.items()}
             found = [endpoints.get(owner or "", "") for owner in cluster_state.compute_slot_owners(views.values())]
             uncovered = redis_slots.convert_to_ranges(slot for slot, endpoint in enumerate(found) if not endpoint)
@@ -46,19 +46,19 @@ class Sender:
             self._serving = found
         return self._serving
 
-    def send(self, source, slots: list[str]) -> int:
+    def copy_keys_to_cluster(self, source, slots: list[str]) -> int:
         """Copy the backup's keys in these slot ranges to the cluster, replacing existing keys. Return the key count."""
         wanted, count = set(redis_slots.expand_ranges(slots)), 0
-        for page in scan_batches(source):
+        for page in scan_keys_in_batches(source):
             keys = {key: redis_slots.compute_key_slot(key.encode(errors="surrogateescape")) for key in page}
             keys = {key: slot for key, slot in keys.items() if slot in wanted}
             count += len(keys)
             until = time.monotonic() + RETRY_SECONDS
             while keys:
-                keys = self._send_batches(source, keys, until)
+                keys = self._migrate_keys_to_slot_owners(source, keys, until)
         return count
 
-    def _send_batches(self, source, keys, until):
+    def _migrate_keys_to_slot_owners(self, source, keys, until):
         """Send `keys` ({key: slot}) to their slot owners with one MIGRATE per node. Return the keys to retry."""
         batches: dict[str, list[str]] = {}
         for key, slot in keys.items():
@@ -81,7 +81,7 @@ class Sender:
                 del keys[key]
         return keys
 
-    def compare(self, source, slots: list[str]) -> None:
+    def compare_sampled_values_with_backup(self, source, slots: list[str]) -> None:
         """Compare a random sample of restored values in the cluster with the backup. Raises Failed on a mismatch."""
         wanted = set(redis_slots.expand_ranges(slots))
         for _each in range(min(SAMPLES, int(source.execute_command("DBSIZE")))):
@@ -107,7 +107,7 @@ class Sender:
             return ""
         try:
             for endpoint in dict.fromkeys(self.list_slot_owners()):
-                self.connect_as_writer(endpoint).execute_command("FUNCTION", "RESTORE", dumped, policy)
+                self.connect_as_restore_user(endpoint).execute_command("FUNCTION", "RESTORE", dumped, policy)
         except redis_server.RedisError as error:
             if "already exists" not in str(error):
                 raise
@@ -116,9 +116,9 @@ class Sender:
 
     def flush_all_primaries(self) -> None:
         for endpoint in dict.fromkeys(self.list_slot_owners()):
-            self.connect_as_writer(endpoint).execute_command("FLUSHALL", "ASYNC")
+            self.connect_as_restore_user(endpoint).execute_command("FLUSHALL", "ASYNC")
 
-    def connect_as_writer(self, endpoint):
+    def connect_as_restore_user(self, endpoint):
         """Return a connection to a node as the temporary ACL user that may write during the restore."""
         address, port = endpoint.rsplit(" ", 1)
         return redis_server.Client(address, int(port), username=USER, password=self._login[-1])

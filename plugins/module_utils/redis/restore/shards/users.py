@@ -26,11 +26,11 @@ class WriteBlock:
     def __init__(self, nodes: Nodes, original):
         self.nodes, self.original, self.password = nodes, original, secrets.token_hex(32)
 
-    def close(self):
+    def revoke_write_permissions(self):
         """Revoke write permissions on all reachable nodes."""
         self._for_each_node(self._revoke_writes)
 
-    def open(self) -> list[str]:
+    def restore_write_permissions(self) -> list[str]:
         """Restore the original permissions. Return the endpoints of unreachable nodes."""
         return self._for_each_node(self._restore_permissions)
 
