@@ -29,30 +29,30 @@ class ActionModule(InventoryCheck):
 
     def validate(self):
         names = self.inventory.groups["redis"]
-        hosts = [host for host in (self._read_host(name) for name in names) if host.deployment]
-        cluster = self._describe_database()
+        hosts = [host for host in (self._read_host_cache_settings(name) for name in names) if host.deployment]
+        cluster = self._describe_citus_coordinator()
         policies, errors = cache_policy.resolve_and_validate_policies(
-            hosts, role_files.load_options("cache"), cache_policy.BASELINE, cluster
+            hosts, role_files.load_role_argument_spec("cache"), cache_policy.BASELINE, cluster
         )
-        errors = errors or [text for policy in policies.values() for text in _find_missing_files(policy)]
+        errors = errors or [text for policy in policies.values() for text in _find_missing_warming_files(policy)]
         return (
             errors,
-            [] if errors else list(self._find_warnings(hosts, policies)),
+            [] if errors else list(self._find_cross_slot_warnings(hosts, policies)),
             lambda: {
                 "policies": policies,
-                "instances": {host.name: self._describe_instance(host) for host in hosts},
+                "instances": {host.name: self._describe_redis_instance(host) for host in hosts},
                 "members": {
                     name: {"instances": [host.name for host in hosts if host.deployment == name]} for name in policies
                 },
                 "databases": {
-                    host.name: cache_warming.resolve_database(host.values, cluster)
+                    host.name: cache_warming.resolve_source_database_settings(host.values, cluster)
                     for host in hosts
                     if host.deployment in policies
                 },
             },
         )
 
-    def _find_warnings(self, hosts, policies):
+    def _find_cross_slot_warnings(self, hosts, policies):
         """Yield a warning for each Redis Cluster in which one cache invalidation event deletes keys in several slots.
 
         The warnings would repeat on every run, so they appear only if the option `hash_tags` is true.
@@ -65,47 +65,47 @@ class ActionModule(InventoryCheck):
             if modes.get_mode_by_name(self.inventory[host.name]["redis_mode"]).has_slots
         }
         for name, policy in policies.items():
-            text = hash_tags.describe_cross_slot_events(policy) if name in clusters else None
+            text = hash_tags.format_cross_slot_invalidation_warning(policy) if name in clusters else None
             if text:
                 yield text
 
-    def _describe_database(self):
+    def _describe_citus_coordinator(self):
         """Return the Citus coordinator's connection options, {host, port, name, ca}, or {} without a coordinator."""
         names = self.inventory.groups["citus_coordinator"][:1]
         for name in names:
-            node = citus_node.read_node(self.inventory, name)
-            options = citus_schema.load_options()
+            node = citus_node.read_node_from_inventory(self.inventory, name)
+            options = citus_schema.load_role_argument_spec()
             database = {
-                "host": str(node.address()),
+                "host": str(node.get_address()),
                 "port": parse_integer_or_default(node.get("citus_port", options), 5432),
             }
             return {**database, "name": node.get("citus_database", options), "ca": f"{node.authority}/ca.crt"}
         return {}
 
-    def _read_host(self, name):
+    def _read_host_cache_settings(self, name):
         deployment = str(self.inventory[name]["redis_deployment"])
         read = self.inventory.read(name, "cache", ("cache_",), cache_policy.LAYERS)
         return cache_policy.Host(name=name, deployment=deployment, **read)
 
-    def _describe_instance(self, host):
+    def _describe_redis_instance(self, host):
         read = self.inventory.read(host.name, "redis", ("redis_",), ())
-        machine = self.inventory.machine(host.name)
+        machine = self.inventory.get_ssh_address_and_port(host.name)
         instance = redis_instance.Instance(name=host.name, machine=machine, baseline={}, **read)
-        options = redis_schema.load_options()
+        options = redis_schema.load_role_argument_spec()
         port, announced = (
-            instance.local_port(options),
+            instance.get_port_for_local_services(options),
             parse_integer_or_default(instance.values.get("redis_announce_port"), 0),
         )
         return {
             "deployment": host.deployment,
             "name": instance.get("redis_instance", options),
-            "addresses": instance.bind(),
+            "addresses": instance.list_bind_addresses(),
             "port": port,
-            "at": {"address": str(instance.address()), "port": announced or port},
+            "at": {"address": str(instance.get_address()), "port": announced or port},
         }
 
 
-def _find_missing_files(policy):
+def _find_missing_warming_files(policy):
     """Yield an error for each cache warming file that is missing on the controller."""
     for name, family in policy["families"].items():
         path = (family["warm"] or {}).get("file")

@@ -16,7 +16,7 @@ class ActionModule(ReportingAction):
         policies, instances = args.pop("policies"), args.pop("instances")
         arguments = cache_events.list_event_arguments(policies)
         variables = {name: self._read_variable(name, task_vars) for name in {*cache_events.VARIABLES, *arguments}}
-        request, errors = cache_events.resolve_request(variables, policies)
+        request, errors = cache_events.resolve_key_patterns_to_delete(variables, policies)
         if errors:
             return {
                 "failed": True,

@@ -15,10 +15,12 @@ class ActionModule(PollingAction):
     def execute(self, args, task_vars):
         if self._task.check_mode and not boolean(args.get("stop", False)):
             # In check mode, send only the row count and the first keys to the host.
-            args["samples"] = {name: _sample_file(args["families"][name], path) for name, path in args["files"].items()}
+            args["samples"] = {
+                name: _sample_warming_data_file(args["families"][name], path) for name, path in args["files"].items()
+            }
         return super().execute(args, task_vars)
 
 
-def _sample_file(family, path):
+def _sample_warming_data_file(family, path):
     source = sources.File(path)
     return {"rows": source.count_rows()[0], "keys": [key.decode() for key in build_keys_for_first_rows(source, family)]}

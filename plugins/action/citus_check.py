@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
@@ -38,33 +38,35 @@ class ActionModule(InventoryCheck):
         groups = self.vars["groups"]
         coordinators = groups.get("citus_coordinator", [])
         names = [*coordinators, *[name for name in groups.get("citus", []) if name not in coordinators]]
-        nodes = [citus_node.read_node(self.inventory, name) for name in names]
-        options = citus_schema.load_options()
+        nodes = [citus_node.read_node_from_inventory(self.inventory, name) for name in names]
+        options = citus_schema.load_role_argument_spec()
         errors, warnings = citus_inventory.validate_inventory(nodes, options, citus_schema.load_known_settings())
         if self.is_own_play:
-            errors += citus_inventory.check_batch(names, self.vars)
-        errors = [*errors, *self._validate_target(nodes, options)]
+            errors += citus_inventory.check_nodes_share_serial_batch(names, self.vars)
+        errors = [*errors, *self._validate_target_variable(nodes, options)]
         is_removal = self.operation == "citus_remove"
         removed = self.target if is_removal else ""
-        claims = {} if is_removal else host_claims.build_citus_claims(nodes, options)
+        claims = {} if is_removal else host_claims.list_required_citus_resources(nodes, options)
         lost = []
         if self._task.args.get("machines"):
-            errors += self.find_bystanders(names, self._get_register_name())
+            errors += self.find_hosts_that_skipped_role(names, self._get_observation_variable_name())
             if not errors:
-                errors, lost = self._check_data(self._describe_cluster(nodes, options, removed, claims)["nodes"])
-            observed = host_checks.collect_observations(
-                claims, self.vars["hostvars"], self._get_register_name(), "node"
+                errors, lost = self._check_nodes_for_lost_data(
+                    self._describe_cluster(nodes, options, removed, claims)["nodes"]
+                )
+            observed = host_checks.collect_observed_resource_usage(
+                claims, self.vars["hostvars"], self._get_observation_variable_name(), "node"
             )
-            host_errors, risks = host_checks.check_citus_hosts(claims, observed, nodes)
+            host_errors, risks = host_checks.check_citus_host_conflicts_and_dns(claims, observed, nodes)
             host_errors += [text for node in nodes for text in self._find_node_errors(node)]
-            host_errors += opt_in.find_refusals(
-                self.inventory, self.vars["ansible_play_hosts_all"], [self._get_register_name()]
+            host_errors += opt_in.find_services_installed_without_opt_in(
+                self.inventory, self.vars["ansible_play_hosts_all"], [self._get_observation_variable_name()]
             )
-            reasons = {name: self._get_renewal_reason(name) for name in claims}
-            host_errors += certificates.check_partial_ca_change(
+            reasons = {name: self._get_certificate_renewal_reason(name) for name in claims}
+            host_errors += certificates.check_ca_change_includes_all_hosts(
                 "citus_ca_dir", [*reasons.values()], sorted(self.list_excluded_hosts() & {*claims})
             )
-            no_ca, new_ca = certificates.check_presence(
+            no_ca, new_ca = certificates.check_controller_has_ca(
                 nodes[0].authority,
                 "citus_ca_dir",
                 reasons.items(),
@@ -72,7 +74,7 @@ class ActionModule(InventoryCheck):
                 nodes[0].values.get("citus_ca_certificate"),
             )
             if not boolean(self._task.args.get("upgrading", False)):
-                host_errors += [text for node in nodes for text in self._check_version(node, options)]
+                host_errors += [text for node in nodes for text in self._check_installed_citus_version(node, options)]
             errors, warnings = [*errors, *host_errors, *no_ca], [*warnings, *risks, *new_ca]
             if failed := cluster_model.find_failed_hosts(names, self.vars):
                 warnings.append(
@@ -81,7 +83,7 @@ class ActionModule(InventoryCheck):
                 )
         return errors, warnings, lambda: {**self._describe_cluster(nodes, options, removed, claims), "lost": lost}
 
-    def _validate_target(self, nodes, options):
+    def _validate_target_variable(self, nodes, options):
         """Yield the errors in cistern_target, the host or database to act on. Backup and restore check their own."""
         database = nodes[0].get("citus_database", options) if nodes else ""
         is_required = self.operation in ("citus_rotate", "citus_upgrade")
@@ -92,10 +94,11 @@ class ActionModule(InventoryCheck):
         elif (is_required or (self.operation == "citus_rebalance" and self.target)) and self.target != database:
             yield f"[CITUS_TARGET_REQUIRED] cistern_target: specify the cluster's database, {database}"
 
-    def _check_data(self, endpoints):
+    def _check_nodes_for_lost_data(self, endpoints):
         args = self._task.args
         observed = {
-            node["host"]: self.inventory.get_result(node["host"], self._get_register_name()) for node in endpoints
+            node["host"]: self.inventory.get_registered_result(node["host"], self._get_observation_variable_name())
+            for node in endpoints
         }
         is_maintenance = self.operation == "citus_remove" or any(
             map(boolean, (args.get("upgrading", False), args.get("rotating", False)))
@@ -108,28 +111,28 @@ class ActionModule(InventoryCheck):
     def _describe_cluster(self, nodes, options, removed, claims):
         leaving = citus_removal.select_hosts(nodes, options, removed)
         states = {name: {"state": "absent"} for name in leaving}
-        endpoints = [{**node.endpoint(options), **states.get(node.name, {})} for node in nodes]
+        endpoints = [{**node.describe_endpoint(options), **states.get(node.name, {})} for node in nodes]
         cluster = {"database": nodes[0].get("citus_database", options), "role": nodes[0].get("citus_user", options)}
         cluster.update(
             nodes=endpoints,
             coordinator=endpoints[0],
             claims=claims,
             roles=citus_roles.derive_role_names(cluster["role"]),
-            names=citus_inventory.list_external_common_names(nodes),
+            names=citus_inventory.list_external_certificate_common_names(nodes),
         )
-        return {**cluster, "verifier": self._select_verifier(endpoints)}
+        return {**cluster, "verifier": self._select_health_check_host(endpoints)}
 
-    def _select_verifier(self, nodes):
+    def _select_health_check_host(self, nodes):
         """Return the host that runs the final health check of the Citus cluster, or "" to skip the check.
 
         In check mode or with tags that skip repairs, it runs only for problems that a full run would not fix.
         """
         hosts = self.vars["ansible_play_hosts_all"]
-        observed = [self.inventory.get_result(name, self._get_register_name()) for name in hosts]
-        applies = self.applies_changes(("citus", "citus_topology", "citus_tables", "citus_configure"))
+        observed = [self.inventory.get_registered_result(name, self._get_observation_variable_name()) for name in hosts]
+        applies = self.will_apply_tagged_tasks(("citus", "citus_topology", "citus_tables", "citus_configure"))
         return (
             citus_due.choose_health_check_host(nodes, hosts)
-            if applies or citus_due.has_lasting_problem(observed)
+            if applies or citus_due.has_problem_that_role_cannot_repair(observed)
             else ""
         )
 
@@ -138,32 +141,32 @@ class ActionModule(InventoryCheck):
         facts = self._get_facts(node)
         yield from (f"{text} [{node.name}]" for text in facts.get("wrong", []))
         if any(path.endswith(f"/{journal.CLOSED}") for path in facts.get("files", {})):
-            database = node.get("citus_database", citus_schema.load_options())
+            database = node.get("citus_database", citus_schema.load_role_argument_spec())
             yield (
                 f"[CITUS_RESTORE_IN_PROGRESS] {node.name} is being restored and rejects clients. Finish the restore: "
                 f"playbooks/citus_restore.yml -e cistern_target={database} -e citus_restore_to=latest"
             )
 
-    def _check_version(self, node, options):
+    def _check_installed_citus_version(self, node, options):
         """Yield an error if the installed Citus version differs from citus_version. Only an upgrade changes it."""
         facts = self._get_facts(node)
         other = node.find_version_mismatch(facts["packages"], options) if facts else ""
         if other:
             version = node.get("citus_version", options)
             yield (
-                f"[CITUS_UPGRADE_REQUIRED] {format_label(node, 'citus_version')}: is {version}, but {node.name} has "
-                f"{other}. Run playbooks/citus_upgrade.yml to upgrade all nodes, or set `citus_version` to the "
-                "installed version"
+                f"[CITUS_UPGRADE_REQUIRED] {format_variable_with_location(node, 'citus_version')}: is {version}, "
+                f"but {node.name} has {other}. Run playbooks/citus_upgrade.yml to upgrade all nodes, "
+                "or set `citus_version` to the installed version"
             )
 
-    def _get_renewal_reason(self, name):
+    def _get_certificate_renewal_reason(self, name):
         """Return why a host needs a new certificate: "" if it needs none, None if the host was not inspected."""
-        report = self.find_report(name, self._get_register_name())
+        report = self.find_observed_host_state(name, self._get_observation_variable_name())
         return report and (report.get("node") or {}).get("tls", {}).get("why", "")
 
     def _get_facts(self, node):
-        return host_checks.get_facts(self.vars["hostvars"], node.name, self._get_register_name(), "node")
+        return host_checks.get_facts(self.vars["hostvars"], node.name, self._get_observation_variable_name(), "node")
 
-    def _get_register_name(self):
+    def _get_observation_variable_name(self):
         """Return the name of the registered variable that contains each host's result of the observe module."""
         return self._task.args.get("observed", cluster_model.OBSERVED)

@@ -1,7 +1,7 @@
 """Render the normal and the restore-time pg_hba.conf, and run one phase of the module of the same name."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
 
 
 class ActionModule(ReportingAction):
@@ -13,6 +13,6 @@ class ActionModule(ReportingAction):
     def execute(self, args, task_vars):
         args = {**args.pop("restore"), **args}
         names = list(args.get("hba", {}))
-        files = render_files(self, task_vars, [args["hba"][name] for name in names], "citus") if names else []
+        files = render_file_templates(self, task_vars, [args["hba"][name] for name in names], "citus") if names else []
         args["hba"] = dict(zip(names, files))
         return self._execute_module(module_args=args, task_vars=task_vars)

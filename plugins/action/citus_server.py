@@ -11,5 +11,5 @@ class ActionModule(ReportingAction):
     """
 
     def execute(self, args, task_vars):
-        args.update(module_args.render_node_args(self, task_vars, args.pop("node")))
+        args.update(module_args.build_citus_server_args(self, task_vars, args.pop("node")))
         return self._execute_module(module_args=args, task_vars=task_vars)

@@ -29,9 +29,9 @@ class ActionModule(ActionBase):
         if self._task.check_mode:
             return {**SKIPPED}
         self._vars, self._name = task_vars, self._task.args["name"]
-        self._holder = locking.identify_run(os.getppid(), " ".join(context.CLIARGS.get("args", ())))
+        self._holder = locking.build_lock_holder_record(os.getppid(), " ".join(context.CLIARGS.get("args", ())))
         host = self._task.delegate_to or task_vars["inventory_hostname"]
-        machine = hostvars.resolve_host_variables(self._templar, task_vars).inventory.machine(host)
+        machine = hostvars.resolve_host_variables(self._templar, task_vars).inventory.get_ssh_address_and_port(host)
         # Workers share no memory, so files record this run's attempts.
         attempts = Path(constants.DEFAULT_LOCAL_TMP, f"cistern-locks-{self._holder['id']}")
         record = attempts / self._name / quote(str(machine), safe="")
@@ -40,7 +40,7 @@ class ActionModule(ActionBase):
         if record.exists() or outcomes.count("held") >= LEASES_PER_LOCK:
             return {**SKIPPED}
 
-        result = locking.acquire_deployment_lock(self._request_lock, self._holder, self._report_wait)
+        result = locking.acquire_deployment_lock(self._request_lock, self._holder, self._display_lock_wait_message)
         if "lease" not in result:
             if not result.get("unreachable") and host in task_vars["ansible_play_hosts"]:
                 return result
@@ -72,7 +72,7 @@ class ActionModule(ActionBase):
         with contextlib.suppress(AnsibleError):  # the lease expires instead
             self._low_level_execute_command(shlex.join(["rm", "-f", path]))
 
-    def _report_wait(self, lease):
+    def _display_lock_wait_message(self, lease):
         Display().display(
             f"[LOCK_WAITING] {self._name} is locked by {locking.describe_lock_holder(lease['holder'])}. "
             f"Waiting up to {lease['duration']} s to find out whether that run is still active."
@@ -86,7 +86,7 @@ class ActionModule(ActionBase):
             os.setsid()
             Display().verbosity = 0
             renewed = time.monotonic()
-            while locking.is_running(self._holder):
+            while locking.is_lock_holder_running(self._holder):
                 if time.monotonic() - renewed >= duration / RENEWALS_PER_DURATION:
                     renewed = time.monotonic()
                     self._connection._shell.tmpdir = None  # a failed request may leave a stale path

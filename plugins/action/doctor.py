@@ -28,13 +28,16 @@ class ActionModule(ReportingAction):
             "inventory": _format_inventory_options(task_vars),
             **doctor.topology,
             "limits": args["thresholds"],
-            "hosts": {host: doctor.describe_host(host) for host in hosts},
+            "hosts": {host: doctor.describe_expected_host_services(host) for host in hosts},
         }
-        evidence = {host: _extract_evidence(doctor.get_result("__doctor_probe_result", host)) for host in hosts}
+        evidence = {
+            host: _extract_host_diagnostics(doctor.get_registered_result("__doctor_probe_result", host))
+            for host in hosts
+        }
         findings = doctor_evaluation.collect_findings(want, evidence)
         if args["json"]:
             when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-            document = doctor_report.build_document(findings, evidence, when)
+            document = doctor_report.build_json_report(findings, evidence, when)
             atomic.write_atomically(os.path.expanduser(args["json"]), json.dumps(document, indent=2) + "\n")
         return {
             "changed": False,
@@ -44,7 +47,7 @@ class ActionModule(ReportingAction):
         }
 
 
-def _extract_evidence(result):
+def _extract_host_diagnostics(result):
     """Return a host's diagnostic data from its doctor_probe result, or {state, why} if the probe failed.
 
     Adds `clock`: the lower and upper bound of the host's clock offset from the controller, in seconds.

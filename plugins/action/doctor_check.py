@@ -17,6 +17,6 @@ class ActionModule(InventoryCheck):
             for name in self.vars["ansible_play_hosts_all"]
         ]
         errors = doctor_variables.validate_doctor_variables(
-            hosts, role_files.load_options("doctor"), self._task.args["thresholds"]
+            hosts, role_files.load_role_argument_spec("doctor"), self._task.args["thresholds"]
         )
         return errors, [], None

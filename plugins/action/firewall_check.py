@@ -15,8 +15,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema a
 
 # Protect both the plain and the TLS port: a server may use either while TLS is being enabled or disabled.
 TLS_COUNTERPARTS = {
-    "redis_port": ("redis_tls_port", redis_instance.Instance.tls_port),
-    "redis_sentinel_port": ("redis_sentinel_tls_port", redis_instance.Instance.sentinel_tls_port),
+    "redis_port": ("redis_tls_port", redis_instance.Instance.get_tls_port),
+    "redis_sentinel_port": ("redis_sentinel_tls_port", redis_instance.Instance.get_sentinel_tls_port),
 }
 
 
@@ -29,19 +29,24 @@ class ActionModule(InventoryCheck):
         self._groups = {name: self.vars["groups"].get(name, []) for name in ("redis", "citus", "app", "monitoring")}
         sentinel_hosts = self.vars["groups"].get("redis_sentinel", [])
         instances = {
-            name: redis_instance.read_instance(self.inventory, name)
+            name: redis_instance.read_instance_from_inventory(self.inventory, name)
             for name in dict.fromkeys([*self._groups["redis"], *sentinel_hosts])
         }
         redis_hosts = (
             [instances[name] for name in self._groups["redis"]],
             [instances[name] for name in sentinel_hosts],
         )
-        deployments = redis_deployments.build_deployments(*redis_hosts, redis_schema.load_options())
-        claims = host_claims.build_redis_claims(*redis_hosts, deployments, redis_schema.load_options())
+        deployments = redis_deployments.build_deployments(*redis_hosts, redis_schema.load_role_argument_spec())
+        claims = host_claims.list_required_redis_resources(
+            *redis_hosts, deployments, redis_schema.load_role_argument_spec()
+        )
         names = dict.fromkeys([*instances, *(name for group in self._groups.values() for name in group)])
         monitoring = self._describe_monitoring_ports(names, claims)
-        hosts = [self._read_host(name, instances.get(name), deployments, claims, monitoring) for name in names]
-        options = role_files.load_options("firewall")
+        hosts = [
+            self._read_host_firewall_settings(name, instances.get(name), deployments, claims, monitoring)
+            for name in names
+        ]
+        options = role_files.load_role_argument_spec("firewall")
         # Application hosts are only clients: the role does not contact them.
         servers = self.inventory.servers
         play_hosts = servers.keys() & self.vars["ansible_play_hosts"]
@@ -59,45 +64,60 @@ class ActionModule(InventoryCheck):
         hosts = [
             monitoring_host.Host(
                 name=name,
-                machine=self.inventory.machine(name),
+                machine=self.inventory.get_ssh_address_and_port(name),
                 **self.inventory.read(name, "monitoring", ("monitoring_",), monitoring_host.LAYERS),
-                fallback=self.inventory.machine(name)[0],
+                fallback=self.inventory.get_ssh_address_and_port(name)[0],
                 instance=claims.get(name),
                 node={"host": name} if name in self._groups["citus"] else None,
             )
             for name in names
             if name in claims or name in [*self._groups["citus"], *self._groups["monitoring"]]
         ]
-        of_hosts = host_claims.build_monitoring_claims(hosts, role_files.load_options("monitoring"))
-        return {host.name: {"address": host.address(), "ports": of_hosts[host.name]["ports"]} for host in hosts}
+        of_hosts = host_claims.list_required_monitoring_resources(
+            hosts, role_files.load_role_argument_spec("monitoring")
+        )
+        return {host.name: {"address": host.get_address(), "ports": of_hosts[host.name]["ports"]} for host in hosts}
 
-    def _read_host(self, name, instance, deployments, claims, monitoring):
-        addresses, ports, networks = [self.inventory.machine(name)[0]], list(claims.get(name, {}).get("ports", [])), {}
+    def _read_host_firewall_settings(self, name, instance, deployments, claims, monitoring):
+        addresses, ports, networks = (
+            [self.inventory.get_ssh_address_and_port(name)[0]],
+            list(claims.get(name, {}).get("ports", [])),
+            {},
+        )
         if instance:
-            addresses += [instance.address(), instance.directives().get("bind-source-addr") or ""]
+            addresses += [instance.get_address(), instance.get_merged_directives().get("bind-source-addr") or ""]
             for variable, port in [
                 TLS_COUNTERPARTS[each["variable"]] for each in ports if each["variable"] in TLS_COUNTERPARTS
             ]:
-                ports.append({"variable": variable, "port": port(instance, redis_schema.load_options()), "spare": True})
+                ports.append(
+                    {
+                        "variable": variable,
+                        "port": port(instance, redis_schema.load_role_argument_spec()),
+                        "spare": True,
+                    }
+                )
         if name in monitoring:
             addresses.append(monitoring[name]["address"])
             ports += monitoring[name]["ports"]
         if name in self._groups["citus"]:
             # A node that is being removed keeps serving until it is drained.
-            node, options = citus_node.read_node(self.inventory, name), citus_schema.load_options()
-            addresses.append(node.address())
+            node, options = (
+                citus_node.read_node_from_inventory(self.inventory, name),
+                citus_schema.load_role_argument_spec(),
+            )
+            addresses.append(node.get_address())
             ports.append(
                 {"variable": "citus_port", "port": parse_integer_or_default(node.get("citus_port", options), 5432)}
             )
-            networks = {"citus_port": _list_hba_networks(node)}
+            networks = {"citus_port": _list_pg_hba_client_networks(node)}
         return firewall_ports.Host(
             name=name,
-            machine=self.inventory.machine(name),
+            machine=self.inventory.get_ssh_address_and_port(name),
             addresses=addresses,
             ports=ports,
             callers=self._list_allowed_hosts(name, deployments),
             networks=networks,
-            is_enabled=bool(self.inventory[name].get_opt_in("cistern_firewall")),
+            is_enabled=bool(self.inventory[name].get_optional_boolean("cistern_firewall")),
             **self.inventory.read(name, "firewall", ("firewall_",), ()),
         )
 
@@ -107,24 +127,25 @@ class ActionModule(InventoryCheck):
             [each for each in deployments.values() if name in {member["host"] for member in each[part]}]
             for part in ("nodes", "sentinels")
         )
-        clients = [*_list_members(served), *self._groups["app"]]
+        clients = [*_list_deployment_hosts(served), *self._groups["app"]]
         return {
             "redis_port": clients,
             **dict.fromkeys(("redis_tls_port", "tls-port"), clients),
             "cluster-port": [node["host"] for each in served for node in each["nodes"]],
             **dict.fromkeys(
-                ("redis_sentinel_port", "redis_sentinel_tls_port"), [*_list_members(monitored), *self._groups["app"]]
+                ("redis_sentinel_port", "redis_sentinel_tls_port"),
+                [*_list_deployment_hosts(monitored), *self._groups["app"]],
             ),
             "citus_port": self._groups["citus"],
             **dict.fromkeys(monitoring_host.MACHINE_VARIABLES, self._groups["monitoring"]),
         }
 
 
-def _list_members(deployments):
+def _list_deployment_hosts(deployments):
     return [member["host"] for each in deployments for member in [*each["nodes"], *each["sentinels"]]]
 
 
-def _list_hba_networks(node):
+def _list_pg_hba_client_networks(node):
     """Return the client networks that pg_hba.conf allows in addition to the nodes."""
     rules = [rule for rule in node.values.get("citus_hba") or [] if isinstance(rule, dict)]
     allowed = [rule["address"] for rule in rules if rule.get("address") and rule.get("method") != "reject"]

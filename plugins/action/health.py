@@ -13,11 +13,13 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         inventory = hostvars.resolve_host_variables(self._templar, task_vars).inventory
-        hosts = {name: dict(inventory.source.get_registers(name)) for name in task_vars["ansible_play_hosts_all"]}
+        hosts = {
+            name: dict(inventory.source.get_registered_variables(name)) for name in task_vars["ansible_play_hosts_all"]
+        }
         for deployment, members in task_vars.get("__redis_check", {}).get("members", {}).items():
             for name in hosts.keys() & members["instances"]:
                 hosts[name]["redis_deployment"] = deployment
-        result = {"changed": False, **health.compute_verdict(hosts, boolean(args.get("strict", False)))}
+        result = {"changed": False, **health.build_health_check_result(hosts, boolean(args.get("strict", False)))}
         return (
             result
             if result.get("failed")

@@ -1,9 +1,9 @@
 """Render files on the controller and write all of them in one run of the module of the same name."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
 
 
 class ActionModule(ReportingAction):
     def execute(self, args, task_vars):
-        return super().execute({**args, "files": render_files(self, task_vars, args["files"])}, task_vars)
+        return super().execute({**args, "files": render_file_templates(self, task_vars, args["files"])}, task_vars)

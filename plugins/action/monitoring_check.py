@@ -33,14 +33,16 @@ class ActionModule(InventoryCheck):
     ROLE = "monitoring"
 
     def validate(self):
-        if errors := self._check_opt_in():
+        if errors := self._check_monitoring_is_enabled():
             return errors, [], None
         groups = self.vars["groups"]
-        instances = {name: self._read_instance(name) for name in groups.get("redis", [])}
+        instances = {name: self._read_redis_instance(name) for name in groups.get("redis", [])}
         instances = {name: each for name, each in instances.items() if each.values.get("redis_deployment")}
-        sentinel_hosts = [instances.get(name) or self._read_instance(name) for name in groups.get("redis_sentinel", [])]
+        sentinel_hosts = [
+            instances.get(name) or self._read_redis_instance(name) for name in groups.get("redis_sentinel", [])
+        ]
         deployments = redis_deployments.build_deployments(
-            list(instances.values()), sentinel_hosts, redis_schema.load_options()
+            list(instances.values()), sentinel_hosts, redis_schema.load_role_argument_spec()
         )
         known = {**{each.name: each for each in sentinel_hosts}, **instances}
         levels = {name: each["tls"] for name, each in deployments.items()}
@@ -50,37 +52,39 @@ class ActionModule(InventoryCheck):
         }
         names = self.inventory.servers
         hosts = [
-            self._read_host(name, instances, sentinels, levels)._replace(
+            self._read_host_monitoring_settings(name, instances, sentinels, levels)._replace(
                 shown=redis_certificates.find_client_certificate(name, deployments)
             )
             for name in names
         ]
-        options = role_files.load_options("monitoring")
+        options = role_files.load_role_argument_spec("monitoring")
         errors = monitoring_inventory.validate_monitoring_variables(hosts, options, THRESHOLDS)
         warnings = monitoring_inventory.list_warnings(hosts, self.vars["ansible_play_hosts_all"])
         return (
             errors,
             warnings,
             lambda: {
-                "machines": monitoring_inventory.assign_services(hosts, options, self.vars["ansible_play_hosts_all"]),
-                "claims": host_claims.build_monitoring_claims(hosts, options),
+                "machines": monitoring_inventory.assign_monitoring_services_to_hosts(
+                    hosts, options, self.vars["ansible_play_hosts_all"]
+                ),
+                "claims": host_claims.list_required_monitoring_resources(hosts, options),
                 "targets": monitoring_inventory.build_scrape_targets(hosts, options),
-                "prometheus_addresses": sorted({host.address() for host in hosts if host.watches}),
+                "prometheus_addresses": sorted({host.get_address() for host in hosts if host.watches}),
                 "deployments": [self._describe_deployment(name, each, instances) for name, each in deployments.items()],
                 "instances": [{"host": host.name, **host.instance} for host in hosts if host.instance],
-                "families": self._list_families(groups.get("redis", [])),
+                "families": self._list_cache_key_families(groups.get("redis", [])),
                 "advisories": {
                     **redis_advisories.load_advisories(),
                     "date": str(redis_advisories.load_advisories()["date"]),
                 },
-                "open_buses": self._list_exposed_bus_hosts(names, deployments),
+                "open_buses": self._list_hosts_with_exposed_cluster_bus(names, deployments),
                 "backs_up_citus": any(host.node and host.node["backup"] for host in hosts),
             },
         )
 
-    def _check_opt_in(self):
+    def _check_monitoring_is_enabled(self):
         names = dict.fromkeys([self.vars.name, *self.inventory.servers])
-        if missing := [name for name in names if not self.inventory[name].get_opt_in("cistern_monitoring")]:
+        if missing := [name for name in names if not self.inventory[name].get_optional_boolean("cistern_monitoring")]:
             return [
                 "[MONITORING_NOT_ENABLED] cistern_monitoring: must be true for Cistern to manage Prometheus and the "
                 f"exporters. Set it for all hosts, in group_vars/all [{', '.join(missing)}]"
@@ -92,29 +96,37 @@ class ActionModule(InventoryCheck):
             ]
         return []
 
-    def _list_exposed_bus_hosts(self, names, deployments):
+    def _list_hosts_with_exposed_cluster_bus(self, names, deployments):
         """Return the hosts whose machine has a Redis Cluster bus port that is reachable from outside the cluster."""
-        machines = {self.inventory.machine(name) for name in redis_advisories.list_exposed_bus_hosts(deployments)}
-        return [name for name in names if self.inventory.machine(name) in machines]
+        machines = {
+            self.inventory.get_ssh_address_and_port(name)
+            for name in redis_advisories.list_hosts_with_exposed_cluster_bus(deployments)
+        }
+        return [name for name in names if self.inventory.get_ssh_address_and_port(name) in machines]
 
-    def _read_instance(self, name):
+    def _read_redis_instance(self, name):
         """Return the Redis variables of host `name` as an Instance, with the host's current TLS state if known."""
-        reported = self.inventory.get_result(name, "__redis_observed") or self.inventory.get_result(name, "__observed")
-        return redis_instance.read_instance(self.inventory, name, observed=reported)
+        reported = self.inventory.get_registered_result(
+            name, "__redis_observed"
+        ) or self.inventory.get_registered_result(name, "__observed")
+        return redis_instance.read_instance_from_inventory(self.inventory, name, observed=reported)
 
     def _format_sentinel_uri(self, instance, level):
         bind = instance.values.get("redis_sentinel_bind")
-        address = monitoring_host.format_connect_host(bind if isinstance(bind, list) else [])
-        options = redis_schema.load_options()
-        if redis_tls.has_tls_links(level):
-            address = _select_tls_address(instance, instance.sentinel_bind())
-            return f"rediss://{address}:{instance.sentinel_tls_port(options)}"
+        address = monitoring_host.format_url_host_from_bind_addresses(bind if isinstance(bind, list) else [])
+        options = redis_schema.load_role_argument_spec()
+        if redis_tls.has_tls_between_servers(level):
+            address = _select_tls_address(instance, instance.list_sentinel_bind_addresses())
+            return f"rediss://{address}:{instance.get_sentinel_tls_port(options)}"
         return f"redis://{address}:{instance.get('redis_sentinel_port', options)}"
 
-    def _read_host(self, name, instances, sentinels, levels):
+    def _read_host_monitoring_settings(self, name, instances, sentinels, levels):
         instance, host_vars = instances.get(name), self.vars["hostvars"][name]
         level = levels.get(instance.values["redis_deployment"], redis_tls.OFF) if instance else ""
-        machine, defined = self.inventory.machine(name), host_vars.select_defined(("redis_address", "citus_address"))
+        machine, defined = (
+            self.inventory.get_ssh_address_and_port(name),
+            host_vars.select_user_defined_variables(("redis_address", "citus_address")),
+        )
         addresses = [host_vars[variable] for variable in ("redis_address", "citus_address") if variable in defined]
         return monitoring_host.Host(
             name=name,
@@ -122,17 +134,18 @@ class ActionModule(InventoryCheck):
             **self.inventory.read(name, "monitoring", ("monitoring_",), monitoring_host.LAYERS),
             fallback=next(filter(None, addresses), machine[0]),
             watches=name in self.vars["groups"].get("monitoring", []),
-            instance=self._describe_redis_target(instance, level) if instance else None,
+            instance=self._describe_redis_scrape_target(instance, level) if instance else None,
             sentinel=sentinels.get(name) if self._is_sentinel_scraped(name) else None,
             node=self._describe_citus_node(name) if name in self.vars["groups"].get("citus", []) else None,
         )
 
-    def _describe_redis_target(self, instance, level):
-        settings, options = instance.directives(), redis_schema.load_options()
-        address = monitoring_host.format_connect_host(instance.bind())
+    def _describe_redis_scrape_target(self, instance, level):
+        settings, options = instance.get_merged_directives(), redis_schema.load_role_argument_spec()
+        address = monitoring_host.format_url_host_from_bind_addresses(instance.list_bind_addresses())
         uri = f"redis://{address}:{instance.get('redis_port', options)}"
-        if redis_tls.has_tls_links(level):
-            uri = f"rediss://{_select_tls_address(instance, instance.bind())}:{instance.tls_port(options)}"
+        if redis_tls.has_tls_between_servers(level):
+            tls_address = _select_tls_address(instance, instance.list_bind_addresses())
+            uri = f"rediss://{tls_address}:{instance.get_tls_port(options)}"
         return {
             "deployment": instance.values["redis_deployment"],
             "uri": uri,
@@ -145,12 +158,16 @@ class ActionModule(InventoryCheck):
         return boolean(read["values"].get("monitoring_scrape_sentinels", True), strict=False)
 
     def _describe_citus_node(self, name):
-        node = citus_node.read_node(self.inventory, name)
-        if node.get("citus_node_state", citus_schema.load_options()) == "absent":
+        node = citus_node.read_node_from_inventory(self.inventory, name)
+        if node.get("citus_node_state", citus_schema.load_role_argument_spec()) == "absent":
             return None
-        database = node.get("citus_database", citus_schema.load_options())
+        database = node.get("citus_database", citus_schema.load_role_argument_spec())
         backup = bool(node.values.get("citus_backup"))
-        return {**node.endpoint(citus_schema.load_options()), "database": database, "backup": backup}
+        return {
+            **node.describe_endpoint(citus_schema.load_role_argument_spec()),
+            "database": database,
+            "backup": backup,
+        }
 
     def _describe_deployment(self, name, deployment, instances):
         members = [instances[node["host"]] for node in deployment["nodes"]]
@@ -159,7 +176,8 @@ class ActionModule(InventoryCheck):
         scraped = mode.has_sentinels and all(map(self._is_sentinel_scraped, hosts))
         schema = redis_schema.load_directives()
         settings = {
-            redis_directives.get_canonical_name(key, schema): value for key, value in members[0].directives().items()
+            redis_directives.get_canonical_name(key, schema): value
+            for key, value in members[0].get_merged_directives().items()
         }
         return {
             "name": name,
@@ -176,7 +194,7 @@ class ActionModule(InventoryCheck):
             "backup": bool(members[0].values.get("redis_backup")),
         }
 
-    def _list_families(self, names):
+    def _list_cache_key_families(self, names):
         """Return {deployment, family, ttl} for each cache key family. Validation errors are left to cache_check."""
         baseline = cache_policy.BASELINE
         hosts = [
@@ -188,7 +206,7 @@ class ActionModule(InventoryCheck):
             for name in names
         ]
         policies, _errors = cache_policy.resolve_and_validate_policies(
-            [host for host in hosts if host.deployment], role_files.load_options("cache"), baseline
+            [host for host in hosts if host.deployment], role_files.load_role_argument_spec("cache"), baseline
         )
         return [
             {"deployment": deployment, "family": family, "ttl": each["ttl"]}
@@ -199,4 +217,6 @@ class ActionModule(InventoryCheck):
 
 def _select_tls_address(instance, bind):
     """Return the address at which the exporter connects to Redis over TLS: one that the certificate covers."""
-    return monitoring_host.format_connect_host(bind if all(map(is_loopback, bind)) else [str(instance.address())])
+    return monitoring_host.format_url_host_from_bind_addresses(
+        bind if all(map(is_loopback, bind)) else [str(instance.get_address())]
+    )

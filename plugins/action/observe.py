@@ -6,13 +6,16 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import module_args as citus
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_args as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages
 
 
-def _make_unit_renderer(role):
-    return lambda action, task_vars, args: {**args, "files": render_files(action, task_vars, args["files"], role)}
+def _make_systemd_file_renderer(role):
+    return lambda action, task_vars, args: {
+        **args,
+        "files": render_file_templates(action, task_vars, args["files"], role),
+    }
 
 
 def _return_args_unchanged(_action, _task_vars, args):
@@ -22,14 +25,14 @@ def _return_args_unchanged(_action, _task_vars, args):
 PARTS = {
     "instance": redis.build_instance_args,
     "sentinel": redis.build_sentinel_args,
-    "node": citus.render_node_args,
+    "node": citus.build_citus_server_args,
     "cluster": _return_args_unchanged,
     "tables": _return_args_unchanged,
-    "cache": _make_unit_renderer("cache"),
-    "backup": _make_unit_renderer("redis"),
-    "node_backup": _make_unit_renderer("citus"),
-    "exporters": _make_unit_renderer("monitoring"),
-    "firewall": _make_unit_renderer("firewall"),
+    "cache": _make_systemd_file_renderer("cache"),
+    "backup": _make_systemd_file_renderer("redis"),
+    "node_backup": _make_systemd_file_renderer("citus"),
+    "exporters": _make_systemd_file_renderer("monitoring"),
+    "firewall": _make_systemd_file_renderer("firewall"),
 }
 
 
@@ -89,13 +92,13 @@ class ActionModule(ReportingAction):
         args |= {"files": [file["path"] for file in files], **_select_health_checks(args, task_vars)}
         result = super().execute(dict(args), task_vars)
         if result.get("needs_redis_py"):
-            result = self._install_redis_py_and_observe(args, task_vars)
+            result = self._install_redis_py_and_inspect_host(args, task_vars)
         if "facts" in result:
             result["facts"]["differing_files"] = self._find_differing_apt_files(files, result["facts"], task_vars)
             result["needs_changes"] = {name: bool(CHANGE_PREDICATES[name](result, each)) for name, each in due.items()}
         return result
 
-    def _install_redis_py_and_observe(self, args, task_vars):
+    def _install_redis_py_and_inspect_host(self, args, task_vars):
         """Install python3-redis, inspect the host again, and return the result. Fails in check mode.
 
         Data-safety checks query Redis before the role installs its packages, so they need the library early.
@@ -127,6 +130,6 @@ class ActionModule(ReportingAction):
         files = [{**file, "vars": {**file.get("vars", {}), "release": host_facts["release"]}} for file in files]
         return [
             file["path"]
-            for file in render_files(self, task_vars, files, "redis")
+            for file in render_file_templates(self, task_vars, files, "redis")
             if differs_from_fingerprint(file, host_facts["files"].get(file["path"]))
         ]

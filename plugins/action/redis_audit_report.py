@@ -28,13 +28,15 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         inventory = hostvars.resolve_host_variables(self._templar, task_vars).inventory
-        audited = {host: inventory.get_result(host, args["audited"]) for host in task_vars["ansible_play_hosts_all"]}
+        audited = {
+            host: inventory.get_registered_result(host, args["audited"]) for host in task_vars["ansible_play_hosts_all"]
+        }
         target = args.get("deployment")
         found = audit.combine_audits({target: args["deployments"][target]} if target else args["deployments"], audited)
         if args.get("json"):
             path = os.path.expanduser(args["json"])
             previous = _read_previous_audit(path)
-            audit.update_last_seen(found, previous, time.strftime("%Y-%m-%d"))
+            audit.update_user_last_seen_dates(found, previous, time.strftime("%Y-%m-%d"))
             atomic.write_atomically(
                 path, json.dumps({**previous, **found} if target else found, indent=2) + "\n", 0o600
             )

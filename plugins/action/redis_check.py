@@ -20,8 +20,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema a
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection import (
+    select_health_check_hosts,
     select_hosts_to_change,
-    select_verifiers,
 )
 
 # The operations whose first check requires cistern_target. They claim no new ports or directories.
@@ -45,12 +45,14 @@ class ActionModule(InventoryCheck):
         instances = [self._read_instance(name) for name in groups["redis"]]
         known = {instance.name: instance for instance in instances}
         sentinel_hosts = [known.get(name) or self._read_instance(name) for name in groups.get("redis_sentinel", [])]
-        options = redis_schema.load_options()
+        options = redis_schema.load_role_argument_spec()
         target, is_removal = self.target, self.operation == "redis_remove"
         is_targeted = self.operation in TARGETED_OPERATIONS and not self._task.args.get("machines")
         # Several cluster hosts can be removed in one run, so that slots move only once.
         targets = [each.strip() for each in str(target).split(",") if each.strip()] if is_removal else []
-        staying, left = redis_deployments.split_removed(instances, sentinel_hosts, targets, options)
+        staying, left = redis_deployments.split_remaining_and_removed_servers(
+            instances, sentinel_hosts, targets, options
+        )
         errors, warnings = redis_inventory.validate_inventory(
             schema=redis_schema.load_directives(), options=options, **staying
         )
@@ -58,51 +60,63 @@ class ActionModule(InventoryCheck):
             all_deployments = redis_deployments.build_deployments(instances, sentinel_hosts, options)
             allowed_modes = modes.SHARDED if self.operation == "redis_rebalance" else None
             for each in targets or [target]:
-                errors += redis_deployments.validate_target(each, all_deployments, is_removal, allowed_modes)
+                errors += redis_deployments.validate_target_deployment(each, all_deployments, is_removal, allowed_modes)
         if self.operation == "redis_rotate_scope":
-            applications = {name: uses.get("app_env_deployment") for name, uses in self._read_applications().items()}
-            errors += redis_deployments.check_partial_rotation(target, all_deployments, applications, play_hosts)
+            applications = {
+                name: uses.get("app_env_deployment") for name, uses in self._read_application_redis_settings().items()
+            }
+            errors += redis_deployments.check_password_rotation_includes_all_hosts(
+                target, all_deployments, applications, play_hosts
+            )
         errors += redis_users.find_removed_application_users(
-            redis_deployments.group_by_deployment(instances), self._read_applications
+            redis_deployments.group_by_deployment(instances), self._read_application_redis_settings
         )
         if self.is_own_play:
             batch = self.vars["ansible_play_batch"]
-            errors += redis_deployments.find_split_by_serial(
+            errors += redis_deployments.find_deployments_split_across_serial_batches(
                 staying["deployments"], batch, self.vars["ansible_play_hosts"]
             )
         if is_removal:
-            errors += redis_clusters.check_partial_removal(staying["deployments"], play_hosts)
+            errors += redis_clusters.check_node_removal_includes_remaining_node(staying["deployments"], play_hosts)
             for name in sorted({node["deployment"] for node in left["instances"].values()} - {*staying["deployments"]}):
                 errors += self.require_removal_confirmation(name)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
         servers = [*staying["instances"], *redis_inventory.list_sentinel_only_hosts(*remaining)]
         reached = (*remaining[:2], redis_deployments.select_replicated_deployments(staying["deployments"]))
-        claims = {} if is_targeted else host_claims.build_redis_claims(*reached, options)
+        claims = {} if is_targeted else host_claims.list_required_redis_resources(*reached, options)
         if self._task.args.get("machines"):
-            observed = host_checks.collect_observations(claims, self.vars["hostvars"], self._get_register_name())
-            host_errors, risks = host_checks.check_redis_hosts(claims, observed, *reached)
-            errors, warnings = [*errors, *host_errors], [*warnings, *risks]
-            self._clusters, cluster_errors, risks = redis_clusters.compare_clusters(
-                staying["deployments"], self._collect_observations()
+            observed = host_checks.collect_observed_resource_usage(
+                claims, self.vars["hostvars"], self._get_observation_variable_name()
             )
-            errors += opt_in.find_refusals(self.inventory, play_hosts, [self._get_register_name()])
+            host_errors, risks = host_checks.check_redis_host_conflicts_and_dns(claims, observed, *reached)
+            errors, warnings = [*errors, *host_errors], [*warnings, *risks]
+            self._clusters, cluster_errors, risks = redis_clusters.compare_clusters_with_inventory(
+                staying["deployments"], self._collect_observed_host_states()
+            )
+            errors += opt_in.find_services_installed_without_opt_in(
+                self.inventory, play_hosts, [self._get_observation_variable_name()]
+            )
             members = [node["host"] for each in reached[2].values() for node in each["nodes"]]
-            errors += self.find_bystanders(members, self._get_register_name())
-            errors += stopped_members.find_refusals(staying["deployments"], self._collect_observations())
-            errors += redis_candidates.find_refusals(staying["deployments"], self._collect_observations())
-            steps = redis_tls.describe_pending_steps(
+            errors += self.find_hosts_that_skipped_role(members, self._get_observation_variable_name())
+            errors += stopped_members.find_data_loss_risks_on_start(
+                staying["deployments"], self._collect_observed_host_states()
+            )
+            errors += redis_candidates.find_split_brain_errors(
+                staying["deployments"], self._collect_observed_host_states()
+            )
+            steps = redis_tls.describe_unfinished_tls_migrations(
                 redis_deployments.group_by_deployment(staying["instances"]), staying["deployments"]
             )
-            partial_ca_change = redis_certificates.check_partial_ca_change(
-                staying["deployments"], self._collect_observations(), self.list_excluded_hosts()
+            partial_ca_change = redis_certificates.check_ca_change_includes_all_hosts(
+                staying["deployments"], self._collect_observed_host_states(), self.list_excluded_hosts()
             )
-            lost, new = self._check_authorities(servers, staying["deployments"])
+            lost, new = self._check_controller_has_cas(servers, staying["deployments"])
             errors, warnings = [*errors, *cluster_errors, *partial_ca_change, *lost], [*warnings, *risks, *steps, *new]
             restarted = target if self.operation == "redis_restart" else ""
-            errors += rollout.find_obstacles(
+            errors += rollout.find_unsafe_address_changes_and_restarts(
                 staying["instances"],
                 staying["deployments"],
-                self._collect_observations(),
+                self._collect_observed_host_states(),
                 self.list_excluded_hosts(),
                 restarted,
             )
@@ -112,60 +126,69 @@ class ActionModule(InventoryCheck):
             lambda: {
                 # Identifies the first check, so that a later play does not use this play's result of the second.
                 "id": self.vars["__redis_check"]["id"] if self._task.args.get("machines") else uuid.uuid4().hex,
-                "machines": redis_inventory.describe_machines(
+                "machines": redis_inventory.describe_machine_wide_settings(
                     {each.name: each for each in [*instances, *sentinel_hosts]}.values(), play_hosts
                 ),
                 "deployments": staying["deployments"],
                 "sentinels": redis_deployments.list_sentinels(staying["deployments"]),
-                "members": redis_deployments.list_members(instances, staying["deployments"]),
+                "members": redis_deployments.list_hosts_by_deployment(instances, staying["deployments"]),
                 "leaving": left,
                 "claims": claims,
                 "instances": [each.name for each in staying["instances"]],
-                "unjudged": [each.name for each in servers if redis_advisories.needs_post_install_check(each)],
-                "selected": self._select_hosts_and_verifiers(*remaining) if self._task.args.get("machines") else {},
+                "unjudged": [
+                    each.name for each in servers if redis_advisories.needs_vulnerability_check_after_install(each)
+                ],
+                "selected": self._select_hosts_to_change_and_verify(*remaining)
+                if self._task.args.get("machines")
+                else {},
             },
         )
 
-    def _get_register_name(self):
+    def _get_observation_variable_name(self):
         """Return the name of the registered variable that contains each host's result of the observe module."""
         return self._task.args.get("observed", "__redis_observed")
 
-    def _collect_observations(self):
+    def _collect_observed_host_states(self):
         """Return {host: inspection result of the observe module} for the hosts that run the role or have failed."""
         active = {*self.vars["ansible_play_hosts"]}
         results = {
-            name: self.inventory.get_result(name, self._get_register_name())
+            name: self.inventory.get_registered_result(name, self._get_observation_variable_name())
             for name in self.vars["ansible_play_hosts_all"]
         }
         return {name: result for name, result in results.items() if result or name not in active}
 
-    def _select_hosts_and_verifiers(self, instances, sentinel_hosts, deployments):
+    def _select_hosts_to_change_and_verify(self, instances, sentinel_hosts, deployments):
         names = {each.name for each in [*instances, *sentinel_hosts]}
-        observed = {name: found for name, found in self._collect_observations().items() if name in names}
+        observed = {name: found for name, found in self._collect_observed_host_states().items() if name in names}
         found = select_hosts_to_change(
             [each for each in instances if each.name in observed], deployments, observed, self._clusters
         )
-        applies = self.applies_changes(("redis", "redis_configure", "redis_sentinel"))
+        applies = self.will_apply_tagged_tasks(("redis", "redis_configure", "redis_sentinel"))
         hosts = sorted({*found["instances"], *found["sentinels"]})
-        found["moved_primaries"] = rollout.find_moved_primaries(deployments, observed)
-        found["unreachable"] = [name for name in observed if not self.find_report(name, self._get_register_name())]
-        found["verify"] = select_verifiers(deployments, observed, found, applies)
+        found["moved_primaries"] = rollout.find_primaries_with_changed_endpoint(deployments, observed)
+        found["unreachable"] = [
+            name for name in observed if not self.find_observed_host_state(name, self._get_observation_variable_name())
+        ]
+        found["verify"] = select_health_check_hosts(deployments, observed, found, applies)
         others = [name for name, result in observed.items() if any(result.get("needs_changes", {}).values())]
         return {**found, "hosts": hosts, "active": sorted({*hosts, *others, *found["verify"]})}
 
-    def _check_authorities(self, servers, deployments):
-        reports = {each.name: self.find_report(each.name, self._get_register_name()) for each in servers}
-        authorities = {each.name: each.locate_authority() for each in servers}
+    def _check_controller_has_cas(self, servers, deployments):
+        reports = {
+            each.name: self.find_observed_host_state(each.name, self._get_observation_variable_name())
+            for each in servers
+        }
+        authorities = {each.name: each.get_ca_directory_and_certificate() for each in servers}
         reached = {name: report for name, report in reports.items() if report}
-        return redis_certificates.check_presence(deployments, authorities, reached)
+        return redis_certificates.check_controller_has_cas(deployments, authorities, reached)
 
-    def _read_applications(self):
+    def _read_application_redis_settings(self):
         """Return {host: {app_env_deployment, app_env_redis_user}} for the application hosts."""
         names = ("app_env_deployment", "app_env_redis_user")
         hosts = self.vars["groups"].get("app", [])
         return {name: self.inventory.read(name, "app_env", names, ())["values"] for name in hosts}
 
     def _read_instance(self, name):
-        reported = self.inventory.get_result(name, self._get_register_name())
+        reported = self.inventory.get_registered_result(name, self._get_observation_variable_name())
         facts = reported.get("facts") if self._task.args.get("machines") else None
-        return redis_instance.read_instance(self.inventory, name, facts, reported)
+        return redis_instance.read_instance_from_inventory(self.inventory, name, facts, reported)

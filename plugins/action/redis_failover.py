@@ -17,15 +17,15 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         deployments, name, to = args.pop("deployments"), args["deployment"], args["to"]
-        for text in validate_request(deployments, name, to):
+        for text in validate_switchover_request(deployments, name, to):
             return {"failed": True, "msg": f"{text}. No host was touched."}
         args["deployment"] = {key: deployments[name][key] for key in KEYS}
         return self._execute_module(module_args=args, task_vars=task_vars)
 
 
-def validate_request(deployments, name, to):
+def validate_switchover_request(deployments, name, to):
     """Yield the errors in a switchover request."""
-    errors = list(redis_deployments.validate_target(name, deployments, modes=modes.LINKED))
+    errors = list(redis_deployments.validate_target_deployment(name, deployments, modes=modes.LINKED))
     yield from errors
     if errors:
         return

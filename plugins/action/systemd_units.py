@@ -1,7 +1,7 @@
 """Render the files of systemd units on the controller and run the module of the same name."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
 
 
 class ActionModule(ReportingAction):
@@ -9,4 +9,4 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         args = {**args.pop("service", {}), **args}
-        return super().execute({**args, "files": render_files(self, task_vars, args["files"])}, task_vars)
+        return super().execute({**args, "files": render_file_templates(self, task_vars, args["files"])}, task_vars)

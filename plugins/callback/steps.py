@@ -1,7 +1,7 @@
 """Ansible's default output, with each host's steps below its status line."""
 
 from ansible.plugins.callback.default import CallbackModule as Default
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import format_lines
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import format_task_result_lines
 
 DOCUMENTATION = r"""
 name: steps
@@ -24,12 +24,12 @@ class CallbackModule(Default):
 
     def v2_runner_on_ok(self, result):
         super().v2_runner_on_ok(result)
-        self._display_steps(result)
+        self._display_reported_changes(result)
 
     def v2_runner_item_on_ok(self, result):
         super().v2_runner_item_on_ok(result)
-        self._display_steps(result)
+        self._display_reported_changes(result)
 
-    def _display_steps(self, result):
-        for line in format_lines(result.host.get_name(), result.result):
+    def _display_reported_changes(self, result):
+        for line in format_task_result_lines(result.host.get_name(), result.result):
             self._display.display(line)

@@ -6,6 +6,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import certifi
 class FilterModule:
     def filters(self):
         return {
-            "alternative_name": certificates.format_alternative_name,
+            "alternative_name": certificates.format_subject_alternative_name,
             "default_ca_dir": certificates.get_default_ca_dir,
         }

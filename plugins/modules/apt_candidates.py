@@ -79,7 +79,7 @@ class Missing(Exception):
     """A repository, key or package is unavailable."""
 
 
-def fetch_key(source):
+def fetch_signing_key(source):
     """Return a repository's signing key, downloading it if necessary."""
     if source.get("key_content"):
         return source["key_content"]
@@ -91,7 +91,7 @@ def fetch_key(source):
         ) from error
 
 
-def read_lists(directory, sources, keys):
+def download_package_lists(directory, sources, keys):
     """Download the APT package lists into `directory`, and return the apt options for querying those lists."""
     for name in ("parts", "lists/partial", "cache/archives/partial"):
         os.makedirs(f"{directory}/{name}")
@@ -118,7 +118,7 @@ def read_lists(directory, sources, keys):
     ]
     process = run_command("apt-get", *options, "-o", "Acquire::Retries=1", "--error-on=any", "update")
     if process.returncode:
-        raise Missing(describe_update_error(process.stderr, sources))
+        raise Missing(describe_apt_update_error(process.stderr, sources))
     return options
 
 
@@ -127,7 +127,7 @@ def run_command(*words):
     return subprocess.run(words, capture_output=True, text=True, check=False, env=environment)
 
 
-def describe_update_error(output, sources):
+def describe_apt_update_error(output, sources):
     """Convert the errors of apt-get update into a message that names the repository."""
     lines = [line[3:] for line in output.splitlines() if line.startswith(("E: ", "W: "))]
     for source in sources:
@@ -179,8 +179,8 @@ def main():
     sources = module.params["sources"]
     directory = tempfile.mkdtemp(prefix="cistern-apt-")
     try:
-        keys = {source["name"]: fetch_key(source) for source in sources}
-        options = read_lists(directory, sources, keys)
+        keys = {source["name"]: fetch_signing_key(source) for source in sources}
+        options = download_package_lists(directory, sources, keys)
         install = [choose_version(options, package, sources) for package in module.params["packages"]]
     except Missing as error:
         module.fail_json(

@@ -80,15 +80,15 @@ SPEC = {
 }
 
 
-def run(module):
+def invalidate_cache_keys(module):
     options = module.params
 
-    def connect(number):
+    def connect_to_redis_database(number):
         # Replies are not decoded, because keys are arbitrary bytes.
         connection_args = options["addresses"], options["port"], options["password"]
         return connection.connect_to_first_address(*connection_args, db=number, seconds=TIMEOUT)
 
-    client = connect(0)
+    client = connect_to_redis_database(0)
     ownership = cache_node.query_slot_ownership(client)
     if client.execute_command("ROLE")[0] != b"master":
         module.exit_json(changed=False, steps=[], role="replica", dropped={})
@@ -102,7 +102,7 @@ def run(module):
             client.flushdb(asynchronous=True)
     targets = options["targets"]
     for database in list_databases(client) if targets else ():
-        client = cache_node.Node(client, ownership) if ownership else connect(database)
+        client = cache_node.Node(client, ownership) if ownership else connect_to_redis_database(database)
         for index, target in enumerate(targets):
             if module.check_mode:
                 number, examples = invalidate.count_keys(client, target, targets[:index])
@@ -113,7 +113,7 @@ def run(module):
                 dropped[target["family"]] = dropped.get(target["family"], 0) + number
                 steps.append(
                     f"[CACHE_DELETE_KEYS] {target['family']}: delete {number} key(s) matching "
-                    f"{describe_target(target, database)}: {format_examples(number, examples)}"
+                    f"{describe_invalidation_target(target, database)}: {format_example_keys(number, examples)}"
                 )
     module.exit_json(
         changed=bool(dropped),
@@ -121,16 +121,16 @@ def run(module):
         role="primary",
         dropped=dropped,
         slots=redis_slots.convert_to_ranges(ownership.own if ownership else range(redis_slots.COUNT)),
-        moved=not module.check_mode and ownership != cache_node.query_slot_ownership(connect(0)),
+        moved=not module.check_mode and ownership != cache_node.query_slot_ownership(connect_to_redis_database(0)),
     )
 
 
-def describe_target(target, database):
+def describe_invalidation_target(target, database):
     text = Pattern(target["pattern"]).substitute(target["values"])
     return f"{text} in database {database}" if database else text
 
 
-def format_examples(number, examples):
+def format_example_keys(number, examples):
     return ", ".join(key.decode(errors="backslashreplace") for key in examples) + (", ..." if number > 3 else "")
 
 
@@ -140,7 +140,7 @@ def main():
     if connection.redis is None:
         module.fail_json(msg=connection.LIBRARY_MISSING_MESSAGE, steps=[])
     try:
-        run(module)
+        invalidate_cache_keys(module)
     except (connection.redis.RedisError, OSError) as error:
         module.fail_json(msg=f"[CACHE_SERVER_UNAVAILABLE] Cannot query the Redis server: {error}", steps=[])
 

@@ -77,15 +77,15 @@ SPEC = {
 PRIMARY_RATE_DIVISOR = 4
 
 
-def run(module):
+def collect_cache_statistics(module):
     options = module.params
 
-    def connect(number):
+    def connect_to_redis_database(number):
         return connection.connect_to_first_address(
             options["addresses"], options["port"], options["password"], db=number
         )
 
-    client = connect(0)
+    client = connect_to_redis_database(0)
     started = time.monotonic()
     before = facts.read_info_with_timestamp(client)
     # Read it first, to exclude the scan's own commands.
@@ -99,7 +99,7 @@ def run(module):
     if election.mine:
         os.nice(10)
         divisor = PRIMARY_RATE_DIVISOR if election.role == "primary" else 1
-        found["keyspace"] = scan_databases(connect, options["policy"], options["rate"] / divisor)
+        found["keyspace"] = scan_databases(connect_to_redis_database, options["policy"], options["rate"] / divisor)
     time.sleep(max(0, started + options["sample_seconds"] - time.monotonic()))
     statistics = facts.compute_stats_from_info_samples(before, facts.read_info_with_timestamp(client))
     statistics["slow_log"] = slow_log
@@ -116,7 +116,7 @@ def main():
     if connection.redis is None:
         module.exit_json(changed=False, role="", scanned=False, reason=connection.LIBRARY_MISSING_MESSAGE, facts={})
     try:
-        run(module)
+        collect_cache_statistics(module)
     except (connection.redis.RedisError, OSError) as error:
         # Do not fail: the report lists unavailable servers.
         module.exit_json(

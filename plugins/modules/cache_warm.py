@@ -129,7 +129,7 @@ SPEC = {
 KEYS = ("deployment", "name", "host", "port", "password", "rate")
 
 
-def build_job(params):
+def build_warming_job(params):
     families = {
         name: {**family, "warm": {**family["warm"], "path": os.path.join(params["data_dir"], f"{name}.jsonl")}}
         for name, family in params["families"].items()
@@ -153,7 +153,7 @@ def write_ca_file(job, directory):
     return job
 
 
-def exit_with_preview(module, job):
+def exit_with_check_mode_preview(module, job):
     """Report in check mode what would be warmed, and exit. Writes only to the module's temporary directory."""
     # Access tmpdir only if needed, because Ansible warns when it creates the directory.
     directory = module.tmpdir if job["database"].get("ca") else ""
@@ -177,7 +177,7 @@ def describe_skipped_replica(job):
     return f"[CACHE_WARM_REPLICA_SKIPPED] skipped this replica of {job['deployment']}; only primaries are warmed"
 
 
-def run(module, job, directory):
+def start_or_poll_warming_job(module, job, directory):
     """Start a cache warming job or poll the running one, and return the module's result."""
     until = time.monotonic() + min(module.params["poll"], module.params["timeout"])
     name = module.params["follow"]
@@ -266,7 +266,7 @@ def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     directory = os.path.join(module.params["state_dir"], module.params["name"])
-    job = build_job(module.params)
+    job = build_warming_job(module.params)
     try:
         # Stopping must work even if the server does not respond.
         if module.params["stop"] and not module.params["follow"]:
@@ -276,8 +276,8 @@ def main():
             steps = ["[CACHE_WARM_STOP] stop the running cache warming job"] if names else []
             module.exit_json(primary=True, steps=steps, changed=bool(names), reports=[])
         if module.check_mode:
-            exit_with_preview(module, job)
-        module.exit_json(**{"changed": False, "primary": True, **run(module, job, directory)})
+            exit_with_check_mode_preview(module, job)
+        module.exit_json(**{"changed": False, "primary": True, **start_or_poll_warming_job(module, job, directory)})
     except (redis_connection.ErrorReply, redis_connection.LibraryMissing, warm_worker.JobLost, OSError) as error:
         module.fail_json(msg=add_default_error_code("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
 

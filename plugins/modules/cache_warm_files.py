@@ -61,7 +61,7 @@ ENDING = ".jsonl"
 MODE = 0o640
 
 
-def observe(directory):
+def read_data_file_states(directory):
     """Return the checksum, group and mode of each cache warming source file in the directory.
 
     The result is {cache key family: {sha256, gid, mode}}.
@@ -83,7 +83,7 @@ def _hash_file(path):
     return digest.hexdigest()
 
 
-def plan(files, gid, have):
+def plan_data_file_changes(files, gid, have):
     """Return the steps that write, remove or fix the permissions of cache warming source files.
 
     A step is (action, cache key family).
@@ -99,7 +99,7 @@ def plan(files, gid, have):
     return steps + [("remove", family) for family in sorted(obsolete)]
 
 
-def apply(step, directory, sent, gid):
+def apply_data_file_change(step, directory, sent, gid):
     action, family = step
     path = os.path.join(directory, family + ENDING)
     if action == "remove":
@@ -124,7 +124,7 @@ def main():
         # The cache services are not installed yet. playbooks/cache.yml sets the group later.
         gid = 0
     sent = {file["family"]: file["sent"] for file in files if file["sent"]}
-    steps = plan(files, gid, observe(directory))
+    steps = plan_data_file_changes(files, gid, read_data_file_states(directory))
     messages = {
         "write": "[FILE_WRITE] write the warming file for",
         "own": "[FILE_SET_PERMISSIONS] set the group and mode of the warming file for",
@@ -136,7 +136,7 @@ def main():
     }
     if not module.check_mode and not result["to_transfer"]:
         for step in steps:
-            apply(step, directory, sent, gid)
+            apply_data_file_change(step, directory, sent, gid)
     module.exit_json(changed=bool(steps), **result)
 
 

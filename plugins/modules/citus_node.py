@@ -99,14 +99,14 @@ SPEC = NODES
 ROUNDS = 4
 
 
-def apply(connection, step: Step, want: Want, until):
+def apply_node_change(connection, step: Step, want: Want, until):
     """Apply one planned node change. Return the progress if shard moves are still running, otherwise None."""
     do, address = step["do"], citus_cluster.split_endpoint(step["endpoint"]) if "endpoint" in step else None
     if do == "coordinator":
         citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_set_coordinator_host(%s, %s)", address)
-        wait_for_sync(connection)
+        wait_for_metadata_sync(connection)
     elif do == "sync":
-        wait_for_sync(connection)
+        wait_for_metadata_sync(connection)
     elif do == "add":
         citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_add_node(%s, %s)", address)
     elif do == "activate":
@@ -135,20 +135,20 @@ def apply(connection, step: Step, want: Want, until):
     return None
 
 
-def _is_unsynced(node):
+def _has_unsynced_metadata(node):
     return node["active"] and not node["synced"]
 
 
-def wait_for_sync(connection, seconds=60):
+def wait_for_metadata_sync(connection, seconds=60):
     """Wait for metadata to sync to all active nodes. Citus rejects node changes until then."""
     until = time.monotonic() + seconds
-    while late := [name for name, node in citus_cluster.read_nodes(connection).items() if _is_unsynced(node)]:
+    while late := [name for name, node in citus_cluster.read_nodes(connection).items() if _has_unsynced_metadata(node)]:
         if time.monotonic() > until:
             raise Failed(f"[CITUS_METADATA_SYNC_TIMEOUT] metadata did not sync to {', '.join(late)} within {seconds} s")
         time.sleep(0.2)
 
 
-def cancel_drain(connection, want: Want):
+def cancel_node_drain(connection, want: Want):
     """Cancel the shard moves and allow shards on the draining nodes again, so that new tables use those nodes."""
     citus_moves.cancel_rebalance(connection)
     found = citus_cluster.read_nodes(connection)
@@ -158,7 +158,7 @@ def cancel_drain(connection, want: Want):
             citus_moves.set_should_have_shards(connection, endpoint, True)
 
 
-def converge_nodes(module, connection, want: Want):
+def reconcile_cluster_nodes(module, connection, want: Want):
     """Add, drain and remove Citus nodes until the cluster matches the inventory.
 
     Return {steps, notes, health, diff, moving}.
@@ -179,11 +179,11 @@ def converge_nodes(module, connection, want: Want):
             text = describe_step(step, hosts)
             result["steps"] += [] if text in result["steps"] else [text]
             try:
-                moving = apply(connection, step, want, until)
+                moving = apply_node_change(connection, step, want, until)
             except (citus_sql.Error, Failed) as error:
                 undone = ""
                 if step["do"] in ("drain", "move", "wait"):
-                    cancel_drain(connection, want)
+                    cancel_node_drain(connection, want)
                     undone = " The moves were cancelled. Completed moves remain; rerun to continue."
                 problem = add_context_to_message(
                     f"Failed to {strip_error_code(text)}", citus_sql.format_error_with_code(error)
@@ -200,7 +200,7 @@ def converge_nodes(module, connection, want: Want):
     return result
 
 
-def verify_connections(module, connection, want: Want, result):
+def verify_inter_node_connections(module, connection, want: Want, result):
     """After a change, fail the module if the nodes cannot open new connections to each other.
 
     Existing connections would hide the problem.
@@ -232,8 +232,8 @@ def main():
     want = typing.cast("Want", {**module.params, "check": module.check_mode})
     try:
         with citus_sql.connect_with_advisory_lock(module) as connection:
-            result = converge_nodes(module, connection, want)
-            verify_connections(module, connection, want, result)
+            result = reconcile_cluster_nodes(module, connection, want)
+            verify_inter_node_connections(module, connection, want, result)
     except citus_sql.Absent as error:
         if not module.check_mode:
             module.fail_json(msg=add_context_to_message("The cluster is not available", f"{error}."), steps=[])

@@ -71,7 +71,7 @@ SPEC = {
 QUIET_SECONDS = 10
 
 
-def observe(module):
+def report_active_login_role(module):
     """Finish the module run, reporting which of the application's two alternating PostgreSQL logins is in use."""
     params = module.params
     have = citus_roles.read_role_login_state(
@@ -81,12 +81,12 @@ def observe(module):
     module.exit_json(changed=False, steps=[], role=state["name"] if state else "")
 
 
-def converge_roles(module):
+def create_roles_and_set_passwords(module):
     """Create the application's PostgreSQL roles and set their passwords."""
     params = module.params
     roles, password = params["roles"], params["password"]
 
-    def plan(have):
+    def plan_role_changes(have):
         steps = citus_roles.plan_password_changes(roles, have, params["role"], params["phase"] == "replace")
         refuse_unconfirmed_risks(steps, citus_roles.STEP_HAZARDS, params, have)
         return steps
@@ -94,24 +94,26 @@ def converge_roles(module):
     try:
         with citus_sql.connect_with_advisory_lock(module) as connection:
 
-            def replan():
-                return plan(citus_roles.read_role_login_state(connection, roles, password))
+            def plan_remaining_role_changes():
+                return plan_role_changes(citus_roles.read_role_login_state(connection, roles, password))
 
-            def apply_steps(steps):
+            def apply_role_changes(steps):
                 for step in steps:
                     citus_roles.apply_role_change(connection, step, roles, password)
 
-            steps = replan()
+            steps = plan_remaining_role_changes()
             result = {"steps": [citus_roles.describe_step(step) for step in steps]}
-            apply_and_verify_steps(module, steps, apply_steps, replan, citus_roles.describe_step, result)
+            apply_and_verify_steps(
+                module, steps, apply_role_changes, plan_remaining_role_changes, citus_roles.describe_step, result
+            )
     except citus_sql.Absent:
         if not module.check_mode:
             raise
-        result = {"steps": [citus_roles.describe_step(step) for step in plan({})]}
+        result = {"steps": [citus_roles.describe_step(step) for step in plan_role_changes({})]}
     module.exit_json(changed=bool(result["steps"]), **result)
 
 
-def wait_for_clients(module):
+def wait_for_old_role_to_be_unused(module):
     """Wait for clients to stop using the old PostgreSQL login role during a password rotation.
 
     Waits for the whole grace period. If all applications were restarted, it stops once the old role is idle.
@@ -133,9 +135,12 @@ def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        {"observe": observe, "replace": converge_roles, "add": converge_roles, "wait": wait_for_clients}[
-            module.params["phase"]
-        ](module)
+        {
+            "observe": report_active_login_role,
+            "replace": create_roles_and_set_passwords,
+            "add": create_roles_and_set_passwords,
+            "wait": wait_for_old_role_to_be_unused,
+        }[module.params["phase"]](module)
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
         module.fail_json(msg=f"{citus_sql.format_error_with_code(error)}.")
 

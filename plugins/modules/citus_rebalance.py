@@ -82,7 +82,7 @@ SPEC = {
 ROUNDS = 4
 
 
-def observe(connection, want: Want) -> Have:
+def read_rebalance_state(connection, want: Want) -> Have:
     have = citus_cluster.read_cluster_state(connection, [])
     can_plan = (
         have["group"] == 0
@@ -96,7 +96,7 @@ def observe(connection, want: Want) -> Have:
     }
 
 
-def apply(connection, step: Step, want: Want, until):
+def apply_rebalance_step(connection, step: Step, want: Want, until):
     """Apply one rebalance step. Return the progress if shard moves are still running, otherwise None."""
     if step["do"] == "start":
         citus_moves.start_rebalance(connection, want["shard_transfer_mode"], want["strategy"] or None)
@@ -118,7 +118,7 @@ def run_rebalance(module, connection, want: Want):
     hosts, until = map_endpoints_to_hosts(want), time.monotonic() + want["timeout"]
     result: dict = {"steps": [], "moves": []}
     for _round in range(ROUNDS):
-        have = observe(connection, want)
+        have = read_rebalance_state(connection, want)
         steps = plan_shard_rebalance(want, have)
         refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
         result["steps"] += [describe_step(step, hosts) for step in steps]
@@ -129,7 +129,7 @@ def run_rebalance(module, connection, want: Want):
         report_changed_on_failure(module)
         for step in steps:
             try:
-                moving = apply(connection, step, want, until)
+                moving = apply_rebalance_step(connection, step, want, until)
             except (citus_sql.Error, Failed) as error:
                 citus_moves.cancel_rebalance(connection)
                 problem = add_context_to_message(

@@ -86,7 +86,7 @@ SPEC = {
 ERRORS = (Refused, Failed, RuntimeError, OSError, citus_sql.Error, citus_sql.Absent)
 
 
-def observe(params, programs):
+def read_restore_state(params, programs):
     """Return the node's restore progress, free disk space, restore points and backups.
 
     A repository error is returned in `repository_error`.
@@ -100,7 +100,7 @@ def observe(params, programs):
     return {**found, "points": listed["points"], "backups": listed["backups"]}
 
 
-def run_phase(params, programs):
+def run_restore_phase(params, programs):
     """Run one phase of the restore on this node. Return (step messages, notes, error message or "")."""
     restore, phase = Restore(params["node"], programs, params["plan"], params["hba"]), params["phase"]
     if phase == "finish" and params["problems"]:
@@ -127,11 +127,11 @@ def main():
     result: dict = {"steps": [], "problem": ""}
     try:
         if params["phase"] == "observe":
-            module.exit_json(changed=False, **result, **observe(params, programs))
+            module.exit_json(changed=False, **result, **read_restore_state(params, programs))
         if module.check_mode:
             steps = [] if params["problems"] else [describe_phase(params["phase"], params["node"], params["plan"])]
             module.exit_json(changed=bool(steps), steps=steps, problem="", journal={})
-        result["steps"], result["notes"], result["problem"] = run_phase(params, programs)
+        result["steps"], result["notes"], result["problem"] = run_restore_phase(params, programs)
     except ERRORS as error:
         reason = citus_sql.format_error(error) if isinstance(error, citus_sql.Error) else error
         result["problem"] = add_default_error_code("[RESTORE_FAILED]", reason)

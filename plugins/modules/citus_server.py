@@ -120,7 +120,7 @@ def select_restart_steps(steps: list[Step], reports_only) -> list[Step]:
     return [step for step in steps if step["do"] == "restart" or not (reports_only or step["do"] == "reload")]
 
 
-def list_trust_files(want, have):
+def list_ca_and_ident_files(want, have):
     """Return the paths of the files that authenticate other nodes: the CA bundle and pg_ident.conf.
 
     pg_ident.conf is omitted until the database cluster exists.
@@ -128,10 +128,10 @@ def list_trust_files(want, have):
     return [want["tls"]["ca"], *([f"{get_config_dir(want)}/pg_ident.conf"] if have["exists"] else [])]
 
 
-def update_trust(module):
+def update_ca_bundle_and_pg_ident(module):
     """Update the CA bundle and pg_ident.conf, and reload PostgreSQL if it is running."""
     want, have = inspect_node(module.params)
-    want["files"] = [file for file in want["files"] if file["path"] in list_trust_files(want, have)]
+    want["files"] = [file for file in want["files"] if file["path"] in list_ca_and_ident_files(want, have)]
     outdated = [file["path"] for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
     steps: list[Step] = [{"do": "write", "path": path} for path in outdated]
     if outdated and have["running"]:
@@ -143,7 +143,7 @@ def update_trust(module):
     module.exit_json(changed=bool(outdated), steps=[describe_step(step, want) for step in steps])
 
 
-def revert_settings(module):
+def revert_postgresql_settings(module):
     """Roll back this node's PostgreSQL settings after another node failed to start with the new ones."""
     want, have = inspect_node(module.params)
     changed = (
@@ -157,11 +157,11 @@ def revert_settings(module):
     module.exit_json(changed=changed, steps=["[CITUS_CONFIG_REVERT] restore the previous settings"] if changed else [])
 
 
-def converge_server(module):
+def configure_postgresql_server(module):
     want, have = inspect_node(module.params)
     if module.check_mode and want["tls"]["authority"] and not have["tls"]["trusts"]:
         # The trust phase has already reported these files.
-        want["files"] = [file for file in want["files"] if file["path"] not in list_trust_files(want, have)]
+        want["files"] = [file for file in want["files"] if file["path"] not in list_ca_and_ident_files(want, have)]
     steps = plan_server_changes(want, have)
     if want["restart"]:
         steps = select_restart_steps(steps, module.check_mode)
@@ -202,7 +202,9 @@ def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        {"trust": update_trust, "revert": revert_settings}.get(module.params["phase"], converge_server)(module)
+        {"trust": update_ca_bundle_and_pg_ident, "revert": revert_postgresql_settings}.get(
+            module.params["phase"], configure_postgresql_server
+        )(module)
     except FAILURES as error:
         module.fail_json(msg=format_node_error(error, module.params))
 

@@ -68,7 +68,7 @@ notes: {description: Warnings about conditions that were left unchanged., type: 
 SPEC = TABLES
 
 
-def apply(connection, step: Step):
+def distribute_table(connection, step: Step):
     """Create one distributed or reference table, in a separate transaction."""
     for name, value in step["settings"].items():
         citus_sql.execute_statement(connection, "SELECT pg_catalog.set_config(%s, %s, false)", (name, value))
@@ -96,7 +96,7 @@ def main():
             for step in steps if not module.check_mode else []:
                 report_changed_on_failure(module)
                 done.append(describe_step(step))
-                apply(connection, step)
+                distribute_table(connection, step)
             if steps and not module.check_mode:
                 have = read_tables_on_coordinator(connection)
                 fail_unless_converged(module, plan_table_distribution(want, have), describe_step, {"steps": done})

@@ -125,7 +125,7 @@ SPEC = {
 }
 
 
-def observe(params):
+def collect_host_diagnostics(params):
     """Collect diagnostics from the host's components concurrently, so that their timeouts do not add up."""
     begun = time.time()
     sockets = doctor_unit.list_listening_sockets()
@@ -152,7 +152,7 @@ def main():
     os.umask(0o022)  # Do not depend on the session's umask.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     locale.setlocale(locale.LC_MESSAGES, "C")  # libpq errors are classified by their English text.
-    module.exit_json(changed=False, evidence=observe(module.params))
+    module.exit_json(changed=False, evidence=collect_host_diagnostics(module.params))
 
 
 if __name__ == "__main__":

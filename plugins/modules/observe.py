@@ -96,19 +96,19 @@ SPEC = {
 }
 
 
-def observe_instance(params, _check):
+def inspect_redis_instance(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import detect_instance_drift
 
     return detect_instance_drift(wanted_instance(params, "observe"))
 
 
-def observe_sentinel(params, check):
+def inspect_sentinel(params, check):
     from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import detect_sentinel_drift
 
     return detect_sentinel_drift(wanted_sentinel(params, "observe", check))
 
 
-def observe_node(params, _check):
+def inspect_citus_node(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
         FAILURES,
         detect_server_drift,
@@ -121,31 +121,31 @@ def observe_node(params, _check):
         raise RuntimeError(format_node_error(error, params)) from error
 
 
-def observe_cluster(params, _check):
+def inspect_citus_membership(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import detect_membership_drift
 
     return detect_membership_drift(params)
 
 
-def observe_tables(params, _check):
+def inspect_citus_tables(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import detect_table_drift
 
     return detect_table_drift(params)
 
 
-def observe_citus_health(params, _check):
+def inspect_citus_health(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_cluster_health_problems
 
     return {"health": find_cluster_health_problems({**params, "nodes": []}), "notes": []}
 
 
-def probe_deployment(params):
+def check_redis_deployment_health(params):
     from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_availability_problems
 
     return find_availability_problems(params)
 
 
-def observe_units(params, _check):
+def inspect_systemd_units(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.units.drift import detect_unit_drift
 
     return detect_unit_drift(params)
@@ -153,17 +153,17 @@ def observe_units(params, _check):
 
 # Each function imports its own domain, so that a host loads only the code that it needs.
 PARTS = {
-    "instance": observe_instance,
-    "sentinel": observe_sentinel,
-    "node": observe_node,
-    "cluster": observe_cluster,
-    "tables": observe_tables,
-    "citus_health": observe_citus_health,
-    "cache": observe_units,
-    "backup": observe_units,
-    "node_backup": observe_units,
-    "exporters": observe_units,
-    "firewall": observe_units,
+    "instance": inspect_redis_instance,
+    "sentinel": inspect_sentinel,
+    "node": inspect_citus_node,
+    "cluster": inspect_citus_membership,
+    "tables": inspect_citus_tables,
+    "citus_health": inspect_citus_health,
+    "cache": inspect_systemd_units,
+    "backup": inspect_systemd_units,
+    "node_backup": inspect_systemd_units,
+    "exporters": inspect_systemd_units,
+    "firewall": inspect_systemd_units,
 }
 
 
@@ -174,7 +174,7 @@ def main():
     try:
         reports = {name: observe(params[name], module.check_mode) for name, observe in PARTS.items() if params[name]}
         if params["probe"] and not reports["instance"].get("may_recover", True):
-            reports["instance"]["unavailable"] = probe_deployment(params["instance"])
+            reports["instance"]["unavailable"] = check_redis_deployment_health(params["instance"])
     except LibraryMissing as error:
         module.fail_json(msg=str(error), needs_redis_py=True)
     except RuntimeError as error:

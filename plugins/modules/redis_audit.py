@@ -56,7 +56,7 @@ SPEC = {
 }
 
 
-def list_users(client):
+def list_acl_users(client):
     """List all ACL users with their rules and connected clients, without password hashes.
 
     Return [{name, enabled, nopass, rules, connected}].
@@ -87,7 +87,7 @@ def list_denied_requests(client):
     return found
 
 
-def count_calls(client):
+def count_calls_by_command(client):
     """Return {command: call count}, excluding administrative commands. Redis does not count calls per user."""
     found = {name[len("cmdstat_") :].lower(): each["calls"] for name, each in client.info("commandstats").items()}
     # A command that was always denied has a count of 0.
@@ -102,7 +102,7 @@ def _strip_subcommand(name):
     return name.partition("|")[0]
 
 
-def exclude_commands(counts, allowed_commands):
+def select_disallowed_command_counts(counts, allowed_commands):
     """Return the call counts of the commands that are not in `allowed_commands`."""
     return {name: count for name, count in counts.items() if not {name, _strip_subcommand(name)} & allowed_commands}
 
@@ -125,14 +125,14 @@ def main():
     params = module.params
     try:
         client = redis_server.connect_to_server(params["addresses"][:1], [params["port"]], [params["password"]])
-        counts, allowed_commands = count_calls(client), list_allowed_commands(client, params["rules"])
+        counts, allowed_commands = count_calls_by_command(client), list_allowed_commands(client, params["rules"])
         latency = {event[0]: event[3] for event in client.execute_command("LATENCY", "LATEST")}
         module.exit_json(
             changed=False,
-            users=list_users(client),
+            users=list_acl_users(client),
             denied=list_denied_requests(client),
-            calls=exclude_commands(counts, list_allowed_commands(client, redis_commands.CLIENTS)),
-            would_deny=exclude_commands(counts, allowed_commands) if allowed_commands else {},
+            calls=select_disallowed_command_counts(counts, list_allowed_commands(client, redis_commands.CLIENTS)),
+            would_deny=select_disallowed_command_counts(counts, allowed_commands) if allowed_commands else {},
             latency=latency,
         )
     except LibraryMissing as error:

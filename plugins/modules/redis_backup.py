@@ -62,17 +62,17 @@ def main():
             changed=True,
             steps=[f"[BACKUP_CREATE] start {unit}, which takes a backup if this instance is selected for backups"],
         )
-    before = _read_result(path)
+    before = _read_backup_result_file(path)
     request = {"set": module.params["timestamp"], "confirm": [target.strip() for target in module.params["confirm"]]}
     BackupJobRunner(unit, os.path.dirname(path)).write_file("request.json", json.dumps(request).encode())
     try:
         systemd.run_systemctl("start", unit, seconds=None)
     except RuntimeError as error:
-        found = _read_result(path)
+        found = _read_backup_result_file(path)
         text = found["text"] if found != before and "text" in found else str(error)
         problem = add_context_to_message("Backup failed", add_default_error_code("[BACKUP_FAILED]", text))
         module.fail_json(msg=f"{problem}. See journalctl -u {unit}", steps=[])
-    found = _read_result(path)
+    found = _read_backup_result_file(path)
     if found == before:
         module.fail_json(
             msg=f"[BACKUP_JOB_NO_RESULT] Backup failed: {unit} exited without writing a result. See journalctl -u "
@@ -84,7 +84,7 @@ def main():
     module.exit_json(changed=found["took"], steps=[found["text"]], performed=found["took"], snapshot=found["snapshot"])
 
 
-def _read_result(path):
+def _read_backup_result_file(path):
     if not os.path.exists(path):
         return {}
     with open(path, encoding="utf-8") as file:

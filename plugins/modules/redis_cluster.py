@@ -136,7 +136,7 @@ class Convergence:
         self.nodes = Nodes(self.members, [module.params["password"]])
         self.running = MARKER_DIRECTORY / f"redis-cluster-{self.want['name']}"
 
-    def plan_steps(self, have: Have) -> list[Step]:
+    def plan_cluster_changes(self, have: Have) -> list[Step]:
         """Plan the next changes to the cluster. Raises Refused if they are impossible or risk unconfirmed data loss."""
         expected = have
         if self.check_mode and not self.options["balance"]:
@@ -159,12 +159,12 @@ class Convergence:
             self.result["notes"] += [f"{risk.loss} Confirmed. {risk.alternative}" for risk in confirmed]
         return steps
 
-    def apply_steps(self) -> None:
+    def apply_cluster_changes(self) -> None:
         """Apply the planned cluster changes until none is left or it is time to report slot migration progress."""
         total = self.options["total"]
         deadline = time.monotonic() + min(self.options["poll"], self.options["timeout"])
         if total and not self.running.exists():
-            self.close_open_slots()
+            self.clear_slot_migration_states()
             return
         if total and not self.options["timeout"]:
             raise Failed("[CLUSTER_MIGRATION_TIMEOUT] slot migration exceeded its time limit")
@@ -173,7 +173,7 @@ class Convergence:
         has_reported_moves = bool(total)
         for attempt in range(MAX_ATTEMPTS):
             have = self.nodes.query_all_nodes()
-            steps = self.plan_steps(have)
+            steps = self.plan_cluster_changes(have)
             descriptions = [
                 describe_step(step, self.nodes.hosts)
                 for step in steps
@@ -187,14 +187,14 @@ class Convergence:
             if not steps or self.check_mode:
                 break
             try:
-                is_complete = self.run(have, deadline).apply_steps(steps)
+                is_complete = self.create_step_executor(have, deadline).apply_steps(steps)
             except (Failed, TimeoutError, *ERRORS) as error:
                 if attempt == MAX_ATTEMPTS - 1 or isinstance(error, (Failed, TimeoutError)):
                     raise
                 time.sleep(1)
                 continue
             if not is_complete:
-                self.report_progress(max(total, count_moved_slots(steps)))
+                self.report_slot_migration_progress(max(total, count_moved_slots(steps)))
                 return
             gate.wait_until_healthy(
                 self.nodes, self.want["replicas"], [each["endpoint"] for each in self.want["leaving"]]
@@ -209,18 +209,18 @@ class Convergence:
         if self.options["balance"]:
             self.result["notes"] += redis_rebalance.describe_load_per_primary(have, self.nodes.hosts)
 
-    def run(self, have: Have, until) -> Run:
+    def create_step_executor(self, have: Have, until) -> Run:
         ids = {endpoint: view["id"] for endpoint, view in select_reachable_nodes(have).items()}
         # An interrupted rebalance does not have to be resumed.
         return Run(self.nodes, self.members, ids, until, self.result["notes"], marks=not self.options["balance"])
 
-    def report_progress(self, total):
+    def report_slot_migration_progress(self, total):
         """Add the slot migration progress to the result, so that the action plugin calls the module again."""
-        left = count_moved_slots(self.plan_steps(self.nodes.query_all_nodes()))
+        left = count_moved_slots(self.plan_cluster_changes(self.nodes.query_all_nodes()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
         self.result["progress"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
-    def close_open_slots(self):
+    def clear_slot_migration_states(self):
         """Clear the MIGRATING and IMPORTING state of slots after the operator stops a rebalance.
 
         Slots whose keys are already partly migrated keep their state.
@@ -235,13 +235,15 @@ class Convergence:
         }
         for endpoint, view in views.items():
             slots = redis_slots.convert_to_ranges({mark["slot"] for mark in view["open"]} - partial)
-            self.run(have, 0).clear_slot_migration_state({"do": "close", "at": endpoint, "slots": slots})
+            self.create_step_executor(have, 0).clear_slot_migration_state(
+                {"do": "close", "at": endpoint, "slots": slots}
+            )
         self.result["notes"].append(
             "[CLUSTER_MIGRATION_STOPPED] stopped by redis_rebalance_stop; slots that were already migrated stay on "
             "their new nodes"
         )
 
-    def stop(self) -> None:
+    def request_slot_migration_stop(self) -> None:
         """Ask a running slot migration to stop."""
         if self.running.exists():
             self.result["steps"].append(f"[CLUSTER_STOP_MIGRATION] stop the slot migration of {self.want['name']}")
@@ -261,11 +263,11 @@ def main():
     try:
         convergence = Convergence(module, result)
         if module.params["stop"]:
-            convergence.stop()
+            convergence.request_slot_migration_stop()
         else:
             # The module of a killed run may still be moving slots.
             with contextlib.nullcontext() if module.check_mode else lock.hold_machine_lock(convergence.running.name):
-                convergence.apply_steps()
+                convergence.apply_cluster_changes()
     except LibraryMissing as error:
         # In check mode, a new host does not have its packages yet.
         if module.check_mode and not is_redis_installed():

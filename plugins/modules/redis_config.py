@@ -155,7 +155,7 @@ SPEC = {
 FAILURES = (*UNUSABLE, Refused, ConfigRejected, redis_server.WrongPassword, *STEP_FAILURES)
 
 
-def make_safety_copy_and_warn(module, have, link):
+def copy_data_files_before_change(module, have, link):
     """Copy the instance's data files before a change that could lose data, and return the messages to report."""
     if module.check_mode:
         return [f"[REDIS_DATA_KEPT] A copy of the data would be kept below {have['current']['dir']}."]
@@ -165,7 +165,7 @@ def make_safety_copy_and_warn(module, have, link):
     return [message] if message else []
 
 
-def run_phase(module, want: Want):
+def apply_instance_changes_for_phase(module, want: Want):
     """Apply the Redis instance changes that belong to the requested `phase`, and fail if any remain afterwards."""
     link = redis_server.Link()
     have, steps = read_state_and_plan_changes(want, link)
@@ -179,7 +179,7 @@ def run_phase(module, want: Want):
         "steps": [describe_step(step) for step in actions],
     }
     if actions and persistence.needs_safety_copy(have):
-        result["steps"] = [*make_safety_copy_and_warn(module, have, link), *result["steps"]]
+        result["steps"] = [*copy_data_files_before_change(module, have, link), *result["steps"]]
     if actions and not module.check_mode:
         report_changed_on_failure(module)
         apply_steps(actions, want, have, read_state_and_plan_changes, link)
@@ -235,7 +235,7 @@ def wait_for_replication(module, want: Want):
     module.exit_json(changed=False, health=redis_health.check_instance(want, have))
 
 
-def revert(module, want: Want):
+def revert_pending_config_changes(module, want: Want):
     """Undo the configuration file changes that await a restart, because another instance failed to start."""
     link = redis_server.Link()
     # Do not query the other members, because the primary may be down. As for a forced restart, compare the server with
@@ -263,8 +263,8 @@ def main():
         if want["phase"] in ("join", "verify"):
             wait_for_replication(module, want)
         if want["phase"] == "revert":
-            revert(module, want)
-        run_phase(module, want)
+            revert_pending_config_changes(module, want)
+        apply_instance_changes_for_phase(module, want)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except ConfigRejected as error:

@@ -107,12 +107,12 @@ SPEC = {
 }
 
 
-def raise_interrupted(number, _frame):
+def raise_exception_on_signal(number, _frame):
     """Signal handler: raise an exception, so that the interrupted switchover is rolled back."""
     raise Failed(f"[SWITCHOVER_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
 
 
-def run(module):
+def switch_over_primary(module):
     deployment: Deployment = {**module.params["deployment"], "me": None}
     hosts = redis_topology.map_endpoints_to_hosts(deployment)
     endpoints = {host: endpoint for endpoint, host in hosts.items()}
@@ -141,7 +141,7 @@ def run(module):
     module.exit_json(changed=bool(steps), steps=messages, primary=hosts[primary])
 
 
-def run_shard(module):
+def switch_over_cluster_shard(module):
     """Switch one Redis Cluster shard over to its replica. Other shards are not affected."""
     nodes = Nodes(module.params["deployment"]["nodes"], [module.params["password"]])
     to = module.params["to"]
@@ -183,9 +183,13 @@ def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
-        signal.signal(number, raise_interrupted)
+        signal.signal(number, raise_exception_on_signal)
     try:
-        (run_shard if modes.get_deployment_mode(module.params["deployment"]).has_slots else run)(module)
+        (
+            switch_over_cluster_shard
+            if modes.get_deployment_mode(module.params["deployment"]).has_slots
+            else switch_over_primary
+        )(module)
     except LibraryMissing as error:
         module.fail_json(msg=str(error), steps=[])
     except LosesData as error:

@@ -58,17 +58,17 @@ SPEC = {
 REPLICA_TIMEOUT_SECONDS = 15
 
 
-def check_deployment(params):
+def check_deployment_health(params):
     """Poll the deployment until it settles or the timeout expires. Return (critical problems, {host: state})."""
     states: dict = {}
     problems: list = []
     replica_deadline = time.monotonic() + (REPLICA_TIMEOUT_SECONDS if params["wait_for_replicas"] else 0)
 
-    def is_unsettled():
+    def is_unhealthy_or_synchronizing():
         problems[:] = find_availability_problems(params, states)
         return problems or (time.monotonic() < replica_deadline and any(map(is_synchronizing, states.values())))
 
-    wait_until_no_problems(is_unsettled, params["timeout"])
+    wait_until_no_problems(is_unhealthy_or_synchronizing, params["timeout"])
     return problems, states
 
 
@@ -77,7 +77,7 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     try:
-        problems, states = check_deployment(params)
+        problems, states = check_deployment_health(params)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     scope = f"deployment {params['deployment']['name']}" if params["deployment"] else params["host"]

@@ -93,7 +93,7 @@ MONITOR = "O"
 FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, RuntimeError)
 
 
-def connect_with_either_password(params, text):
+def connect_with_old_or_new_password(params, text):
     """Connect to Redis with the old or the new password, whichever works. `text` is the content of redis.conf."""
     ports = [int(redis_conf.get_directive_value(text, name, 0)) for name in ("port", "tls-port")]
     passwords = [
@@ -126,7 +126,7 @@ def list_users_with_old_passwords(client, params):
     ]
 
 
-def plan(client, params):
+def plan_password_rotation_steps(client, params):
     """Return the ACL changes still needed in the requested password rotation phase, each with its Redis command."""
     if params["phase"] == "use":
         link_password = params["link_password"] or params["password"]
@@ -144,11 +144,11 @@ def plan(client, params):
     return steps
 
 
-def describe_step(step):
+def describe_rotation_step(step):
     return MESSAGES[step["do"]].format(**step)
 
 
-def apply_steps(client, steps):
+def apply_rotation_steps(client, steps):
     for step in steps:
         client.execute_command(*step["command"])
     if parse_pairs(client.execute_command("CONFIG", "GET", "aclfile"))["aclfile"]:
@@ -156,7 +156,7 @@ def apply_steps(client, steps):
     client.execute_command("CONFIG", "REWRITE")
 
 
-def list_old_clients(client, names, min_age_seconds):
+def list_clients_older_than(client, names, min_age_seconds):
     """Return the clients that are logged in as an ACL user in `names` and connected for over `min_age_seconds`."""
     return [
         f"{each['addr']} {each['name']}".strip()
@@ -165,7 +165,7 @@ def list_old_clients(client, names, min_age_seconds):
     ]
 
 
-def run_phase(module, client):
+def run_password_rotation_phase(module, client):
     is_on = "on" in redis_users.read_users(client)[redis_users.DEFAULT].split()
     if is_on != module.params["default_user"]:
         raise RuntimeError(
@@ -173,18 +173,23 @@ def run_phase(module, client):
             "from redis_default_user. Set the previous passwords again, apply redis_default_user with "
             "playbooks/redis.yml, then rotate the passwords"
         )
-    steps = plan(client, module.params)
+    steps = plan_password_rotation_steps(client, module.params)
     safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, module.params, None)
-    result = {"steps": [describe_step(step) for step in steps]}
+    result = {"steps": [describe_rotation_step(step) for step in steps]}
     apply_and_verify_steps(
         module,
         steps,
-        lambda each: apply_steps(client, each),
-        lambda: plan(client, module.params),
-        describe_step,
+        lambda each: apply_rotation_steps(client, each),
+        lambda: plan_password_rotation_steps(client, module.params),
+        describe_rotation_step,
         result,
     )
-    later = ["use"] if module.params["phase"] == "accept" and plan(client, {**module.params, "phase": "use"}) else []
+    later = (
+        ["use"]
+        if module.params["phase"] == "accept"
+        and plan_password_rotation_steps(client, {**module.params, "phase": "use"})
+        else []
+    )
     module.exit_json(
         changed=bool(steps),
         users_with_old_password=list_users_with_old_passwords(client, module.params),
@@ -193,14 +198,14 @@ def run_phase(module, client):
     )
 
 
-def wait_for_clients(module, client):
+def wait_for_old_connections_to_close(module, client):
     began, old_clients, known = time.monotonic(), [], module.params["elapsed_seconds"]
     names = [
         name for name in list_users_with_old_passwords(client, module.params) if not name.startswith(redis_users.PREFIX)
     ]
     while not module.check_mode:
         elapsed = time.monotonic() - began
-        old_clients = list_old_clients(client, names, known + elapsed)
+        old_clients = list_clients_older_than(client, names, known + elapsed)
         if elapsed > module.params["grace_seconds"] or (module.params["restarted"] and not old_clients):
             break
         time.sleep(1)
@@ -215,8 +220,10 @@ def main():
         # An instance that is not configured yet will only get the new passwords.
         module.exit_json(changed=False, steps=[], users_with_old_password=[], phases=[], old_connections=[])
     try:
-        client = connect_with_either_password(module.params, found["text"])
-        (wait_for_clients if module.params["phase"] == "wait" else run_phase)(module, client)
+        client = connect_with_old_or_new_password(module.params, found["text"])
+        (wait_for_old_connections_to_close if module.params["phase"] == "wait" else run_password_rotation_phase)(
+            module, client
+        )
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except FAILURES as error:

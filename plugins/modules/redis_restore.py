@@ -121,12 +121,12 @@ SPEC = {
 }
 
 
-def raise_interrupted(number, _frame):
+def raise_exception_on_signal(number, _frame):
     """Signal handler: raise an exception, so that the interrupted restore is rolled back."""
     raise Failed(f"[RESTORE_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
 
 
-def run(module):
+def list_or_restore_backups(module):
     params, started = module.params, time.monotonic()
     programs = BackupJobRunner(params["unit"], params["state"])
     source = {**params["source"], "series": params["source_deployment"]} if params["source"] else None
@@ -152,7 +152,7 @@ def run(module):
             "snapshot"
         ]
     else:
-        snapshot = select_across_members(params, resumed_id or params["backup"], servers.hosts)
+        snapshot = select_backup_from_all_hosts(params, resumed_id or params["backup"], servers.hosts)
     if "parts" in snapshot:
         raise Refused(
             f"[RESTORE_REQUIRES_CLUSTER] backup {snapshot['id']} is a cluster backup, but "
@@ -169,7 +169,7 @@ def run(module):
     steps = plan_restore(want, have)
     messages = [describe_step(step, want, servers.hosts, servers.sentinels) for step in steps]
 
-    def make_restore(report):
+    def create_restore_executor(report):
         return Restore(servers, programs, want, have, report)
 
     if "path" in snapshot and not module.check_mode and not os.path.exists(snapshot["path"]):
@@ -177,10 +177,18 @@ def run(module):
             f"[RESTORE_NOT_TRANSFERRED] backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this "
             "host, which may just have become the primary; run playbooks/redis_restore.yml again"
         )
-    apply_and_exit(module, steps, messages, snapshot, started, make_restore, make_key_check(plan_restore, want, have))
+    apply_restore_steps_and_exit(
+        module,
+        steps,
+        messages,
+        snapshot,
+        started,
+        create_restore_executor,
+        make_key_count_drop_check(plan_restore, want, have),
+    )
 
 
-def select_across_members(params, selector, hosts):
+def select_backup_from_all_hosts(params, selector, hosts):
     """Select the backup to restore from the repositories of all hosts in the deployment.
 
     If the backup is on another host, the result includes `path`: where to copy it on this host.
@@ -198,18 +206,18 @@ def select_across_members(params, selector, hosts):
     return {**snapshot, "path": f"{params['state']}.{snapshot['id']}-{snapshot.get('moment', 0)}.rdb"}
 
 
-def make_key_check(planner, want, have):
+def make_key_count_drop_check(planner, want, have):
     """Return a callback that refuses an unconfirmed point-in-time restore that would yield far fewer keys.
 
     It runs after the download, when the key count is known. Return None if there is no count to compare with.
     """
     baseline = want["snapshot"].get("baseline")
 
-    def check(keys):
+    def refuse_unconfirmed_key_count_drop(keys):
         if drop := shrink.find_size_drop({"keys": baseline["keys"]}, {"keys": keys}):
             planner({**want, "snapshot": {**want["snapshot"], "shrunk": {**drop, "from": baseline["id"]}}}, have)
 
-    return check if baseline else None
+    return refuse_unconfirmed_key_count_drop if baseline else None
 
 
 def restore_cluster(module, programs, source, started):
@@ -236,21 +244,21 @@ def restore_cluster(module, programs, source, started):
     steps = shards_plan.plan_cluster_restore(want, have)
     messages = [shards_plan.describe_step(step, want) for step in steps]
 
-    def make_restore(report):
+    def create_restore_executor(report):
         return shards_apply.Restore(nodes, programs, want, have, report)
 
-    apply_and_exit(
+    apply_restore_steps_and_exit(
         module,
         steps,
         messages,
         want["snapshot"],
         started,
-        make_restore,
-        make_key_check(shards_plan.plan_cluster_restore, want, have),
+        create_restore_executor,
+        make_key_count_drop_check(shards_plan.plan_cluster_restore, want, have),
     )
 
 
-def apply_and_exit(module, steps, messages, snapshot, started, make_restore, check_keys):
+def apply_restore_steps_and_exit(module, steps, messages, snapshot, started, make_restore, check_keys):
     """Run the restore steps, or only report them in check mode, and exit the module.
 
     `make_restore(report)` returns the object that runs the steps.
@@ -281,9 +289,9 @@ def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
-        signal.signal(number, raise_interrupted)
+        signal.signal(number, raise_exception_on_signal)
     try:
-        run(module)
+        list_or_restore_backups(module)
     except LibraryMissing as error:
         module.fail_json(msg=str(error), steps=[])
     except LosesData as error:

@@ -143,7 +143,7 @@ SPEC = {
 STEP_FAILURES = (redis_server.RedisError, OSError, RuntimeError)
 
 
-def select_phase_steps(steps: list[Step], phase) -> list[Step]:
+def select_steps_for_phase(steps: list[Step], phase) -> list[Step]:
     """Select the planned steps of one phase, deferring file removals while a Sentinel restart is pending.
 
     The running Sentinel may still execute those files.
@@ -152,12 +152,12 @@ def select_phase_steps(steps: list[Step], phase) -> list[Step]:
     return [step for step in steps if step["phase"] == phase and not (is_restart_pending and step["do"] == "remove")]
 
 
-def run_phase(module, want: Want):
+def apply_sentinel_changes_for_phase(module, want: Want):
     """Apply the Sentinel changes that belong to the requested `phase`, and fail if any remain afterwards."""
     phase = want["phase"]
     link = redis_server.Link()
     have, steps = read_state_and_plan_changes(want, link)
-    actions = select_phase_steps(steps, phase)
+    actions = select_steps_for_phase(steps, phase)
     result = {
         "diff": build_diffs(actions, want, have),
         "notes": list_operator_warnings(want, have) + have["uninspected"],
@@ -170,7 +170,7 @@ def run_phase(module, want: Want):
         )
         done = {"certificate": certificate.disable_rotation_unless_allowed(want["certificate"], False)}
         have, steps = read_state_and_plan_changes(typing.cast("Want", {**want, **done}), link)
-        fail_unless_converged(module, select_phase_steps(steps, phase), describe_step, result)
+        fail_unless_converged(module, select_steps_for_phase(steps, phase), describe_step, result)
     later = [step for step in steps if PHASES.index(step["phase"]) > PHASES.index(phase)]
     result["phases"] = [each for each in PHASES if any(step["phase"] == each for step in later)]
     result["has_old_password"] = do_steps_revoke_password(later)
@@ -205,7 +205,7 @@ def main():
     try:
         if want["phase"] == "verify":
             verify_health(module, want)
-        run_phase(module, want)
+        apply_sentinel_changes_for_phase(module, want)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
     except redis_server.WrongPassword as error:

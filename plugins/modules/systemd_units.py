@@ -127,12 +127,12 @@ def main():
         module.exit_json(changed=False, steps=[], refused=refused, **apt)
     have = read_units_files_and_users(want)
     if module.check_mode or not plan_unit_changes(want, have):
-        apply_and_exit(module, want, have, secret, apt)
+        apply_unit_changes_and_exit(module, want, have, secret, apt)
     with lock.hold_machine_lock("units"):
-        apply_and_exit(module, want, read_units_files_and_users(want), secret, apt)
+        apply_unit_changes_and_exit(module, want, read_units_files_and_users(want), secret, apt)
 
 
-def apply_and_exit(module, want: Want, have, secret, apt):
+def apply_unit_changes_and_exit(module, want: Want, have, secret, apt):
     """Bring the systemd units, their files and their users to the desired state, then exit the module."""
     steps = plan_unit_changes(want, have)
     safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
@@ -142,7 +142,7 @@ def apply_and_exit(module, want: Want, have, secret, apt):
         "diff": [
             files.build_file_diff(step["file"], have["files"][step["path"]])
             for step in steps
-            if has_visible_diff(step, secret)
+            if is_non_secret_file_write(step, secret)
         ],
         **apt,
         "refused": [],
@@ -172,7 +172,7 @@ def apply_and_exit(module, want: Want, have, secret, apt):
     module.exit_json(changed=bool(steps), **result)
 
 
-def has_visible_diff(step, secret):
+def is_non_secret_file_write(step, secret):
     return step["do"] == "write" and step["path"] not in secret
 
 

@@ -71,7 +71,7 @@ class TaskVariableSource:
     def strategy(self):
         return self._play.strategy if self._play else ""
 
-    def list_targets(self):
+    def list_play_pattern_hosts(self):
         """Return the hosts that the play's pattern matches, regardless of --limit and serial."""
         if not self.current.get("ansible_limit") or not self._play:
             return self.current["ansible_play_hosts_all"]
@@ -93,16 +93,18 @@ class TaskVariableSource:
         """Return a host's unevaluated `hostvars`: inventory variables, facts, registers and extra variables."""
         return self.current["hostvars"].raw_get(name)
 
-    def get_registers(self, name):
+    def get_registered_variables(self, name):
         """Return a host's registered results and the variables from set_fact."""
         return self._manager._nonpersistent_fact_cache.get(name, {})
 
     def read_file(self, path):
         """Read a file on the controller as the `file` lookup does, including vault decryption. Raises AnsibleError."""
         variables = {"path": path, "ansible_search_path": self.current.get("ansible_search_path", [])}
-        return self.create_evaluator(variables)(trust_as_template("{{ lookup('ansible.builtin.file', path) }}"))
+        return self.create_template_evaluator(variables)(
+            trust_as_template("{{ lookup('ansible.builtin.file', path) }}")
+        )
 
-    def create_evaluator(self, variables):
+    def create_template_evaluator(self, variables):
         """Return a function that evaluates the templates in a value and decrypts vault strings."""
         engine = self._templar.copy_with_new_env(available_variables=variables)._engine
         # Inside a lookup, Templar.template() would return lazy containers and defer errors.

@@ -63,7 +63,7 @@ FOR_TESTS = {"key-load-delay", "rdb-key-save-delay", "use-exit-on-panic", "watch
 
 def format_signature(problem, version):
     """Return "CODE type min=N": the code of a problem, and the type and lower bound of its directive."""
-    spec = redis.get_entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else {}
+    spec = redis.get_schema_entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else {}
     return f"{extract_error_code(problem.message)} {spec.get('type')} min={spec.get('min')}"
 
 
@@ -94,13 +94,14 @@ def server(request):
 
 def find_supported_directives(version: str) -> dict:
     """Return {directive: schema entry} for the directives that this version supports."""
-    spec = {name: redis.get_entry(name, SCHEMA, version) for name in SCHEMA}
+    spec = {name: redis.get_schema_entry(name, SCHEMA, version) for name in SCHEMA}
     foreign = re.compile(r"\[REDIS_DIRECTIVE_(TOO_NEW|REMOVED|VALKEY_ONLY)\]")
     return {
         name: line
         for name, line in spec.items()
         if not any(
-            foreign.match(one.message) for one in redis.find_problems({name: "x"}, SCHEMA, version, together=False)
+            foreign.match(one.message)
+            for one in redis.find_invalid_settings({name: "x"}, SCHEMA, version, together=False)
         )
     }
 
@@ -142,7 +143,7 @@ def test_config_validation_agrees_with_redis_server_on_random_configs(server, tm
     """Every accepted configuration starts, and STRICTER explains every rejected one that starts."""
     host, version = server["host"], server["version"]
     configs = Generator(SCHEMA, find_supported_directives(version), SEED).candidates(COUNT)
-    found = [redis.find_problems(config, SCHEMA, version) for config in configs]
+    found = [redis.find_invalid_settings(config, SCHEMA, version) for config in configs]
     # Give each candidate its own port, because they run concurrently.
     texts = [render_config({"port": 20000 + number % 12000, **config}) for number, config in enumerate(configs)]
     print(f"\n{host}: {version}, {len(configs)} configurations, seed {SEED}", flush=True)
@@ -201,7 +202,7 @@ def test_special_characters_reach_the_server_unchanged(server):
     names = ["requirepass", "masterauth", "masteruser", "syslog-ident", "tls-ciphers", "dbfilename"]
     for text in SPECIAL_STRINGS:
         config = {"port": 0, **dict.fromkeys(names[:-1], text), "dbfilename": re.sub(r"[/\\]", "_", text)[:50]}
-        assert redis.find_problems({**config, "unixsocket": "/x"}, SCHEMA, server["version"]) == []
+        assert redis.find_invalid_settings({**config, "unixsocket": "/x"}, SCHEMA, server["version"]) == []
         request = {"do": "read", "files": {}, "text": render_config(config), "password": text, "names": names}
         assert run_probe(server["host"], request) == {name: config[name] for name in names}
 
@@ -237,6 +238,6 @@ def test_directive_schema_marks_as_changeable_at_runtime_only_what_config_set_ac
     wrong = {
         name: server["set"].get(name)
         for name in names
-        if redis.is_live(name, SCHEMA, server["version"]) == (name in refused)
+        if redis.is_changeable_at_runtime(name, SCHEMA, server["version"]) == (name in refused)
     }
     assert not wrong

@@ -107,7 +107,7 @@ class BackupJobs:
     def configure(self, overrides=None):
         """Write the credentials from the current inventory. `overrides` replaces constants below module_utils."""
         model = Backup(self.instance.role_variables())
-        files = {Path(file["path"]).suffix: file.get("content") for file in model.describe_units()["files"]}
+        files = {Path(file["path"]).suffix: file.get("content") for file in model.describe_systemd_units()["files"]}
         job = self.host.relocate({**model.job, "metrics": "/run/backup.prom"})
         credentials = {
             "job.json": json.dumps(job),
@@ -144,7 +144,10 @@ class BackupJobs:
         """Run the redis_restore module. `request` contains role variables such as redis_restore_families."""
         variables = self.instance.role_variables(**request, redis_restore_to=backup)
         [task] = role_files.read_role_file("redis", "tasks/restore_module.yml")
-        private = {"__redis_restore": Backup(variables).describe_restore(), "__redis_restore_listings": listings}
+        private = {
+            "__redis_restore": Backup(variables).build_restore_task_options(),
+            "__redis_restore_listings": listings,
+        }
         arguments = local_role.evaluate_task_options(
             task["cistern.core.redis_restore"], collections.ChainMap(private, variables)
         )

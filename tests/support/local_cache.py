@@ -27,7 +27,7 @@ class LocalCache:
 
     def invalidate(self, check=False, **variables):
         """Return the result of cache_invalidate for each server. `variables` are those of the playbook."""
-        request, errors = invalidation.resolve_request(variables, {"cache": self.policy})
+        request, errors = invalidation.resolve_key_patterns_to_delete(variables, {"cache": self.policy})
         assert errors == []
         arguments = {"targets": request["targets"], "flush": request["flush"]}
         return [
@@ -51,15 +51,15 @@ class LocalCache:
 
     def warm(self, names="", check=False, **options):
         """Return the result of cache_warm for each server. `names` is cache_warm_families."""
-        request = deployments.resolve_warm_request({"cache": self.policy}, "cache", names)
+        request = deployments.resolve_cache_warming_request({"cache": self.policy}, "cache", names)
         assert request["errors"] == []
         families = request["families"]
-        files = model.find_data_files(families)
+        files = model.find_warming_data_files(families)
         # One poll covers the whole job, so each result is final.
         arguments = {"deployment": "cache", "name": "redis", "families": families, "files": files, "poll": 300}
         if check:
             arguments["samples"] = {
-                name: warm_action._sample_file(families[name], path) for name, path in files.items()
+                name: warm_action._sample_warming_data_file(families[name], path) for name, path in files.items()
             }
         results = []
         for server in self.servers:

@@ -67,7 +67,7 @@ class _Managed(Server):
                     file["secret_content"] = file.pop("content")
             return files
 
-        with mock.patch.object(module_args, "render_files", render):
+        with mock.patch.object(module_args, "render_file_templates", render):
             arguments = getattr(module_args, f"build_{self.kind}_args")(None, variables, SPECS[self.kind](variables))
         return self.host.relocate(arguments)
 
@@ -157,13 +157,13 @@ class Deployment:
 
     def inventory_hosts(self, servers):
         """Return servers in the form that the controller's validation uses."""
-        baselines = schema.load_baselines()
+        baselines = schema.load_default_redis_settings()
         return [InventoryHost(each.name, (each.address, 22), each.hostvars, {}, {}, **baselines) for each in servers]
 
     def describe(self):
         """Return the deployment as redis_check reports it: name, mode, nodes, sentinels, ..."""
         instances, sentinels = self.inventory_hosts(self.instances), self.inventory_hosts(self.sentinels)
-        return deployments.build_deployments(instances, sentinels, schema.load_options())[self.name]
+        return deployments.build_deployments(instances, sentinels, schema.load_role_argument_spec())[self.name]
 
     def check_result(self):
         """Return what redis_check registers."""
@@ -171,10 +171,12 @@ class Deployment:
         return {
             "deployments": declared,
             "instances": names,
-            "members": deployments.list_members(self.inventory_hosts(self.instances), declared),
+            "members": deployments.list_hosts_by_deployment(self.inventory_hosts(self.instances), declared),
             "leaving": {"instances": {}},
             "sentinels": deployments.list_sentinels(declared),
-            "machines": inventory.describe_machines(self.inventory_hosts(self.instances + self.sentinels), names),
+            "machines": inventory.describe_machine_wide_settings(
+                self.inventory_hosts(self.instances + self.sentinels), names
+            ),
         }
 
     def configure(self, phase="change", check=False, **options):
@@ -195,9 +197,11 @@ class Deployment:
         for server in self.instances + self.sentinels:
             observed[server.name][server.kind] = server.observe()
         errors = [error for instance in self.instances for error in observed[instance.name]["instance"]["wrong"]]
-        errors += rollout.find_obstacles(self.inventory_hosts(self.instances), {self.name: self.describe()}, observed)
-        errors += stopped_members.find_refusals({self.name: self.describe()}, observed)
-        errors += candidates.find_refusals({self.name: self.describe()}, observed)
+        errors += rollout.find_unsafe_address_changes_and_restarts(
+            self.inventory_hosts(self.instances), {self.name: self.describe()}, observed
+        )
+        errors += stopped_members.find_data_loss_risks_on_start({self.name: self.describe()}, observed)
+        errors += candidates.find_split_brain_errors({self.name: self.describe()}, observed)
         if errors:
             raise ModuleFailed({"msg": "\n".join(errors), "errors": errors})
         return observed
@@ -212,14 +216,14 @@ class Deployment:
             arguments = {name: value for name, value in instance.arguments().items() if name in names}
             result = instance.host.run("redis_health", {**arguments, "timeout": timeout})
             hosts[instance.name] = {"__redis_verified": result}
-        return health.compute_verdict(hosts, strict=False)
+        return health.build_health_check_result(hosts, strict=False)
 
     def converge(self):
         """Start or reconfigure all servers, without restarts, and wait until they are connected. Return self.
 
         A refusal raises ModuleFailed before any server changes. Set `variables["cistern_confirm"]` to confirm a risk.
         """
-        moved = rollout.find_moved_primaries({self.name: self.describe()}, self.validate())
+        moved = rollout.find_primaries_with_changed_endpoint({self.name: self.describe()}, self.validate())
         for instance in self.instances:
             if instance.name in moved.values():
                 instance.configure()

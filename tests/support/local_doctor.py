@@ -28,26 +28,26 @@ def diagnose_deployment(deployment, app=None, hidden=()):
     `app` is doctor_probe's option of that name; it is probed on the first host.
     """
     declared, hosts, evidence = deployment.describe(), {}, {}
-    uses_tls = expected.tls.has_tls_links(declared["tls"])
+    uses_tls = expected.tls.has_tls_between_servers(declared["tls"])
     sentinel_hosts = [sentinel.host for sentinel in deployment.sentinels]
     for instance in deployment.instances:
         host = instance.host
         variables = local_role.resolve_host_variables("doctor", host.name, {host.name: instance.hostvars})
-        parts = {"redis": expected.describe_redis(variables, uses_tls)}
+        parts = {"redis": expected.describe_expected_redis_instance(variables, uses_tls)}
         if host in sentinel_hosts:
-            parts["sentinel"] = expected.describe_sentinel(variables, uses_tls)
+            parts["sentinel"] = expected.describe_expected_sentinel(variables, uses_tls)
         if app and not hosts:
             parts["app"] = app
         with mock.patch.dict(host.overrides, OVERRIDES):
             evidence[host.name] = host.run("doctor_probe", parts)["evidence"]
-        options = expected.build_cli_options(declared, "redis", instance.username is None)
+        options = expected.build_redis_cli_options(declared, "redis", instance.username is None)
         parts["redis"].update(deployment=deployment.name, mode=declared["mode"], options=options)
         hosts[host.name] = {**host.relocate(parts), "machine": f"{host.address} 22"}
     want = {"inventory": "-i inventory.yml", "deployments": {deployment.name: declared}, "sentinels": {}, "cluster": {}}
     findings = checks.collect_findings({**want, "hosts": hosts, "limits": THRESHOLDS}, evidence)
     output, document = (
         "\n".join(report.format_report(findings, evidence)),
-        report.build_document(findings, evidence, ""),
+        report.build_json_report(findings, evidence, ""),
     )
     secrets = {*hidden, *(server.password for server in deployment.instances + deployment.sentinels)}
     assert [secret for secret in secrets if secret in output + json.dumps([document, evidence])] == []

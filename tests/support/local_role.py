@@ -68,16 +68,16 @@ class PlainSource:
         self._play |= {"ansible_check_mode": False, "ansible_run_tags": ["all"], "ansible_skip_tags": [], **play}
         self.current = self.get_task_variables(host)
 
-    def list_targets(self):
+    def list_play_pattern_hosts(self):
         return self._play["ansible_play_hosts_all"]
 
     def get_task_variables(self, name):
         return self.get_inventory_variables(name) | self._play
 
     def get_inventory_variables(self, name):
-        return {**self._hosts[name], **self.get_registers(name), **self._magic, "inventory_hostname": name}
+        return {**self._hosts[name], **self.get_registered_variables(name), **self._magic, "inventory_hostname": name}
 
-    def get_registers(self, name):
+    def get_registered_variables(self, name):
         return self._registers.get(name, {})
 
     def read_file(self, path):
@@ -85,7 +85,7 @@ class PlainSource:
             raise AnsibleError(f"File not found: {path}")
         return (ROOT / path).read_text().rstrip()
 
-    def create_evaluator(self, variables):
+    def create_template_evaluator(self, variables):
         def evaluate(value):
             if isinstance(value, list):
                 return [evaluate(item) for item in value]

@@ -29,7 +29,7 @@ SHARED = sorted(path for path in ROOT.glob("templates/**/*") if path.is_file())
 TEMPLATES = sorted({path for role in ROLES for path in role.glob("templates/**/*") if path.is_file()} - {*INCLUDED})
 # HTML reports are rendered on the controller on demand; they are not managed files.
 FILES = [path for path in TEMPLATES if not path.name.endswith(".html.j2")]
-OPTIONS = {role: role_files.load_options(role.name) for role in ROLES}
+OPTIONS = {role: role_files.load_role_argument_spec(role.name) for role in ROLES}
 # The wording that an argument spec uses for a variable from outside the role.
 WORDS = {"inventory_dir": "inventory(?:_dir)?"}
 PLAYBOOKS = sorted(path for path in ROOT.glob("playbooks/*.yml") if path.stem != "preflight")
@@ -102,7 +102,7 @@ def test_redis_defaults_pass_validation():
         values={**literal_defaults(REDIS), "redis_deployment": "cache", "redis_password": "sixteen letters."},
     )
     assert redis_inventory.validate_inventory(
-        [instance], redis_schema.load_options(), redis_schema.load_directives()
+        [instance], redis_schema.load_role_argument_spec(), redis_schema.load_directives()
     ) == ([], [])
 
 
@@ -114,7 +114,7 @@ def test_citus_defaults_pass_validation():
     }
     node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
     assert citus_inventory.validate_inventory(
-        [node], citus_schema.load_options(), citus_schema.load_known_settings()
+        [node], citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
     ) == ([], [])
 
 
@@ -122,7 +122,7 @@ def test_default_and_role_controlled_redis_directives_are_in_the_schema():
     derived, schema = role_files.load_vars("redis"), redis_schema.load_directives()
     assert set(derived["__redis_baseline"]) | set(redis_variables.MANAGED_DIRECTIVES) <= set(schema)
     for version in redis_directives.SUPPORTED_VERSIONS:
-        assert redis_directives.find_problems(derived["__redis_baseline"], schema, version) == []
+        assert redis_directives.find_invalid_settings(derived["__redis_baseline"], schema, version) == []
 
 
 def test_generated_reference_is_up_to_date():

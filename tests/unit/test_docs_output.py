@@ -99,7 +99,7 @@ def printed(**result):
     """Return what the steps callback prints for a result of the host redis1."""
     lines = []
     callback = SimpleNamespace(_display=SimpleNamespace(display=lines.append))
-    CallbackModule._display_steps(
+    CallbackModule._display_reported_changes(
         callback, SimpleNamespace(result=result, host=SimpleNamespace(get_name=lambda: "redis1"))
     )
     return "".join(f"{line}\n" for line in lines)
@@ -129,7 +129,7 @@ def restore_points():
         {"name": "cistern-20261218T200000Z", "at": 1797624000, "of": "db1", "nodes": nodes},
     ]
     backup = {"label": "20261218-150524F", "at": 1797606324, "timeline": 1, "lsn": "0/4000000", "bytes": 1}
-    return citus_restore.format_points({"points": points, "backups": {host: [backup] for host in hosts}})
+    return citus_restore.format_restore_points({"points": points, "backups": {host: [backup] for host in hosts}})
 
 
 OUTPUTS = {
@@ -162,7 +162,9 @@ def blocks(kind):
 
 
 OPTIONS = {
-    name for path in ROOT.glob("roles/*/meta/argument_specs.yml") for name in role_files.load_options(path.parts[-3])
+    name
+    for path in ROOT.glob("roles/*/meta/argument_specs.yml")
+    for name in role_files.load_role_argument_spec(path.parts[-3])
 }
 ROLE_PREFIX = re.compile(rf"({'|'.join(path.name for path in ROOT.glob('roles/*'))}|postgresql)_")
 

@@ -243,7 +243,7 @@ def policy(env, directory):
 
 def invalidate_by_playbook(caches, policy, **variables):
     """Run the code behind playbooks/cache_invalidate.yml, and return the number of deleted keys."""
-    request, errors = invalidation.resolve_request(variables, {"cache": policy})
+    request, errors = invalidation.resolve_key_patterns_to_delete(variables, {"cache": policy})
     assert errors == []
     return sum(invalidate.delete_keys(caches.primary().client, target)[0] for target in request["targets"])
 

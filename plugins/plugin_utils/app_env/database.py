@@ -5,7 +5,7 @@ from urllib.parse import quote
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
     InvalidVariables,
     format_endpoint,
-    format_label,
+    format_variable_with_location,
     read_password,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -17,12 +17,12 @@ def build_database_url(host, variables, inventory, cluster):
     Return ({"DATABASE_URL": URL}, the path for the CA certificate or ""). Raises InvalidVariables.
     """
     mode = variables["app_env_database_sslmode"]
-    choices = role_files.load_options("app_env")["app_env_database_sslmode"]["choices"]
+    choices = role_files.load_role_argument_spec("app_env")["app_env_database_sslmode"]["choices"]
     if mode not in choices:
-        label = format_label("app_env_database_sslmode", mode)
+        label = format_variable_with_location("app_env_database_sslmode", mode)
         raise InvalidVariables(f"[VAR_INVALID_CHOICE] {label}: must be {' or '.join(choices)}, not {mode!r}")
     for node in cluster["nodes"]:
-        if inventory.machine(host) == inventory.machine(node["host"]):
+        if inventory.get_ssh_address_and_port(host) == inventory.get_ssh_address_and_port(node["host"]):
             raise InvalidVariables(
                 f"[APP_ON_DATABASE_HOST] ansible_host of {host}: is the same machine as the Citus node "
                 f"{node['host']}. PostgreSQL accepts connections from that machine only with the client certificate "

@@ -4,7 +4,7 @@
 RESTART_REGISTER = "__app_env_restarted"
 
 
-def check_delivery(inventory, deployments=None):
+def check_env_files_are_deployed(inventory, deployments=None):
     """Report which application hosts lack their new .env file, and whether all applications were restarted.
 
     Return {missing, restarted}. With `deployments`, only the applications that use one of these Redis deployments
@@ -18,7 +18,7 @@ def check_delivery(inventory, deployments=None):
         # An application that names no deployment uses the only one.
         names = {"", *deployments}
         hosts = [host for host in hosts if (inventory[host]["app_env_deployment"] or "") in names]
-    results = {host: inventory.get_result(host, RESTART_REGISTER) for host in hosts}
+    results = {host: inventory.get_registered_result(host, RESTART_REGISTER) for host in hosts}
     return {
         "missing": [
             host for host, last in results.items() if not last or last.get("failed") or last.get("unreachable")

@@ -18,7 +18,11 @@ PLAIN = re.compile(r"[A-Za-z0-9_.:/@%+,=-]+")
 def format_lines(values):
     """Return the KEY=value lines of an .env file, preceded by helper variables that hold hard-to-quote characters."""
     quoted = {key: quote_value(format_value(value)) for key, value in values.items()}
-    used = [char for char in HELPERS if any(_format_helper_reference(char) in text for text in quoted.values())]
+    used = [
+        char
+        for char in HELPERS
+        if any(_format_character_as_variable_reference(char) in text for text in quoted.values())
+    ]
     return [f"{HELPERS[char]}='{char}'" for char in used] + [f"{key}={text}" for key, text in quoted.items()]
 
 
@@ -31,17 +35,17 @@ def quote_value(text):
         return f"'{text}'"
     out = "".join(_escape_character(char) for char in text)
     # python-dotenv 1.2.2 and older misread a trailing \\" as an escaped quote.
-    end = _format_helper_reference("") if text.endswith("\\") else ""
+    end = _format_character_as_variable_reference("") if text.endswith("\\") else ""
     return f'"{out}{end}"'
 
 
 def _escape_character(char):
     if char in HELPERS:
-        return _format_helper_reference(char)
+        return _format_character_as_variable_reference(char)
     return "\\" + char if char in '"\\' else char
 
 
-def _format_helper_reference(char):
+def _format_character_as_variable_reference(char):
     return f"${{{HELPERS[char]}}}"
 
 
@@ -72,7 +76,7 @@ def validate_value(value):
     return None
 
 
-def validate_name(key):
+def validate_variable_name(key):
     """Return the reason why a variable name is invalid, or None."""
     if not isinstance(key, str) or not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", key):
         return "[APP_ENV_NAME_INVALID] is not a valid name; use letters, digits and _, and do not start with a digit"

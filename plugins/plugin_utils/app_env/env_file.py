@@ -17,19 +17,19 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import
     InvalidVariables,
     find_unknown_variables,
     format_endpoint,
-    format_label,
+    format_variable_with_location,
+    read_app_env_settings,
     read_host_variable,
     read_password,
     read_role_variables,
-    read_settings,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.login import select_credentials
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
-from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_yaml_misreadings
+from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_unintended_yaml_conversions
 
 BASELINE = role_files.load_yaml_file(Path(__file__).with_name("data") / "baseline.yml")
-DEFAULT_PATH = role_files.load_options("app_env")["app_env_path"]["default"]
+DEFAULT_PATH = role_files.load_role_argument_spec("app_env")["app_env_path"]["default"]
 # Keys that app_env must not set, each with the remedy for its error message.
 _DEPLOYMENT_KEYS = ("URL", "REPLICAS", "SENTINELS", "SENTINEL_MASTER", "CLUSTER_NODES", "TLS_CA", "TLS_CERT", "TLS_KEY")
 COMPUTED = {
@@ -47,7 +47,7 @@ LOCATION = {
 }
 
 
-def find_errors(hosts, inventory, deployments, baseline, cluster=None, policies=None):
+def find_env_variable_errors(hosts, inventory, deployments, baseline, cluster=None, policies=None):
     """Validate the .env variables of all application hosts, and return each error once, with the affected hosts."""
     hosts_by_error: dict = {}
     for host in hosts:
@@ -56,7 +56,7 @@ def find_errors(hosts, inventory, deployments, baseline, cluster=None, policies=
         except InvalidVariables as error:
             for text in error.args:
                 hosts_by_error.setdefault(text, []).append(host)
-    for (address, path), names in _group_by_file(hosts, inventory).items():
+    for (address, path), names in _group_hosts_by_env_file(hosts, inventory).items():
         if len(names) > 1:
             text = (
                 f"[APP_ENV_PATH_CONFLICT] app_env_path: several applications use {path} on {address[0]}; "
@@ -66,7 +66,7 @@ def find_errors(hosts, inventory, deployments, baseline, cluster=None, policies=
     return [f"{text} [{', '.join(names)}]" for text, names in hosts_by_error.items()]
 
 
-def _group_by_file(hosts, inventory):
+def _group_hosts_by_env_file(hosts, inventory):
     """Return {(machine, path): the application hosts that use this file}."""
     hosts_by_file: dict = {}
     for host in hosts:
@@ -76,7 +76,7 @@ def _group_by_file(hosts, inventory):
             continue
         # Invalid paths are reported separately.
         if path.startswith("/"):
-            hosts_by_file.setdefault((inventory.machine(host), normalize_path(path)), []).append(host)
+            hosts_by_file.setdefault((inventory.get_ssh_address_and_port(host), normalize_path(path)), []).append(host)
     return hosts_by_file
 
 
@@ -91,12 +91,12 @@ def build_env_file(host, inventory, deployments, baseline, cluster=None, policie
     """
     variables = read_role_variables(inventory, host)
     messages, results = list(find_unknown_variables(inventory[host], "app_env")), []
-    policy = cache_policy.select_policy(variables, deployments, policies or {})
+    policy = cache_policy.select_cache_policy(variables, deployments, policies or {})
     for part in (
-        lambda: _validate_location(variables),
-        lambda: _build_redis_values(host, variables, inventory, deployments) if deployments else ({}, []),
+        lambda: _validate_env_file_location(variables),
+        lambda: _build_redis_env_values(host, variables, inventory, deployments) if deployments else ({}, []),
         lambda: build_database_url(host, variables, inventory, cluster) if cluster else ({}, ""),
-        lambda: _merge_settings(*read_settings(inventory, host), baseline, policy.get("ttls", {})),
+        lambda: _merge_env_settings(*read_app_env_settings(inventory, host), baseline, policy.get("ttls", {})),
     ):
         try:
             results.append(part())
@@ -105,7 +105,7 @@ def build_env_file(host, inventory, deployments, baseline, cluster=None, policie
     if messages:
         raise InvalidVariables(*messages)
     location, (values, notes), (database_values, ca), settings = results
-    cache_values, policy_file = cache_policy.build_policy_file(variables, policy)
+    cache_values, policy_file = cache_policy.build_cache_policy_file(variables, policy)
     values = {**values, **database_values, **settings, **cache_values}
     return {**location, "values": values, "notes": notes, "ca": ca, "policy": policy_file}
 
@@ -113,36 +113,41 @@ def build_env_file(host, inventory, deployments, baseline, cluster=None, policie
 # Variables of the application host
 
 
-def _validate_location(variables):
+def _validate_env_file_location(variables):
     messages = []
     for part, (pattern, rule) in LOCATION.items():
         value = variables[f"app_env_{part}"]
         if not isinstance(value, str) or not re.fullmatch(pattern, value):
-            messages.append(f"[VAR_INVALID_FORMAT] {format_label(f'app_env_{part}', value)}: must be {rule}")
+            messages.append(
+                f"[VAR_INVALID_FORMAT] {format_variable_with_location(f'app_env_{part}', value)}: must be {rule}"
+            )
     if messages:
         raise InvalidVariables(*messages)
     return {part: variables[f"app_env_{part}"] for part in LOCATION}
 
 
-def _merge_settings(declared, broken, baseline, ttls):
+def _merge_env_settings(declared, broken, baseline, ttls):
     """Return the .env settings: the defaults, overridden by app_env, plus the cache TTLs. null removes a key."""
     computed = {**COMPUTED, **dict.fromkeys(ttls, "set the deployment's cache_ttls")}
     if not isinstance(declared, dict):
         raise InvalidVariables(
-            f"[VAR_WRONG_TYPE] {format_label('app_env', declared)}: must be a mapping of keys and values"
+            f"[VAR_WRONG_TYPE] {format_variable_with_location('app_env', declared)}: "
+            "must be a mapping of keys and values"
         )
     merged, messages = {**baseline, **declared}, []
     for key, value in declared.items():
         problem = (
             f"[APP_ENV_KEY_COMPUTED] is generated by Cistern and cannot be set here; {computed[key]}"
             if key in computed
-            else env.validate_name(key)
+            else env.validate_variable_name(key)
         )
         problem = broken.get(key) or problem
         if not problem and value is not None:
-            problem = next(find_yaml_misreadings(value), None) or env.validate_value(value)
+            problem = next(find_unintended_yaml_conversions(value), None) or env.validate_value(value)
         if problem:
-            messages.append(add_context_to_message(format_label(f"{key} in app_env", value, key), problem))
+            messages.append(
+                add_context_to_message(format_variable_with_location(f"{key} in app_env", value, key), problem)
+            )
     if messages:
         raise InvalidVariables(*messages)
     return {**{key: value for key, value in merged.items() if value is not None}, **ttls}
@@ -151,18 +156,18 @@ def _merge_settings(declared, broken, baseline, ttls):
 # Values derived from the Redis deployment
 
 
-def _build_redis_values(host, variables, inventory, deployments):
+def _build_redis_env_values(host, variables, inventory, deployments):
     name = _select_deployment(variables["app_env_deployment"], deployments)
-    deployment, uses_tls = transport.select_transport(deployments[name])
+    deployment, uses_tls = transport.select_plain_or_tls_ports(deployments[name])
     builders = {
-        modes.SERVER: _build_standalone_values,
-        modes.PRIMARY: _build_replication_values,
-        modes.SENTINELS: _build_sentinel_values,
-        modes.NODES: _build_cluster_values,
+        modes.SERVER: _build_standalone_env_values,
+        modes.PRIMARY: _build_replication_env_values,
+        modes.SENTINELS: _build_sentinel_env_values,
+        modes.NODES: _build_cluster_env_values,
     }
     build = builders[modes.get_deployment_mode(deployment).client]
     values, notes = build(name, deployment, host, variables["app_env_primary"], inventory)
-    values = transport.add_tls_values(values, deployment) if uses_tls else values
+    values = transport.add_tls_env_values(values, deployment) if uses_tls else values
     values = {
         **values,
         **select_credentials(variables["app_env_redis_user"], deployment["nodes"][0], inventory, values),
@@ -183,13 +188,16 @@ def _select_deployment(name, deployments):
         raise InvalidVariables(
             f"[VAR_MISSING] app_env_deployment: is required with several deployments; set it to one of {known}"
         )
-    label, hint = format_label("app_env_deployment", name), format_spelling_hint(name, deployments) or "."
+    label, hint = (
+        format_variable_with_location("app_env_deployment", name),
+        format_spelling_hint(name, deployments) or ".",
+    )
     raise InvalidVariables(
         f"[APP_DEPLOYMENT_UNKNOWN] {label}: there is no deployment {name}{hint} The inventory has {known}"
     )
 
 
-def _build_standalone_values(name, deployment, host, chosen, inventory):
+def _build_standalone_env_values(name, deployment, host, chosen, inventory):
     nodes = deployment["nodes"]
     if not chosen and len(nodes) > 1:
         hosts = ", ".join(node["host"] for node in nodes)
@@ -197,15 +205,18 @@ def _build_standalone_values(name, deployment, host, chosen, inventory):
             f"[VAR_MISSING] app_env_primary: is required because {name} has several standalone servers; "
             f"set it to one of {hosts}"
         )
-    node = _select_node(name, nodes, chosen or nodes[0]["host"])
-    return _build_server_values(_resolve_reachable_address(host, node, inventory), inventory), []
+    node = _find_redis_node_by_host(name, nodes, chosen or nodes[0]["host"])
+    return _build_redis_url_and_password(_resolve_reachable_address(host, node, inventory), inventory), []
 
 
-def _build_replication_values(name, deployment, _host, chosen, inventory):
+def _build_replication_env_values(name, deployment, _host, chosen, inventory):
     nodes = deployment["nodes"]
-    node = _select_node(name, nodes, chosen or deployment["initial_primary"])
+    node = _find_redis_node_by_host(name, nodes, chosen or deployment["initial_primary"])
     others = [other for other in nodes if other != node]
-    values = {**_build_server_values(node, inventory), "REDIS_REPLICAS": ",".join(map(format_endpoint, others))}
+    values = {
+        **_build_redis_url_and_password(node, inventory),
+        "REDIS_REPLICAS": ",".join(map(format_endpoint, others)),
+    }
     notes = [
         f"REDIS_URL points to {node['host']}, the primary according to the inventory. After a switchover, regenerate",
         "this file with app_env_primary. With redis_mode: sentinel, the application finds the primary automatically.",
@@ -213,10 +224,10 @@ def _build_replication_values(name, deployment, _host, chosen, inventory):
     return values, notes
 
 
-def _build_sentinel_values(name, deployment, _host, chosen, inventory):
+def _build_sentinel_env_values(name, deployment, _host, chosen, inventory):
     if chosen:
         raise InvalidVariables(
-            f"[APP_PRIMARY_NOT_APPLICABLE] {format_label('app_env_primary', chosen)}: "
+            f"[APP_PRIMARY_NOT_APPLICABLE] {format_variable_with_location('app_env_primary', chosen)}: "
             f"the application finds the primary of {name} through Sentinel; remove this variable"
         )
     nodes, sentinels = deployment["nodes"], deployment["sentinels"]
@@ -224,7 +235,7 @@ def _build_sentinel_values(name, deployment, _host, chosen, inventory):
     secret = read_password(inventory, nodes[0], "redis_password")
     # The default of redis_sentinel_password cannot be evaluated on a host without redis_password.
     sentinel_secret = read_password(inventory, sentinels[0], "redis_password", secret)
-    if inventory[sentinels[0]["host"]].select_defined("redis_sentinel_password"):
+    if inventory[sentinels[0]["host"]].select_user_defined_variables("redis_sentinel_password"):
         sentinel_secret = read_password(inventory, sentinels[0], "redis_sentinel_password", sentinel_secret)
     values = {
         "REDIS_URL": f"redis+sentinel://{endpoints}/{quote(get_monitor_name(deployment), safe='')}/0",
@@ -236,10 +247,10 @@ def _build_sentinel_values(name, deployment, _host, chosen, inventory):
     return values, []
 
 
-def _build_cluster_values(name, deployment, _host, chosen, inventory):
+def _build_cluster_env_values(name, deployment, _host, chosen, inventory):
     if chosen:
         raise InvalidVariables(
-            f"[APP_PRIMARY_NOT_APPLICABLE] {format_label('app_env_primary', chosen)}: "
+            f"[APP_PRIMARY_NOT_APPLICABLE] {format_variable_with_location('app_env_primary', chosen)}: "
             f"the application finds the primaries of {name} through the cluster nodes; remove this variable"
         )
     nodes = deployment["nodes"]
@@ -254,18 +265,18 @@ def _build_cluster_values(name, deployment, _host, chosen, inventory):
     return values, notes
 
 
-def _build_server_values(node, inventory):
+def _build_redis_url_and_password(node, inventory):
     return {
         "REDIS_URL": f"redis://{format_endpoint(node)}/0",
         "REDIS_PASSWORD": read_password(inventory, node, "redis_password"),
     }
 
 
-def _select_node(name, nodes, host):
+def _find_redis_node_by_host(name, nodes, host):
     hosts = [node["host"] for node in nodes]
     if host in hosts:
         return nodes[hosts.index(host)]
-    label = format_label("app_env_primary", host)
+    label = format_variable_with_location("app_env_primary", host)
     raise InvalidVariables(
         f"[APP_PRIMARY_UNKNOWN] {label}: {host} is not in the deployment {name}; set it to one of {', '.join(hosts)}"
     )
@@ -280,9 +291,9 @@ def _resolve_reachable_address(host, node, inventory):
     local = [str(address).lstrip("-") for address in bind]
     if not all(is_loopback(address) for address in local):
         return node
-    if inventory.machine(host) == inventory.machine(node["host"]):
+    if inventory.get_ssh_address_and_port(host) == inventory.get_ssh_address_and_port(node["host"]):
         return {**node, "address": local[0]}
-    label = f"{format_label('redis_bind', bind)} of {node['host']}"
+    label = f"{format_variable_with_location('redis_bind', bind)} of {node['host']}"
     raise InvalidVariables(
         f"[APP_REDIS_LOOPBACK_ONLY] {label}: has only loopback addresses, which {host} cannot reach; "
         f"add {node['address']}"

@@ -23,8 +23,8 @@ def read_host_variable(inventory, host, name, default=None):
 
 
 def read_role_variables(inventory, host):
-    """Return a host's app_env_* variables. The app_env dictionary itself is read by read_settings()."""
-    options = role_files.load_options("app_env")
+    """Return a host's app_env_* variables. The app_env dictionary itself is read by read_app_env_settings()."""
+    options = role_files.load_role_argument_spec("app_env")
     return {
         name: read_host_variable(inventory, host, name, options[name]["default"])
         for name in options
@@ -32,12 +32,12 @@ def read_role_variables(inventory, host):
     }
 
 
-def read_settings(inventory, host) -> tuple[dict, dict]:
+def read_app_env_settings(inventory, host) -> tuple[dict, dict]:
     """Evaluate the templates in a host's app_env dictionary, and return (values, {key: template error}).
 
     A key whose template fails has the value None.
     """
-    raw = inventory[host].select_defined("app_env").get("app_env")
+    raw = inventory[host].select_user_defined_variables("app_env").get("app_env")
     if not isinstance(raw, dict):
         return read_host_variable(inventory, host, "app_env", {}), {}
     values: dict = {}
@@ -52,11 +52,11 @@ def read_settings(inventory, host) -> tuple[dict, dict]:
 
 def find_unknown_variables(variables, role):
     """Yield an error for each variable that starts with the role's name and is not one of its options."""
-    known = role_files.load_options(role)
-    for name in variables.select_defined(role):
+    known = role_files.load_role_argument_spec(role)
+    for name in variables.select_user_defined_variables(role):
         if name not in known:
             yield (
-                f"[VAR_UNKNOWN] {format_label(name, name)}: there is no such "
+                f"[VAR_UNKNOWN] {format_variable_with_location(name, name)}: there is no such "
                 f"variable{format_spelling_hint(name, known)}"
             )
 
@@ -69,7 +69,9 @@ def read_password(inventory, server, name, default=None):
     value = read_host_variable(inventory, server["host"], name, default)
     problem = env.validate_value(value)
     if problem:
-        raise InvalidVariables(add_context_to_message(f"{format_label(name, value)} of {server['host']}", problem))
+        raise InvalidVariables(
+            add_context_to_message(f"{format_variable_with_location(name, value)} of {server['host']}", problem)
+        )
     return value
 
 
@@ -77,7 +79,7 @@ def format_endpoint(server):
     return str(Endpoint(server["address"], server["port"]))
 
 
-def format_label(name, *values):
+def format_variable_with_location(name, *values):
     """Return the name of a variable, with its file and line if they are known."""
     location = format_source_location(*values)
     return f"{name} ({location})" if ":" in location else name

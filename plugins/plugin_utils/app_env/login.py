@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.spelling import 
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
     InvalidVariables,
-    format_label,
+    format_variable_with_location,
     read_host_variable,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
@@ -31,7 +31,7 @@ def select_credentials(name, node, inventory, values):
         user["name"]: user
         for user in redis_users.select_present_users(read_host_variable(inventory, node["host"], "redis_users", []))
     }
-    label = format_label("app_env_redis_user", name)
+    label = format_variable_with_location("app_env_redis_user", name)
     if name not in users:
         hint = format_spelling_hint(name, users) or "; add the user there, or choose an existing user"
         raise InvalidVariables(

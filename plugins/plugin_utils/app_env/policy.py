@@ -7,13 +7,13 @@ _EXPORTED_FIELDS = ("description", "key", "type", "ttl", "jitter", "invalidated_
 _HEADER = "Written by Cistern. To change it, edit cache_families and run playbooks/app_env.yml."
 
 
-def select_policy(variables, deployments, policies):
+def select_cache_policy(variables, deployments, policies):
     """Return the cache policy (key families and TTLs) of the application's Redis deployment, or {} if it has none."""
     name = variables["app_env_deployment"] or (list(deployments)[0] if len(deployments) == 1 else None)
     return policies.get(name, {})
 
 
-def build_policy_file(variables, policy):
+def build_cache_policy_file(variables, policy):
     """Build the JSON file that describes the cache key families to the application.
 
     Return ({"CACHE_POLICY": path}, {path, content}). Both are empty without key families.

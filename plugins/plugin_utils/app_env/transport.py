@@ -12,10 +12,10 @@ DIRECT_CLIENTS = (modes.SERVER, modes.PRIMARY)
 APPLICATION = "application"
 
 
-def select_transport(deployment):
+def select_plain_or_tls_ports(deployment):
     """Choose plaintext or TLS ports for an application's Redis connections. Return (updated deployment, uses TLS)."""
     level = deployment.get("tls", tls.OFF)
-    if tls.has_tls_links(level):
+    if tls.has_tls_between_servers(level):
         return deployment, True
     if level == tls.OFF or modes.get_deployment_mode(deployment).client not in DIRECT_CLIENTS:
         return deployment, False
@@ -31,11 +31,11 @@ def format_ca_path(deployment):
     return f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"
 
 
-def add_tls_values(values, deployment):
+def add_tls_env_values(values, deployment):
     """Return the .env values with Redis TLS added: rediss:// URL, CA bundle and, for mTLS, a client certificate."""
     url = {"REDIS_URL": values["REDIS_URL"].replace("redis", "rediss", 1)} if "REDIS_URL" in values else {}
     client = (
-        certificates.get_client_paths(deployment["name"], APPLICATION)
+        certificates.get_client_certificate_paths(deployment["name"], APPLICATION)
         if deployment.get("clients", "no") != "no"
         else {}
     )

@@ -3,10 +3,10 @@
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
     InvalidVariables,
     find_unknown_variables,
-    format_label,
+    format_variable_with_location,
+    read_app_env_settings,
     read_host_variable,
     read_role_variables,
-    read_settings,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
@@ -31,7 +31,7 @@ def find_errors(hosts, inventory):
             messages = [*error.args]
         for text in messages:
             hosts_by_error.setdefault(text, []).append(host)
-    machines = [inventory.machine(host) for host in hosts]
+    machines = [inventory.get_ssh_address_and_port(host) for host in hosts]
     if len(machines) > len(set(machines)):
         duplicates = [host for host, machine in zip(hosts, machines, strict=True) if machines.count(machine) > 1]
         text = (
@@ -45,24 +45,24 @@ def find_errors(hosts, inventory):
 def _validate_host(host, inventory):
     variables = read_role_variables(inventory, host)
     if variables["app_env_owner"] in ("root", 0):
-        label = format_label("app_env_owner", variables["app_env_owner"])
+        label = format_variable_with_location("app_env_owner", variables["app_env_owner"])
         yield (
             f"[APP_EXAMPLE_ROOT_OWNER] {label}: the example must not run as root; set a dedicated user such as chat, "
             "which the role creates"
         )
     if not str(variables["app_env_path"]).endswith("/.env"):
-        label = format_label("app_env_path", variables["app_env_path"])
+        label = format_variable_with_location("app_env_path", variables["app_env_path"])
         yield f"[APP_EXAMPLE_ENV_MISNAMED] {label}: must end with /.env, because the example reads only that file name"
     if normalize_path(str(variables["app_env_path"])).startswith(HIDDEN_DIRECTORIES):
-        label = format_label("app_env_path", variables["app_env_path"])
+        label = format_variable_with_location("app_env_path", variables["app_env_path"])
         yield (
             f"[APP_EXAMPLE_ENV_OUTSIDE_SANDBOX] {label}: the example's service cannot read home or temporary "
             "directories; use a path such as /srv/app/.env"
         )
-    settings, template_errors = read_settings(inventory, host)
+    settings, template_errors = read_app_env_settings(inventory, host)
     settings = settings if isinstance(settings, dict) else {}
     if "SESSION_KEY" not in template_errors and len(str(settings.get("SESSION_KEY") or "")) < MIN_KEY_LENGTH:
-        label = format_label("SESSION_KEY in app_env", settings.get("SESSION_KEY"))
+        label = format_variable_with_location("SESSION_KEY in app_env", settings.get("SESSION_KEY"))
         yield (
             f"[APP_SESSION_KEY_TOO_SHORT] {label}: must have at least {MIN_KEY_LENGTH} characters. "
             "It signs session tokens, so use the same value on all hosts and store it in Ansible Vault"
@@ -71,5 +71,6 @@ def _validate_host(host, inventory):
     port = read_host_variable(inventory, host, "app_example_port")
     if validation.parse_integer_or_default(port, 0) not in range(1, 65536):
         yield (
-            f"[VAR_OUT_OF_RANGE] {format_label('app_example_port', port)}: must be a port from 1 to 65535, not {port!r}"
+            f"[VAR_OUT_OF_RANGE] {format_variable_with_location('app_example_port', port)}: "
+            f"must be a port from 1 to 65535, not {port!r}"
         )

@@ -32,7 +32,7 @@ def build_application_rules(declared, divided):
 
     `declared` is cache_families. `divided` is true in Redis Cluster.
     """
-    families = {} if declared is None else cache_policy.resolve_families(declared)
+    families = {} if declared is None else cache_policy.merge_key_families_with_defaults(declared)
     family_types = {family["type"] for family in families.values()}
     types = sorted(f"+{name}" for kind, name in TYPES.items() if family_types & {kind, "any"})
     rules = [
@@ -46,13 +46,15 @@ def build_application_rules(declared, divided):
     return " ".join(rules) if families else ""
 
 
-def build_warming_rules(declared, divided):
+def build_cache_warming_acl_rules(declared, divided):
     """Return the ACL rules of the user that warms the cache, or "" if no family is warmed.
 
     `declared` is cache_families. `divided` is true in Redis Cluster, where the user must also read the slot map.
     """
     patterns = (
-        build_key_rules(cache_policy.select_warmed_families(cache_policy.resolve_families(declared)))
+        build_key_rules(
+            cache_policy.select_key_families_with_warming(cache_policy.merge_key_families_with_defaults(declared))
+        )
         if declared
         else []
     )

@@ -36,7 +36,7 @@ ORDER = ("high", "medium", "low")
 def build_recommendations(report, thresholds=None):
     """Return tuning recommendations for a cache report, most severe first."""
     limits = {**THRESHOLDS, **(thresholds or {})}
-    found = [*cache_advice_keys.check_keys(report, limits)]
+    found = [*cache_advice_keys.build_key_recommendations(report, limits)]
     for host, facts in report["instances"].items():
         if facts.get("version"):
             for check in (

@@ -18,24 +18,24 @@ THRESHOLDS = {
 }
 
 
-def check_keys(report, limits):
+def build_key_recommendations(report, limits):
     for database in report["databases"]:
         where = f" in database {database['db']}" if len(report["databases"]) > 1 else ""
-        yield from _check_families(database, where, limits)
-        yield from _check_unknown_keys(database, where, limits)
-        yield from _check_sizes(database, where, limits)
+        yield from _check_key_family_ttls_and_types(database, where, limits)
+        yield from _check_keys_without_family(database, where, limits)
+        yield from _check_key_sizes(database, where, limits)
 
 
 def _make_finding(name, severity, title, evidence, do):
     return {"id": name, "severity": severity, "title": title, "evidence": evidence, "actions": do, "host": ""}
 
 
-def _format_example(family, violation):
+def _format_example_key(family, violation):
     samples = family["samples"].get(violation, [])
     return f", such as {samples[0]}" if samples else ""
 
 
-def _check_families(database, where, limits):
+def _check_key_family_ttls_and_types(database, where, limits):
     with_keys = {name: family for name, family in database["families"].items() if family["keys"]}
     without, over, types = [], [], []
     for name, family in with_keys.items():
@@ -45,18 +45,18 @@ def _check_families(database, where, limits):
                 f"{format_count(family['without_ttl'])} of {format_count(keys)} "
                 f"({format_percentage(family['without_ttl'], keys)})"
             )
-            without.append(f"{name}: {text}{_format_example(family, 'without_ttl')}")
+            without.append(f"{name}: {text}{_format_example_key(family, 'without_ttl')}")
         if family["over_ttl"] > limits["over_ttl_ratio"] * keys:
             text = (
                 f"{format_count(family['over_ttl'])} of {format_count(keys)} have a TTL above "
                 f"{format_duration(family['ttl'])}"
             )
-            over.append(f"{name}: {text}{_format_example(family, 'over_ttl')}")
+            over.append(f"{name}: {text}{_format_example_key(family, 'over_ttl')}")
         if family["wrong_type"]:
             kinds = ", ".join(
                 f"{format_count(n)} {kind}" for kind, n in family["types"].items() if kind != family["type"]
             )
-            types.append(f"{name}: {kinds} instead of {family['type']}{_format_example(family, 'wrong_type')}")
+            types.append(f"{name}: {kinds} instead of {family['type']}{_format_example_key(family, 'wrong_type')}")
     if without:
         do = [
             "Write each key and its TTL in one command: SET key value EX seconds.",
@@ -75,7 +75,7 @@ def _check_families(database, where, limits):
         yield _make_finding("types", "medium", f"Keys{where} do not have the type that the policy declares", types, do)
 
 
-def _check_unknown_keys(database, where, limits):
+def _check_keys_without_family(database, where, limits):
     unknown = database["unknown"]
     if not unknown["keys"] or unknown["keys"] <= limits["unknown_share"] * database["keys"]:
         return
@@ -92,7 +92,7 @@ def _check_unknown_keys(database, where, limits):
     yield _make_finding("unknown", "medium", f"Keys{where} belong to no family", evidence, do)
 
 
-def _check_sizes(database, where, limits):
+def _check_key_sizes(database, where, limits):
     parts = {**database["families"], "no family": database["unknown"]}
     values, unbounded = [], []
     for name, part in parts.items():

@@ -1,7 +1,7 @@
 """Select the deployment and the instances for a cache operation."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed_families
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_key_families_with_warming
 
 
 def select_deployment(name, policies):
@@ -25,12 +25,12 @@ def select_deployment(name, policies):
     ]
 
 
-def resolve_warm_request(policies, deployment, names):
+def resolve_cache_warming_request(policies, deployment, names):
     """Select the deployment and the cache key families to warm, and return {deployment, families, errors}.
 
     `deployment` is cistern_target, and `names` is the comma-separated cache_warm_families.
     """
-    known = {name: select_warmed_families(policy["families"]) for name, policy in policies.items()}
+    known = {name: select_key_families_with_warming(policy["families"]) for name, policy in policies.items()}
     known = {name: families for name, families in known.items() if families}
     deployment = deployment or (next(iter(known)) if len(known) == 1 else "")
     if deployment not in known:

@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 
 
-def find_cross_slot_events(policy):
+def find_cross_slot_invalidation_events(policy):
     """Return the cache invalidation events whose keys can be in different Redis Cluster slots."""
     found = []
     for event in policy["events"]:
@@ -16,9 +16,9 @@ def find_cross_slot_events(policy):
     return found
 
 
-def describe_cross_slot_events(policy):
+def format_cross_slot_invalidation_warning(policy):
     """Return a warning about the invalidation events that delete keys in several cluster slots, or None."""
-    events = find_cross_slot_events(policy)
+    events = find_cross_slot_invalidation_events(policy)
     if not events:
         return None
     return (

@@ -29,7 +29,7 @@ def select_deployment(value, policies):
     return None, f"{code} cistern_target: {problem}; specify a deployment with key families ({known})"
 
 
-def resolve_request(variables, policies):
+def resolve_key_patterns_to_delete(variables, policies):
     """Resolve cache_event, cache_family or cache_flush into the key patterns to delete.
 
     Return ({deployment, targets, flush}, errors). `variables` is {name: value}.
@@ -54,7 +54,7 @@ def resolve_request(variables, policies):
     if error:
         return None, [error]
     if not is_flush:
-        resolve = _resolve_event if variables.get("cache_event") else _resolve_family
+        resolve = _resolve_key_patterns_for_event if variables.get("cache_event") else _resolve_key_patterns_for_family
         targets, errors = resolve(variables, policies[name])
         return {"deployment": name, "targets": targets, "flush": False}, errors
     if name not in [str(each).strip() for each in check_type_list(variables.get("cistern_confirm") or [])]:
@@ -65,7 +65,7 @@ def resolve_request(variables, policies):
     return {"deployment": name, "targets": [], "flush": True}, []
 
 
-def _resolve_family(variables, policy):
+def _resolve_key_patterns_for_family(variables, policy):
     family = variables["cache_family"]
     if family not in policy["families"]:
         suggestion = format_spelling_hint(family, policy["families"])
@@ -76,7 +76,7 @@ def _resolve_family(variables, policy):
     return [{"family": family, "pattern": policy["families"][family]["key"], "values": {}}], []
 
 
-def _resolve_event(variables, policy):
+def _resolve_key_patterns_for_event(variables, policy):
     event, events = variables["cache_event"], policy["events"]
     if event not in events:
         return [], [

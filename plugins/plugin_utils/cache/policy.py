@@ -18,7 +18,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 
 # Variables that override the default policy. They must be identical on all hosts of a deployment.
 LAYERS = ("cache_families", "cache_ttls", "cache_events")
@@ -81,8 +81,8 @@ def resolve_and_validate_policies(hosts, options, baseline, cluster=None):
             found.setdefault(text, []).extend(each.name for each in members)
         for each in members:
             for text in [
-                *cache_warming.validate_limits(each),
-                *cache_warming.validate_database(each, policy, cluster or {}),
+                *cache_warming.validate_rate_and_memory_limits(each),
+                *cache_warming.validate_source_database_settings(each, policy, cluster or {}),
             ]:
                 found.setdefault(text, []).append(each.name)
         policies[deployment] = policy
@@ -124,12 +124,12 @@ def resolve_policy(deployment, values, baseline):
     return {"deployment": deployment, "ttls": ttls, "events": _drop_nulls(merged["cache_events"]), "families": families}
 
 
-def resolve_families(declared):
+def merge_key_families_with_defaults(declared):
     """Return the cache key families, {name: family}: `declared` (cache_families or null) merged with the defaults."""
     return resolve_policy("", {"cache_families": declared}, BASELINE)["families"]
 
 
-def select_warmed_families(families):
+def select_key_families_with_warming(families):
     """Return the cache key families that have cache warming configured (`warm`)."""
     return {name: family for name, family in families.items() if family["warm"]}
 
@@ -149,10 +149,10 @@ def _drop_nulls(merged):
 def validate_policy(host, policy):
     """Yield the errors in a cache policy, each with the file and line of the host's variable."""
     yield from _validate_ttls(host, policy)
-    yield from _validate_events(host, policy)
+    yield from _validate_invalidation_events(host, policy)
     patterns: dict = {}
     for name, family in policy["families"].items():
-        label = format_label(host, ("cache_families", name), f"{name} in cache_families")
+        label = format_variable_with_location(host, ("cache_families", name), f"{name} in cache_families")
         declared = _get_mapping_or_empty(host.values.get("cache_families")).get(name)
         if declared is not None and not isinstance(declared, dict):
             yield f"[VAR_WRONG_TYPE] {label}: must be a mapping with {', '.join(KEYS)}, or null"
@@ -162,12 +162,14 @@ def validate_policy(host, policy):
                 f"[CACHE_FAMILY_NAME_INVALID] {label}: "
                 "the name must consist of lowercase letters, digits and underscores"
             )
-        for text in _validate_family(name, family, _get_mapping_or_empty(declared), policy, patterns):
+        for text in _validate_key_family(name, family, _get_mapping_or_empty(declared), policy, patterns):
             yield add_context_to_message(label, text)
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):
         key = find_key_matching_both_patterns(one, other)
         if key is not None:
-            label = format_label(host, ("cache_families", other_name), f"{other_name} in cache_families")
+            label = format_variable_with_location(
+                host, ("cache_families", other_name), f"{other_name} in cache_families"
+            )
             yield (
                 f"[CACHE_PATTERNS_OVERLAP] {label}: the key pattern {other.text} overlaps {one.text} of {name} (both "
                 f"match {key}); change one of them"
@@ -176,15 +178,15 @@ def validate_policy(host, policy):
 
 def _validate_ttls(host, policy):
     for name, value in policy["ttls"].items():
-        label = format_label(host, ("cache_ttls", name), f"{name} in cache_ttls")
-        problem = env.validate_name(name) or _validate_seconds(value)
+        label = format_variable_with_location(host, ("cache_ttls", name), f"{name} in cache_ttls")
+        problem = env.validate_variable_name(name) or _validate_positive_seconds(value)
         if problem:
             yield add_context_to_message(label, problem)
 
 
-def _validate_events(host, policy):
+def _validate_invalidation_events(host, policy):
     for name, arguments in policy["events"].items():
-        label = format_label(host, ("cache_events", name), f"{name} in cache_events")
+        label = format_variable_with_location(host, ("cache_events", name), f"{name} in cache_events")
         is_valid = isinstance(arguments, list) and all(re.fullmatch(NAME, str(each)) for each in arguments)
         if not is_valid or not arguments or not re.fullmatch(NAME, str(name)):
             yield (
@@ -193,20 +195,20 @@ def _validate_events(host, policy):
             )
 
 
-def _validate_seconds(value):
+def _validate_positive_seconds(value):
     if isinstance(value, bool) or not isinstance(value, int):
         return f"[VAR_WRONG_TYPE] must be an integer number of seconds, not {value!r}"
     return f"[VAR_OUT_OF_RANGE] is {value}, but must be at least 1" if value < 1 else None
 
 
-def _validate_family(name, family, declared, policy, patterns):
+def _validate_key_family(name, family, declared, policy, patterns):
     for key in declared:
         if key not in KEYS:
             yield f"[VAR_UNKNOWN_KEY] has the unknown key {key!r}{format_spelling_hint(key, KEYS)}"
     if not isinstance(family.get("key"), str) or not family["key"]:
         yield "[CACHE_PATTERN_MISSING] `key` is required; set it to a pattern such as user_profile:{user_id}"
     else:
-        yield from _validate_key(name, family["key"], patterns)
+        yield from _validate_key_pattern(name, family["key"], patterns)
     if family["type"] not in TYPES:
         yield f"[VAR_INVALID_CHOICE] `type` must be {KEYS['type']}, not {family['type']!r}"
     if family["ttl"] is None:
@@ -216,16 +218,16 @@ def _validate_family(name, family, declared, policy, patterns):
             f"[CACHE_TTL_UNKNOWN] ttl: {family['ttl']} is not defined in "
             f"cache_ttls{format_spelling_hint(family['ttl'], policy['ttls'])}"
         )
-    elif not family["ttl_name"] and _validate_seconds(family["ttl"]):
-        yield add_context_to_message("ttl", _validate_seconds(family["ttl"]))
+    elif not family["ttl_name"] and _validate_positive_seconds(family["ttl"]):
+        yield add_context_to_message("ttl", _validate_positive_seconds(family["ttl"]))
     jitter = family["jitter"]
     if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= MAX_JITTER:
         yield f"[VAR_OUT_OF_RANGE] `jitter` must be {KEYS['jitter']}, not {jitter!r}"
-    yield from _validate_rules(name, family["invalidated_by"], policy["events"], patterns)
+    yield from _validate_invalidation_rules(name, family["invalidated_by"], policy["events"], patterns)
     yield from cache_warming.validate_warming(family, patterns.get(name))
 
 
-def _validate_key(name, key, patterns):
+def _validate_key_pattern(name, key, patterns):
     try:
         pattern = Pattern(key)
     except ValueError as error:
@@ -241,7 +243,7 @@ def _validate_key(name, key, patterns):
         patterns[name] = pattern
 
 
-def _validate_rules(name, rules, events, patterns):
+def _validate_invalidation_rules(name, rules, events, patterns):
     if not isinstance(rules, dict):
         yield f"[VAR_WRONG_TYPE] `invalidated_by` must be {KEYS['invalidated_by']}"
         return
@@ -253,12 +255,12 @@ def _validate_rules(name, rules, events, patterns):
             yield f"[VAR_WRONG_TYPE] invalidated_by {event}: must be a list of patterns"
             continue
         for text in texts or ():
-            problem = _validate_rule(text, events[event], patterns.get(name))
+            problem = _validate_invalidation_pattern(text, events[event], patterns.get(name))
             if problem:
                 yield add_context_to_message(f"invalidated_by {event}: {text}", problem)
 
 
-def _validate_rule(text, arguments, key):
+def _validate_invalidation_pattern(text, arguments, key):
     try:
         pattern = Pattern(text)
     except ValueError as error:

@@ -30,12 +30,12 @@ def build_report(deployment, policy, reported, now=None):
     scanned = cache_shards.select_scanned_hosts(reported)
     if not scanned:
         raise NothingScanned("; ".join(add_context_to_message(host, each["reason"]) for host, each in reported.items()))
-    databases = cache_shards.merge_databases([reported[host]["keyspace"] for host in scanned])
+    databases = cache_shards.merge_database_statistics([reported[host]["keyspace"] for host in scanned])
     data = {
         "schema": SCHEMA,
         "deployment": deployment,
         "time": (now or datetime.datetime.now(datetime.timezone.utc)).strftime("%Y-%m-%dT%H:%M:%SZ"),
-        "scan": cache_shards.summarize_scans(reported, scanned),
+        "scan": cache_shards.combine_key_scan_statistics(reported, scanned),
         "total": {name: sum(database[name] for database in databases) for name in ("keys", "bytes", "without_ttl")},
         "descriptions": {name: family["description"] for name, family in policy["families"].items()},
         "databases": databases,
@@ -69,21 +69,21 @@ def format_report(data):
     yield f"Cache {data['deployment']}, {data['time'].replace('T', ' ').replace('Z', ' UTC')}"
     yield (
         f"{format_count(data['total']['keys'])} keys, {format_size(data['total']['bytes'])}. "
-        f"{describe_scan(data['scan'])}"
+        f"{summarize_key_scan(data['scan'])}"
     )
     for database in data["databases"]:
         yield ""
         if len(data["databases"]) > 1:
             yield f"Database {database['db']}"
-        yield from _format_families(database)
-        yield from _format_unknown_keys(database["unknown"])
+        yield from _format_key_family_statistics(database)
+        yield from _format_keys_without_family(database["unknown"])
     yield ""
-    yield from _format_instances(data["instances"])
+    yield from _format_instance_statistics(data["instances"])
     yield ""
     yield from _format_advice(data["advice"])
 
 
-def describe_scan(scanned):
+def summarize_key_scan(scanned):
     """Return a one-line summary of the key scan: host, duration and keys per second."""
     rate = scanned["keys"] / scanned["seconds"] if scanned["seconds"] else 0
     each = (
@@ -96,7 +96,7 @@ def describe_scan(scanned):
     return f"{where}; {scanned['seconds']:.1f} s, {format_count(round(rate))} keys/s{each}."
 
 
-def _format_families(database):
+def _format_key_family_statistics(database):
     rows = []
     for name, family in sorted(database["families"].items(), key=lambda item: -item[1]["bytes"]):
         keys = family["keys"]
@@ -132,7 +132,7 @@ def _format_families(database):
         yield "Largest keys: " + ", ".join(f"{key} ({format_size(number)})" for number, key in largest)
 
 
-def _format_unknown_keys(unknown):
+def _format_keys_without_family(unknown):
     if unknown["patterns"]:
         yield ""
         yield "Keys without a family"
@@ -146,7 +146,7 @@ def format_ratio(value):
     return "-" if value is None else f"{100 * value:.1f} %"
 
 
-def _format_instances(instances):
+def _format_instance_statistics(instances):
     rows = []
     for host, reported in instances.items():
         if not reported.get("version"):

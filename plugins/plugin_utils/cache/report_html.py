@@ -25,14 +25,14 @@ def render_page(data, template):
         share=formatting.format_percentage,
         plural=formatting.format_quantity,
         percent=cache_pages.format_ratio,
-        scan_text=cache_pages.describe_scan,
+        scan_text=cache_pages.summarize_key_scan,
     )
     return environment.from_string(source).render(
-        report=data, parts=[build_chart_segments(each) for each in data["databases"]]
+        report=data, parts=[build_memory_chart_segments(each) for each in data["databases"]]
     )
 
 
-def build_chart_segments(database):
+def build_memory_chart_segments(database):
     """Return the segments of the memory usage chart: one per cache key family, largest first, then other keys."""
     with_keys = [(name, family) for name, family in database["families"].items() if family["keys"]]
     with_keys.sort(key=lambda item: -item[1]["bytes"])
@@ -50,14 +50,14 @@ def build_chart_segments(database):
                 "colour": 0 if is_unknown or number > COLOURS else number,
                 "begins": round(offset, 3),
                 "width": round(width, 3),
-                "bars": [] if is_unknown else build_histogram(family),
+                "bars": [] if is_unknown else build_ttl_histogram(family),
             }
         )
         offset += width
     return bars
 
 
-def build_histogram(family):
+def build_ttl_histogram(family):
     """Return the histogram bars, {label, keys, height, kind}, of the remaining TTLs in a cache key family.
 
     Ten bars divide the configured TTL evenly. Two more count the keys with a longer TTL and with no TTL.

@@ -18,7 +18,7 @@ def select_scanned_hosts(reported):
     return list(found.values())
 
 
-def summarize_scans(reported, hosts):
+def combine_key_scan_statistics(reported, hosts):
     """Combine the key scan statistics of all shards: sum the counts and take the longest durations.
 
     The result also names where and why the scan ran, in `host`, `role` and `reason`.
@@ -31,14 +31,14 @@ def summarize_scans(reported, hosts):
     return {
         "host": ", ".join(hosts),
         "role": "primary" if "primary" in roles else "replica",
-        "reason": _describe_coverage(reported, hosts),
+        "reason": _describe_scanned_shards(reported, hosts),
         **{name: sum(scan[name] for scan in scans) for name in ("keys", "pages", "rate")},
         **{name: max(scan[name] for scan in scans) for name in ("seconds", "server_seconds", "page_seconds")},
         "method": "commands" if any(scan["method"] == "commands" for scan in scans) else "script",
     }
 
 
-def _describe_coverage(reported, hosts):
+def _describe_scanned_shards(reported, hosts):
     """Return a message that states which shards were scanned, or a warning if some cluster slots were missed."""
     missing = format_uncovered_slots(reported[host]["shard"]["slots"] for host in hosts)
     if missing:
@@ -56,25 +56,27 @@ def format_uncovered_slots(found):
     return redis_slots.format_ranges(missing) if missing else ""
 
 
-def merge_databases(found):
+def merge_database_statistics(found):
     """Merge the per-database key statistics of several shard scans into one entry per Redis database number."""
     merged: dict = {}
     for each in [database for one in found for database in one["databases"]]:
-        merged[each["db"]] = _merge_database(merged[each["db"]], each) if each["db"] in merged else each
+        merged[each["db"]] = _merge_two_database_statistics(merged[each["db"]], each) if each["db"] in merged else each
     return list(merged.values())
 
 
-def _merge_database(one, other):
-    families = {name: _merge_family(family, other["families"][name]) for name, family in one["families"].items()}
-    patterns = _merge_patterns(one["unknown"]["patterns"] + other["unknown"]["patterns"])
+def _merge_two_database_statistics(one, other):
+    families = {
+        name: _merge_key_family_statistics(family, other["families"][name]) for name, family in one["families"].items()
+    }
+    patterns = _merge_key_pattern_statistics(one["unknown"]["patterns"] + other["unknown"]["patterns"])
     return {
-        **_add_fields(one, other, "keys", "bytes", "without_ttl"),
+        **_sum_fields(one, other, "keys", "bytes", "without_ttl"),
         "families": families,
         "unknown": {**_merge_key_stats(one["unknown"], other["unknown"]), "patterns": patterns},
     }
 
 
-def _add_fields(one, other, *names):
+def _sum_fields(one, other, *names):
     return {**one, **{name: one[name] + other[name] for name in names}}
 
 
@@ -85,10 +87,10 @@ def _merge_key_stats(one, other):
         for violation in {**one["samples"], **other["samples"]}
     }
     biggest = sorted(one["biggest"] + other["biggest"], key=lambda each: -each["bytes"])[: key_stats.BIGGEST]
-    return {**_add_fields(one, other, "keys", "bytes", "without_ttl"), "samples": samples, "biggest": biggest}
+    return {**_sum_fields(one, other, "keys", "bytes", "without_ttl"), "samples": samples, "biggest": biggest}
 
 
-def _merge_family(one, other):
+def _merge_key_family_statistics(one, other):
     return {
         **_merge_key_stats(one, other),
         **{name: one[name] + other[name] for name in ("over_ttl", "wrong_type")},
@@ -97,9 +99,9 @@ def _merge_family(one, other):
     }
 
 
-def _merge_patterns(both):
+def _merge_key_pattern_statistics(both):
     found: dict = {}
     for each in both:
         name = each["pattern"]
-        found[name] = _add_fields(found[name], each, "keys", "bytes") if name in found else each
+        found[name] = _sum_fields(found[name], each, "keys", "bytes") if name in found else each
     return sorted(found.values(), key=lambda each: (-each["keys"], each["pattern"]))[: key_stats.SHAPES]

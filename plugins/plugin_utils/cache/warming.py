@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm.commands i
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import parse_sql_parameters
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 
@@ -109,7 +109,7 @@ def _validate_sql(warm, pattern):
 # -- source database
 
 
-def resolve_database(values, cluster):
+def resolve_source_database_settings(values, cluster):
     """Return a host's cache_warm_database, with defaults from the inventory's Citus cluster.
 
     `cluster` is {host, port, name, ca}, or empty without Citus.
@@ -124,7 +124,7 @@ def resolve_database(values, cluster):
     return {**base, **own}
 
 
-def validate_limits(host):
+def validate_rate_and_memory_limits(host):
     """Yield the errors in a host's limits for cache warming (rate, memory) and cache metrics (rate, interval)."""
     memory, rate = (
         host.values.get("cache_warm_maxmemory_ratio", 0.9),
@@ -132,34 +132,41 @@ def validate_limits(host):
     )
     if isinstance(memory, (int, float)) and not 0 < memory <= 1:
         yield (
-            f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_warm_maxmemory_ratio')}: must be between 0 and 1, "
-            "such as 0.9, "
+            f"[VAR_OUT_OF_RANGE] {format_variable_with_location(host, 'cache_warm_maxmemory_ratio')}: "
+            "must be between 0 and 1, such as 0.9, "
             f"not {memory!r}"
         )
     if rate < 0:
         yield (
-            f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_warm_rate')}: is {rate}; specify keys/s, or 0 for no limit"
+            f"[VAR_OUT_OF_RANGE] {format_variable_with_location(host, 'cache_warm_rate')}: is {rate}; specify keys/s, "
+            "or 0 for no limit"
         )
     rate, every = (
         parse_integer_or_default(host.values.get("cache_metrics_rate"), 1),
         host.values.get("cache_metrics_interval", "1s"),
     )
     if rate < 1:
-        yield f"[VAR_OUT_OF_RANGE] {format_label(host, 'cache_metrics_rate')}: is {rate}, but must be at least 1 key/s"
+        yield (
+            f"[VAR_OUT_OF_RANGE] {format_variable_with_location(host, 'cache_metrics_rate')}: is {rate}, "
+            "but must be at least 1 key/s"
+        )
     if not _is_time_span(every):
         yield (
-            f"[CACHE_INTERVAL_INVALID] {format_label(host, 'cache_metrics_interval')}: must be {KEYS['every']}, "
-            f"not {every!r}"
+            f"[CACHE_INTERVAL_INVALID] {format_variable_with_location(host, 'cache_metrics_interval')}: "
+            f"must be {KEYS['every']}, not {every!r}"
         )
 
 
-def validate_database(host, policy, cluster):
+def validate_source_database_settings(host, policy, cluster):
     """Yield the errors in a host's cache_warm_database and password, if any key family is warmed by an SQL query."""
     families = policy["families"].items()
     queried = [name for name, each in families if isinstance(each["warm"], dict) and "sql" in each["warm"]]
     if not queried:
         return
-    given, label = resolve_database(host.values, cluster), format_label(host, "cache_warm_database")
+    given, label = (
+        resolve_source_database_settings(host.values, cluster),
+        format_variable_with_location(host, "cache_warm_database"),
+    )
     for key in DATABASE:
         if not given.get(key):
             yield f"[VAR_MISSING_KEY] {label}: `{key}` is required to run the cache warming query of {queried[0]}"

@@ -5,11 +5,11 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
+from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_systemd_calendar_expression
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path, validate_backup_path
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     MIN_PASSWORD_LENGTH,
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 
@@ -103,7 +103,7 @@ def validate_backup(node, data_dir):
     declared = node.values.get(NAME)
     if not isinstance(declared, dict) or not declared:
         return
-    where = format_label(node, NAME)
+    where = format_variable_with_location(node, NAME)
     for key in ("repository", "password"):
         if not declared.get(key):
             yield f"[VAR_MISSING_KEY] {where}: {key} is required"
@@ -120,7 +120,7 @@ def validate_backup(node, data_dir):
         )
     found = [
         *_validate_repository(declared, data_dir),
-        *_validate_options(declared),
+        *_validate_pgbackrest_options(declared),
         *_validate_schedules(declared),
         *_validate_retention(declared),
     ]
@@ -182,7 +182,7 @@ def _validate_repository(declared, data_dir):
             )
 
 
-def _validate_options(declared):
+def _validate_pgbackrest_options(declared):
     options = declared.get("options")
     for name, value in options.items() if isinstance(options, dict) else ():
         if name not in OPTIONS:
@@ -203,7 +203,7 @@ def _is_single_line_scalar(value):
 def _validate_schedules(declared):
     for key, may_be_empty in CALENDARS.items():
         value = declared.get(key)
-        if isinstance(value, str) and not (may_be_empty and value == "") and not is_calendar(value):
+        if isinstance(value, str) and not (may_be_empty and value == "") and not is_systemd_calendar_expression(value):
             yield (
                 f"[VAR_INVALID_SCHEDULE] {key}: must be a systemd OnCalendar expression, such as weekly, daily or "
                 f"'*-*-* 03:15', not '{value}'"
@@ -219,7 +219,7 @@ def _validate_retention(declared):
         yield "[VAR_MISSING_KEY] `keep.full` is required; set the number of full backups to keep, such as {full: 4}"
 
 
-def is_local(declared):
+def is_local_repository(declared):
     """Whether the backup repository is a directory on each host (possibly a network mount)."""
     repository = declared.get("repository") if isinstance(declared, dict) else None
     return isinstance(repository, dict) and repository.get("type", "posix") == "posix"
@@ -236,10 +236,10 @@ def describe_repository(declared):
         {"s3": "s3-bucket", "azure": "azure-container", "gcs": "gcs-bucket", "sftp": "sftp-host"}.get(kind, ""), ""
     )
     path = repository.get("path", PATH)
-    return {"shown": f"{kind}:{host}{path}", "directory": path if is_local(declared) else ""}
+    return {"shown": f"{kind}:{host}{path}", "directory": path if is_local_repository(declared) else ""}
 
 
-def render_config(declared, node):
+def render_pgbackrest_config(declared, node):
     """Return the content of the pgBackRest configuration file.
 
     `node` is {stanza, data_dir, port, socket_dir, lock_dir, ssh_key, known_hosts}; the last two are paths.
@@ -274,14 +274,14 @@ def render_config(declared, node):
         "pg1-port": node["port"],
         "pg1-socket-path": node["socket_dir"],
     }
-    return f"[global]\n{_format_options(global_options)}\n[{node['stanza']}]\n{_format_options(stanza_options)}"
+    return f"[global]\n{_format_ini_lines(global_options)}\n[{node['stanza']}]\n{_format_ini_lines(stanza_options)}"
 
 
-def _format_options(options):
-    return "".join(f"{name}={_format_value(value)}\n" for name, value in sorted(options.items()))
+def _format_ini_lines(options):
+    return "".join(f"{name}={_format_pgbackrest_value(value)}\n" for name, value in sorted(options.items()))
 
 
-def _format_value(value):
+def _format_pgbackrest_value(value):
     if isinstance(value, bool):
         return "y" if value else "n"
     return str(value)

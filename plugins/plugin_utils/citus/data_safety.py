@@ -41,7 +41,7 @@ def check_for_lost_data(nodes, observed, operation, confirm):
     return list(dict.fromkeys(errors)), list(dict.fromkeys(lost))
 
 
-def _find_risks(nodes, reports):
+def _find_data_loss_risks(nodes, reports):
     members = {
         node["host"]: membership.Member(node["host"], format_endpoint(node), reports[node["host"]]["metadata"])
         for node in nodes
@@ -53,17 +53,17 @@ def _find_risks(nodes, reports):
         host for host in present if host in members and membership.has_never_joined_cluster(members[host].metadata)
     ]
     if coordinator not in members:
-        return [_describe_unknown_membership(host, [coordinator]) for host in empty]
+        return [_describe_unverifiable_empty_node(host, [coordinator]) for host in empty]
     damage = membership.find_nodes_with_lost_or_foreign_data(
         members[coordinator], [members[host] for host in workers if host in members]
     )
     unknown = [host for host in workers if host not in members and (host in present or host in reports)]
     if coordinator in empty and unknown and not damage:
-        return [_describe_unknown_membership(coordinator, unknown)]
+        return [_describe_unverifiable_empty_node(coordinator, unknown)]
     return list(damage.values())
 
 
-def _describe_unknown_membership(host, peers):
+def _describe_unverifiable_empty_node(host, peers):
     names = ", ".join(peers)
     return Risk(
         f"[CITUS_MEMBERSHIP_UNKNOWN] {host} has no data. Cistern cannot read the Citus metadata on {names}, so it "
@@ -74,26 +74,28 @@ def _describe_unknown_membership(host, peers):
     )
 
 
-def _assess_converge(_step, want, reports):
+def _find_risks_blocking_provisioning(_step, want, reports):
     """Return the data-loss risks that block a normal provisioning run.
 
     A missing shard is not among them: it only fails the health check, so settings can still be changed.
     """
     return [
-        risk for risk in _find_risks(want["nodes"], reports) if extract_error_code(risk.loss) != "CITUS_SHARDS_MISSING"
+        risk
+        for risk in _find_data_loss_risks(want["nodes"], reports)
+        if extract_error_code(risk.loss) != "CITUS_SHARDS_MISSING"
     ]
 
 
-def _assess_maintenance(_step, want, reports):
+def _find_risks_blocking_maintenance(_step, want, reports):
     """Return the data-loss risks that block a removal, upgrade or password rotation. They cannot be overridden.
 
     Lost data must be restored first, because a restore needs the nodes and versions of the backup.
     """
-    return [risk._replace(target=None) for risk in _find_risks(want["nodes"], reports)]
+    return [risk._replace(target=None) for risk in _find_data_loss_risks(want["nodes"], reports)]
 
 
 STEP_HAZARDS = {
-    "converge": Hazard(Effect.DESTROYS_DATA, _assess_converge),
+    "converge": Hazard(Effect.DESTROYS_DATA, _find_risks_blocking_provisioning),
     # A removal, an upgrade or a password rotation.
-    "maintenance": Hazard(Effect.DESTROYS_DATA, _assess_maintenance),
+    "maintenance": Hazard(Effect.DESTROYS_DATA, _find_risks_blocking_maintenance),
 }

@@ -21,7 +21,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import certifi
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 
@@ -72,24 +72,24 @@ def validate_inventory(nodes, options, known):
             *variables.validate_variables(node, options, home="group_vars/citus"),
             *variables.validate_password(node, "citus_password"),
             *citus_variables.validate_variables(node, options),
-            *_validate_settings(node, options, known),
-            *citus_backup.validate_backup(node, node.data_dir(options)),
+            *_validate_postgresql_settings(node, options, known),
+            *citus_backup.validate_backup(node, node.get_data_dir(options)),
             *_validate_tables(node),
             *_validate_certificate(node),
         ]:
             errors.setdefault(text, []).append(node.name)
     for text, names in [
         *_validate_topology(nodes, options),
-        *_validate_shared_variables(nodes, options),
-        *_find_duplicates(nodes, options),
+        *_validate_cluster_wide_variables(nodes, options),
+        *_find_conflicts_between_nodes(nodes, options),
     ]:
         errors.setdefault(text, []).extend(names)
-    for text, names in _find_warnings(nodes):
+    for text, names in _find_inventory_warnings(nodes):
         warnings.setdefault(text, []).extend(names)
-    return _append_host_names(errors, len(nodes)), _append_host_names(warnings, len(nodes))
+    return _append_host_names_to_messages(errors, len(nodes)), _append_host_names_to_messages(warnings, len(nodes))
 
 
-def check_batch(hosts, variables):
+def check_nodes_share_serial_batch(hosts, variables):
     """Return an error if the play's `serial` keyword splits the Citus nodes in `hosts` into several batches."""
     active, batch = {*variables["ansible_play_hosts"]}, {*variables["ansible_play_batch"]}
     others = [host for host in hosts if host in active and host not in batch]
@@ -102,7 +102,7 @@ def check_batch(hosts, variables):
     ]
 
 
-def _append_host_names(found, node_count):
+def _append_host_names_to_messages(found, node_count):
     return [
         text if len(set(names)) == node_count > 1 or not names else f"{text} [{', '.join(dict.fromkeys(names))}]"
         for text, names in found.items()
@@ -112,14 +112,14 @@ def _append_host_names(found, node_count):
 def _validate_tables(node):
     tables = node.values.get("citus_tables")
     for text in citus_tables.validate_tables(tables) if isinstance(tables, dict) else ():
-        yield add_context_to_message(format_label(node, "citus_tables"), text)
+        yield add_context_to_message(format_variable_with_location(node, "citus_tables"), text)
 
 
 def _validate_certificate(node):
     """Yield the errors in the CA or in the node's externally issued certificate."""
     errors = list(
         external_certificates.find_certificate_errors(
-            node.authority, node.name, str(node.address()), "citus", node.values, is_shown=True
+            node.authority, node.name, str(node.get_address()), "citus", node.values, is_shown=True
         )
     )
     yield from errors
@@ -138,10 +138,10 @@ def _validate_certificate(node):
 
 
 def _list_certificate_names(node):
-    return [node.name, str(node.address()), *(node.values.get("citus_certificate_names") or [])]
+    return [node.name, str(node.get_address()), *(node.values.get("citus_certificate_names") or [])]
 
 
-def list_external_common_names(nodes):
+def list_external_certificate_common_names(nodes):
     """Return the common names that Citus nodes must accept in each other's externally issued certificates, or []."""
     directories = {node.authority for node in nodes}
     others = [external_certificates.read_certificate(node.authority, node.name) for node in nodes] + [
@@ -150,22 +150,24 @@ def list_external_common_names(nodes):
     return sorted({name for node in nodes for name in _list_certificate_names(node)}) if any(others) else []
 
 
-def _validate_settings(node, options, known):
+def _validate_postgresql_settings(node, options, known):
     version = node.get("citus_version", options)
     for layer in LAYERS:
         values = node.values.get(layer)
         for key, value in values.items() if isinstance(values, dict) else ():
-            problem = _validate_setting(key, value, known, version)
+            problem = _validate_postgresql_setting(key, value, known, version)
             if key in ARCHIVE_SETTINGS and node.values.get(citus_backup.NAME):
                 problem = (
                     f"[CITUS_SETTING_MANAGED_BY_BACKUP] is managed by Cistern when {citus_backup.NAME} is set; remove "
                     "one of the two"
                 )
             if problem:
-                yield add_context_to_message(format_label(node, (layer, key), f"{key} in {layer}"), problem)
+                yield add_context_to_message(
+                    format_variable_with_location(node, (layer, key), f"{key} in {layer}"), problem
+                )
 
 
-def _validate_setting(key, value, known, version):
+def _validate_postgresql_setting(key, value, known, version):
     """Return the error for one PostgreSQL or Citus setting, or None. PostgreSQL validates the value later."""
     if key in MANAGED_SETTINGS:
         return f"[CITUS_SETTING_MANAGED] is managed by Cistern; {MANAGED_SETTINGS[key]}"
@@ -179,9 +181,9 @@ def _validate_setting(key, value, known, version):
         return f"[CITUS_SETTING_UNKNOWN] is not a Citus setting{format_spelling_hint(key, known)}"
     rule = known.get(key, {})
     if isinstance(version, str) and re.match(r"\d+\.\d+", version):
-        if "since" in rule and _parse_series(version) < _parse_series(rule["since"]):
+        if "since" in rule and _parse_major_minor_version(version) < _parse_major_minor_version(rule["since"]):
             return f"[CITUS_SETTING_TOO_NEW] requires Citus {rule['since']}, but citus_version is {version}"
-        if "until" in rule and _parse_series(version) >= _parse_series(rule["until"]):
+        if "until" in rule and _parse_major_minor_version(version) >= _parse_major_minor_version(rule["until"]):
             return f"[CITUS_SETTING_REMOVED] was removed in Citus {rule['until']}, and citus_version is {version}"
     if key == "ssl_ciphers" and isinstance(value, str) and not _has_usable_cipher(value):
         return (
@@ -208,7 +210,7 @@ def _has_usable_cipher(text):
     return True
 
 
-def _parse_series(version):
+def _parse_major_minor_version(version):
     return [int(part) for part in version.split(".")[:2]]
 
 
@@ -229,13 +231,20 @@ def _validate_topology(nodes, options):
     for node in nodes:
         if node.coordinates and node.get("citus_node_state", options) == "absent":
             problem = "the coordinator cannot be absent; to remove the whole cluster, run playbooks/citus_remove.yml"
-            yield f"[CITUS_COORDINATOR_NOT_REMOVABLE] {format_label(node, 'citus_node_state')}: {problem}", [node.name]
-        if len(nodes) > 1 and is_loopback(convert_to_connect_address(node.address())):
-            problem = f"other nodes cannot reach {node.address()}; set the host's network address"
-            yield f"[CITUS_ADDRESS_IS_LOOPBACK] {format_label(node, 'citus_address')}: {problem}", [node.name]
+            yield (
+                f"[CITUS_COORDINATOR_NOT_REMOVABLE] {format_variable_with_location(node, 'citus_node_state')}: "
+                f"{problem}",
+                [node.name],
+            )
+        if len(nodes) > 1 and is_loopback(convert_to_connect_address(node.get_address())):
+            problem = f"other nodes cannot reach {node.get_address()}; set the host's network address"
+            yield (
+                f"[CITUS_ADDRESS_IS_LOOPBACK] {format_variable_with_location(node, 'citus_address')}: {problem}",
+                [node.name],
+            )
 
 
-def _validate_shared_variables(nodes, options):
+def _validate_cluster_wide_variables(nodes, options):
     for name in SHARED:
         values: dict = {}
         for node in nodes:
@@ -253,15 +262,15 @@ def _validate_shared_variables(nodes, options):
             )
 
 
-def _find_duplicates(nodes, options):
+def _find_conflicts_between_nodes(nodes, options):
     for one, other in itertools.combinations(nodes, 2):
         names, port = [one.name, other.name], parse_integer_or_default(one.get("citus_port", options), 0)
         is_same_machine = one.machine == other.machine
         if port == parse_integer_or_default(other.get("citus_port", options), 0):
-            if normalize_host_name(one.address()) == normalize_host_name(other.address()):
+            if normalize_host_name(one.get_address()) == normalize_host_name(other.get_address()):
                 yield (
-                    f"[CITUS_ENDPOINT_DUPLICATE] citus_port: two nodes use {one.address()} {port}; change the port of "
-                    "one",
+                    f"[CITUS_ENDPOINT_DUPLICATE] citus_port: two nodes use {one.get_address()} {port}; "
+                    "change the port of one",
                     names,
                 )
             elif is_same_machine:
@@ -277,12 +286,17 @@ def _find_duplicates(nodes, options):
                 "rename one",
                 names,
             )
-        elif is_same_machine and normalize_path(one.data_dir(options)) == normalize_path(other.data_dir(options)):
+        elif is_same_machine and normalize_path(one.get_data_dir(options)) == normalize_path(
+            other.get_data_dir(options)
+        ):
             problem = "two nodes on one machine use the same directory; change one of them"
-            yield f"[CITUS_DATA_DIR_DUPLICATE] {format_label(other, 'citus_data_dir')}: {problem}", names
+            yield (
+                f"[CITUS_DATA_DIR_DUPLICATE] {format_variable_with_location(other, 'citus_data_dir')}: {problem}",
+                names,
+            )
 
 
-def _find_warnings(nodes):
+def _find_inventory_warnings(nodes):
     if len(nodes) > 1:
         for node in nodes:
             others = [each.name for each in nodes if each.machine == node.machine and each is not node]
@@ -291,7 +305,7 @@ def _find_warnings(nodes):
                     "[CITUS_NODES_SHARE_MACHINE] nodes on the same machine share its memory and fail together",
                     [node.name],
                 )
-    if nodes and citus_backup.is_local(nodes[0].values.get(citus_backup.NAME)):
+    if nodes and citus_backup.is_local_repository(nodes[0].values.get(citus_backup.NAME)):
         path = nodes[0].values[citus_backup.NAME]["repository"].get("path")
         text = (
             f"[BACKUP_REPOSITORY_LOCAL] {citus_backup.NAME}: {path} is on the nodes themselves, unless it is a "

@@ -1,12 +1,12 @@
 """Convert the role's options to Citus module arguments by rendering their files."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
 
 
-def render_node_args(action, task_vars, args):
+def build_citus_server_args(action, task_vars, args):
     """Render a node's configuration files, and return the arguments of the citus_server module.
 
     Each file in `args` has a `template` or `content`.
     """
-    [conf] = render_files(action, task_vars, [args["conf"]], "citus")
-    return {**args, "conf": conf, "files": render_files(action, task_vars, args["files"], "citus")}
+    [conf] = render_file_templates(action, task_vars, [args["conf"]], "citus")
+    return {**args, "conf": conf, "files": render_file_templates(action, task_vars, args["files"], "citus")}

@@ -3,20 +3,20 @@
 import re
 import typing
 
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.schema import format_package
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.schema import format_package_name
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import get_default_ca_dir
 
 LAYERS = ("citus_config", "citus_group_config", "citus_host_config")
 PREFIXES = ("citus_", "postgresql_")
 
 
-def read_node(inventory, name):
+def read_node_from_inventory(inventory, name):
     """Return the Node for the inventory host `name`."""
     coordinates = name in inventory.groups["citus_coordinator"]
     own = inventory.read(name, "citus", PREFIXES, LAYERS)
     default = get_default_ca_dir(inventory[name].get("inventory_dir") or inventory[name]["playbook_dir"], "citus")
     authority = str(own["values"].get("citus_ca_dir") or default)
-    return Node(name, coordinates, inventory.machine(name), **own, authority=authority)
+    return Node(name, coordinates, inventory.get_ssh_address_and_port(name), **own, authority=authority)
 
 
 class Node(typing.NamedTuple):
@@ -37,28 +37,28 @@ class Node(typing.NamedTuple):
         value = self.values.get(variable)
         return options[variable].get("default") if value is None else value
 
-    def address(self):
+    def get_address(self):
         """Return the address at which other nodes and the application reach this node."""
         return self.values.get("citus_address") or self.machine[0]
 
-    def data_dir(self, options):
+    def get_data_dir(self, options):
         """Return citus_data_dir, or the role's default."""
         version, cluster = (self.get(name, options) for name in ("postgresql_version", "citus_cluster"))
         return str(self.values.get("citus_data_dir") or f"/var/lib/postgresql/{version}/{cluster}")
 
-    def endpoint(self, options):
+    def describe_endpoint(self, options):
         return {
             "host": self.name,
             "is_coordinator": self.coordinates,
-            "address": self.address(),
+            "address": self.get_address(),
             "port": self.get("citus_port", options),
             "state": self.get("citus_node_state", options),
         }
 
-    def package(self, options):
+    def format_package_name(self, options):
         """Return the name of the Citus package for the requested Citus series and PostgreSQL version."""
         names = ("citus_package", "postgresql_version", "citus_version")
-        return format_package(*(self.get(name, options) for name in names))
+        return format_package_name(*(self.get(name, options) for name in names))
 
     def find_version_mismatch(self, installed, options):
         """Return "package version" if the installed Citus differs from the requested version, otherwise ''.
@@ -66,7 +66,7 @@ class Node(typing.NamedTuple):
         The package version 13.2.1.citus-1 matches 13.2.1.
         """
         package, version, postgresql = (
-            self.package(options),
+            self.format_package_name(options),
             self.get("citus_version", options),
             self.get("postgresql_version", options),
         )

@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 
 
-def find_hold_mismatches(installed, names, hold):
+def find_apt_hold_mismatches(installed, names, hold):
     """Return the packages in `names` whose APT hold state differs from `hold`."""
     return [name for name, each in installed.items() if name in names and each["hold"] != hold]
 
@@ -11,7 +11,7 @@ def find_hold_mismatches(installed, names, hold):
 def has_package_drift(installed, apt):
     """Whether a package is missing or its APT hold differs from the desired one. `apt` is {packages, held, hold}."""
     missing = any(name not in installed for name in apt["packages"])
-    return missing or bool(find_hold_mismatches(installed, apt["held"], apt["hold"]))
+    return missing or bool(find_apt_hold_mismatches(installed, apt["held"], apt["hold"]))
 
 
 def has_database_drift(database, role, observers):
@@ -43,7 +43,7 @@ def needs_changes(observed, args):
         differs
         or any(observed.get(part, {}).get("differs", False) for part in ("cluster", "tables", "node_backup"))
         or bool(_list_health_problems(observed))
-        or (bool(args["backup"]) and has_backup_units(node, args["backup"]))
+        or (bool(args["backup"]) and has_backup_services_installed(node, args["backup"]))
     )
 
 
@@ -52,7 +52,7 @@ def choose_health_check_host(nodes, hosts):
     return next((node["host"] for node in nodes if node["state"] == "present" and node["host"] in hosts), "")
 
 
-def has_lasting_problem(observed):
+def has_problem_that_role_cannot_repair(observed):
     """Whether any inspected node has a health problem that applying the Citus role would not repair."""
     repairable = {"CITUS_NODE_INACTIVE", "CITUS_METADATA_NOT_SYNCED"}
     nodes = [result["node"] for result in observed if "node" in result]
@@ -70,6 +70,6 @@ def _list_health_problems(observed):
     return [text for part in ("cluster", "citus_health") for text in observed.get(part, {}).get("health", [])]
 
 
-def has_backup_units(node, unit):
+def has_backup_services_installed(node, unit):
     """Whether the inspected Citus node has systemd backup units whose names start with `unit`."""
     return any(f"{unit}@" in path for path in node["facts"].get("programs", []))

@@ -28,7 +28,7 @@ LATEST = "latest"
 PREVIOUS = "previous"
 
 
-def plan(to, found, nodes, journals, source="", database="", confirm=None):
+def plan_cluster_restore(to, found, nodes, journals, source="", database="", confirm=None):
     """Plan a cluster restore: select the restore point for the target `to`, and each node's base backup.
 
     Return {errors, point, nodes: {host: Plan}}.
@@ -37,12 +37,18 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
     """
     to = str(to)  # YAML parses a timestamp into a datetime.
     if to == FORMER:
-        return _make_refusal(f"[VAR_REPLACED] citus_restore_to: no longer accepts '{FORMER}'; use {PREVIOUS}")
+        return _build_failed_restore_plan(
+            f"[VAR_REPLACED] citus_restore_to: no longer accepts '{FORMER}'; use {PREVIOUS}"
+        )
     to = FORMER if to == PREVIOUS else to
     unfinished = {each["point"] for each in journals.values() if not are_client_connections_allowed(each)}
-    if unfinished and to not in (LATEST, *unfinished) and not _is_unfinished_point(to, unfinished, found["points"]):
+    if (
+        unfinished
+        and to not in (LATEST, *unfinished)
+        and not _is_target_of_unfinished_restore(to, unfinished, found["points"])
+    ):
         name = PREVIOUS if min(unfinished) == FORMER else min(unfinished)
-        return _make_refusal(
+        return _build_failed_restore_plan(
             f"[RESTORE_IN_PROGRESS] citus_restore_to: an unfinished restore to {name} is blocking clients; "
             f"specify {name} to resume it"
         )
@@ -50,22 +56,24 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
         to = min(unfinished)
     ended = any(each.get("state") == "done" and each["point"] == to for each in journals.values())
     progress = {"is_resumed": bool(unfinished), "admits_clients": bool(unfinished) and ended}
-    if to == FORMER or (unfinished and all(_has_fetched(journals.get(node["host"], {}), to) for node in nodes)):
+    if to == FORMER or (
+        unfinished and all(_has_downloaded_backup(journals.get(node["host"], {}), to) for node in nodes)
+    ):
         # The nodes already have the data, so this works even if the repository is unreachable.
         return {"errors": [], "point": to, "nodes": {node["host"]: {"point": to, **progress} for node in nodes}}
     if found.get("repository_error"):
-        return _make_refusal(add_context_to_message("citus_restore_to", found["repository_error"]))
+        return _build_failed_restore_plan(add_context_to_message("citus_restore_to", found["repository_error"]))
     try:
-        points = _select_cluster_points(found["points"], nodes, source)
+        points = _select_restore_points_of_cluster(found["points"], nodes, source)
         if to == LATEST:
-            points = filter_restorable_points({**found, "points": points}) or points
-        point = select_point(to, points)
+            points = select_restore_points_with_backups({**found, "points": points}) or points
+        point = select_restore_point(to, points)
     except BackupFailed as error:
-        return _make_refusal(add_context_to_message("citus_restore_to", error))
-    groups = assign_groups(point, nodes)
+        return _build_failed_restore_plan(add_context_to_message("citus_restore_to", error))
+    groups = map_citus_groups_to_nodes(point, nodes)
     if len(groups) != len(point["nodes"]) or len(groups) != len(nodes):
         stanzas = ", ".join(each[0] for each in point["nodes"].values())
-        return _make_refusal(
+        return _build_failed_restore_plan(
             f"[RESTORE_NODE_COUNT_MISMATCH] citus_restore_to: {point['name']} has {len(point['nodes'])} nodes "
             f"({stanzas}), but the inventory has {len(nodes)} ({', '.join(node['host'] for node in nodes)}); a "
             "restore needs the same number of nodes"
@@ -92,11 +100,11 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
             **progress,
         }
     want = {"database": database, "confirm": list(map(str, check_type_list(confirm or [])))}
-    errors += _find_refusals(plans, want, found, journals, point["of"])
+    errors += _find_data_safety_errors(plans, want, found, journals, point["of"])
     return {"errors": errors, "point": point["name"], "nodes": plans}
 
 
-def _find_refusals(plans, want, found, journals, cluster):
+def _find_data_safety_errors(plans, want, found, journals, cluster):
     """Return the data-safety errors that block the restore.
 
     Nodes that already have the restored data need no disk space.
@@ -109,31 +117,31 @@ def _find_refusals(plans, want, found, journals, cluster):
     }
     try:
         safety.refuse_unconfirmed_risks(
-            steps, STEP_HAZARDS, want, {"disks": disks, "shrunk": _find_shrunk_restore_points(found, cluster)}
+            steps, STEP_HAZARDS, want, {"disks": disks, "shrunk": _find_restore_points_with_size_drop(found, cluster)}
         )
     except LosesData as refusal:
         return list(refusal.args)
     return []
 
 
-def _find_shrunk_restore_points(found, cluster):
+def _find_restore_points_with_size_drop(found, cluster):
     return find_restore_points_after_size_drop([each for each in found["points"] if each["of"] == cluster])[0]
 
 
-def _is_unfinished_point(to, begun, points):
+def _is_target_of_unfinished_restore(to, begun, points):
     """Whether `to` is a timestamp that selects the same restore point as an earlier, unfinished restore."""
     try:
-        return parse_timestamp(to) is not None and select_point(to, points)["name"] in begun
+        return parse_timestamp(to) is not None and select_restore_point(to, points)["name"] in begun
     except BackupFailed:
         return False
 
 
-def _has_fetched(journal, point):
+def _has_downloaded_backup(journal, point):
     """Whether a node has finished downloading the backup for a restore point."""
     return journal.get("point") == point and journal["state"] != "fetching"
 
 
-def _select_cluster_points(points, nodes, source):
+def _select_restore_points_of_cluster(points, nodes, source):
     """Return one Citus cluster's restore points from a backup repository that may contain several clusters.
 
     The cluster is, in order of preference: the one named by `source`, the inventory's, or the only one.
@@ -149,11 +157,11 @@ def _select_cluster_points(points, nodes, source):
     return [each for each in points if each["of"] == wanted]
 
 
-def _make_refusal(text):
+def _build_failed_restore_plan(text):
     return {"errors": [text], "point": "", "nodes": {}}
 
 
-def assign_groups(point, nodes):
+def map_citus_groups_to_nodes(point, nodes):
     """Decide which inventory node restores the data of each Citus node group, and return {group ID: node}.
 
     Group 0 always goes to the coordinator. Other groups go to their original host if possible, and otherwise to the
@@ -171,7 +179,7 @@ def assign_groups(point, nodes):
     return {**found, **dict(zip([group for group in groups if group not in found], unassigned))}
 
 
-def select_point(to, points):
+def select_restore_point(to, points):
     """Select a restore point: `latest`, a name, or the last one up to a timestamp. Raises BackupFailed."""
     if not points:
         raise BackupFailed("[RESTORE_NO_POINTS] the repository has no restore point")
@@ -195,7 +203,7 @@ def select_point(to, points):
     return before[0]
 
 
-def filter_restorable_points(found):
+def select_restore_points_with_backups(found):
     """Return the restore points for which every node has a base backup, newest first."""
     return [
         each
@@ -204,18 +212,20 @@ def filter_restorable_points(found):
     ]
 
 
-def format_points(found):
+def format_restore_points(found):
     """Return one line for each usable restore point, newest first."""
     if found.get("repository_error"):
         return [found["repository_error"]]
     shrunk = {
-        cluster: _find_shrunk_restore_points(found, cluster) for cluster in {each["of"] for each in found["points"]}
+        cluster: _find_restore_points_with_size_drop(found, cluster)
+        for cluster in {each["of"] for each in found["points"]}
     }
-    return [_format_point(each, shrunk[each["of"]].get(each["name"])) for each in filter_restorable_points(found)] or [
-        "[RESTORE_NO_USABLE_POINTS] no restore point has a base backup for every node"
-    ]
+    return [
+        _format_restore_point(each, shrunk[each["of"]].get(each["name"]))
+        for each in select_restore_points_with_backups(found)
+    ] or ["[RESTORE_NO_USABLE_POINTS] no restore point has a base backup for every node"]
 
 
-def _format_point(point, drop):
+def _format_restore_point(point, drop):
     line = f"{point['name']}  {format_timestamp(point['at'])}  {', '.join(node[0] for node in point['nodes'].values())}"
     return f"{line}  shrunk: {shrink.describe_size_drop(drop)}" if drop else line

@@ -9,9 +9,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 SUPPORTED_POSTGRESQL = {"12.1": range(14, 17), "12": range(14, 16), "13": range(15, 18), "14": range(16, 19)}
 
 
-def load_options():
+def load_role_argument_spec():
     """Return the argument specification of the citus role, {variable: option}."""
-    return role_files.load_options("citus")
+    return role_files.load_role_argument_spec("citus")
 
 
 DATA = pathlib.Path(__file__).parent / "data/settings.yml"
@@ -23,21 +23,23 @@ def load_known_settings():
     return role_files.load_yaml_file(DATA)["__citus_settings"]
 
 
-def extract_series(version):
+def extract_major_minor_version(version):
     """Return the series of a version, such as 13.2 for 13.2.1."""
     return ".".join(version.split(".")[:2])
 
 
-def format_package(pattern, postgresql, version):
+def format_package_name(pattern, postgresql, version):
     """Return the name of the Citus package. `pattern` is citus_package."""
-    return pattern.replace("{postgresql}", postgresql).replace("{citus}", extract_series(str(version)))
+    return pattern.replace("{postgresql}", postgresql).replace("{citus}", extract_major_minor_version(str(version)))
 
 
 def list_supported_postgresql_versions(version):
     """Return the PostgreSQL major versions that a Citus version supports, or None if unknown."""
-    found = SUPPORTED_POSTGRESQL.get(extract_series(version)) or SUPPORTED_POSTGRESQL.get(version.split(".")[0])
+    found = SUPPORTED_POSTGRESQL.get(extract_major_minor_version(version)) or SUPPORTED_POSTGRESQL.get(
+        version.split(".")[0]
+    )
     return [str(major) for major in found] if found else None
 
 
 # Fill the caches before Ansible forks its workers.
-load_options(), load_known_settings()
+load_role_argument_spec(), load_known_settings()

@@ -6,7 +6,7 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
     validate_certificate_names,
 )
@@ -42,22 +42,22 @@ REPOSITORY = ("uri", "suite", "components", "key")
 
 def validate_variables(node, options):
     """Yield a message for each invalid variable of the node."""
-    yield from _validate_strings(node)
-    yield from _validate_ranges(node)
+    yield from _validate_string_variables(node)
+    yield from _validate_numeric_ranges(node)
     yield from validate_certificate_names(node, "citus_certificate_names")
-    yield from _validate_clients(node)
+    yield from _validate_client_networks(node)
     yield from _validate_hba(node)
-    yield from _validate_repositories(node, options)
+    yield from _validate_apt_repositories(node, options)
     yield from _validate_versions(node, options)
 
 
-def _validate_strings(node):
+def _validate_string_variables(node):
     for name, pattern, problem in PATTERNS:
         value = node.values.get(name)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
-            yield f"[VAR_INVALID_FORMAT] {format_label(node, name)}: must be {problem}, not '{value}'"
+            yield f"[VAR_INVALID_FORMAT] {format_variable_with_location(node, name)}: must be {problem}, not '{value}'"
     if node.values.get("citus_cluster") == "main":
-        label = format_label(node, "citus_cluster")
+        label = format_variable_with_location(node, "citus_cluster")
         yield (
             f"[CITUS_NAME_RESERVED] {label}: main is the Debian package's default cluster, which Cistern does not "
             "manage; choose another name"
@@ -66,26 +66,29 @@ def _validate_strings(node):
         value = node.values.get(name)
         if value in reserved or (name == "citus_user" and str(value).startswith("pg_")):
             yield (
-                f"[CITUS_NAME_RESERVED] {format_label(node, name)}: {value} is reserved by PostgreSQL; choose "
-                "another name"
+                f"[CITUS_NAME_RESERVED] {format_variable_with_location(node, name)}: "
+                f"{value} is reserved by PostgreSQL; choose another name"
             )
 
 
-def _validate_ranges(node):
+def _validate_numeric_ranges(node):
     for name, low, high in RANGES:
         number = parse_integer_or_default(node.values.get(name), low)
         if not low <= number <= high:
-            yield f"[VAR_OUT_OF_RANGE] {format_label(node, name)}: must be from {low} to {high}, not {number}"
+            yield (
+                f"[VAR_OUT_OF_RANGE] {format_variable_with_location(node, name)}: must be from {low} to {high}, "
+                f"not {number}"
+            )
     if node.values.get("citus_bind") == []:
-        yield f"[VAR_EMPTY] {format_label(node, 'citus_bind')}: is empty; add at least one address"
+        yield f"[VAR_EMPTY] {format_variable_with_location(node, 'citus_bind')}: is empty; add at least one address"
 
 
-def _validate_clients(node):
+def _validate_client_networks(node):
     networks = node.values.get("citus_client_networks")
     for network in networks if isinstance(networks, list) else ():
         problem = _validate_network(network)
         if problem:
-            yield add_context_to_message(format_label(node, "citus_client_networks"), problem)
+            yield add_context_to_message(format_variable_with_location(node, "citus_client_networks"), problem)
 
 
 def _validate_network(text):
@@ -106,7 +109,7 @@ def _validate_hba(node):
     rules = node.values.get("citus_hba")
     for rule in rules if isinstance(rules, list) else ():
         for problem in _validate_hba_rule(rule) if isinstance(rule, dict) else ():
-            yield add_context_to_message(format_label(node, "citus_hba"), problem)
+            yield add_context_to_message(format_variable_with_location(node, "citus_hba"), problem)
 
 
 def _validate_hba_rule(rule):
@@ -136,7 +139,7 @@ def _validate_hba_rule(rule):
         yield "[CITUS_HBA_OPTIONS_INVALID] options: must be on one line and have balanced quotes"
 
 
-def _validate_repositories(node, options):
+def _validate_apt_repositories(node, options):
     for variable in ("postgresql_apt_repository", "citus_apt_repository"):
         is_citus = variable == "citus_apt_repository"
         wanted = is_citus or node.get("postgresql_package_source", options) == "repository"
@@ -145,7 +148,10 @@ def _validate_repositories(node, options):
             missing = [key for key in REPOSITORY if not repository.get(key)]
             if missing:
                 where = "" if is_citus else " when postgresql_package_source is repository"
-                yield f"[VAR_MISSING_KEY] {format_label(node, variable)}: needs a value for {', '.join(missing)}{where}"
+                yield (
+                    f"[VAR_MISSING_KEY] {format_variable_with_location(node, variable)}: "
+                    f"needs a value for {', '.join(missing)}{where}"
+                )
 
 
 def _validate_versions(node, options):
@@ -162,6 +168,6 @@ def _validate_versions(node, options):
         alternative = f", or use citus_version {' or '.join(others)}" if others else ""
         problem = f"Citus {citus} supports PostgreSQL {', '.join(supported)}, not {postgresql}"
         yield (
-            f"[CITUS_POSTGRESQL_UNSUPPORTED] {format_label(node, 'postgresql_version')}: {problem}; use a supported "
-            f"PostgreSQL version{alternative}"
+            f"[CITUS_POSTGRESQL_UNSUPPORTED] {format_variable_with_location(node, 'postgresql_version')}: {problem}; "
+            f"use a supported PostgreSQL version{alternative}"
         )

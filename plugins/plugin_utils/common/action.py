@@ -7,14 +7,14 @@ from ansible.plugins.action import ActionBase
 OBSERVATIONS = ("__observed", "__redis_observed", "__redis_sentinel_observed", "__citus_observed")
 
 
-def select_new_notes(notes, task_vars):
+def select_unreported_notices(notes, task_vars):
     """Return the informational messages in `notes` that an earlier inspection of this host has not reported."""
     parts = [part for name in OBSERVATIONS for part in task_vars.get(name, {}).values() if isinstance(part, dict)]
     reported = {note for part in parts for note in part.get("notes", [])}
     return [note for note in notes if note not in reported]
 
 
-def format_lines(host, result):
+def format_task_result_lines(host, result):
     """Return the output lines for a module result: its changes, pending restarts, notes and report."""
     notes = [f"note: {note}" for note in result.get("notes", [])]
     lines = [f"  {host}: {line}" for line in [*result.get("steps", []), *result.get("pending", []), *notes]]
@@ -31,11 +31,11 @@ class ReportingAction(ActionBase):
         super().run(tmp, task_vars)
         result = self.execute(dict(self._task.args), task_vars)
         if result.get("notes"):
-            result["notes"] = select_new_notes(result["notes"], task_vars)
+            result["notes"] = select_unreported_notices(result["notes"], task_vars)
         callback = constants.DEFAULT_STDOUT_CALLBACK
         # Our callback prints the lines below the host's status. Lines would corrupt the output of a JSON callback.
         if callback != "cistern.core.steps" and "json" not in callback and not self._task.no_log:
-            for line in format_lines(task_vars["inventory_hostname"], result):
+            for line in format_task_result_lines(task_vars["inventory_hostname"], result):
                 self._display.display(line)
         return result
 

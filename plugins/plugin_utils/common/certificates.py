@@ -33,7 +33,7 @@ def get_default_ca_dir(inventory_dir, *names):
     return str(previous if any(previous.glob("*")) else current)
 
 
-def read_authority(variables, role):
+def read_ca_settings(variables, role):
     """Return a role's CA settings from a host's variables, as {dir, certificate, key, passphrase}.
 
     The result contains secrets. `role` is "redis" or "citus".
@@ -41,7 +41,7 @@ def read_authority(variables, role):
     return {name: variables[f"{role}_ca_{name}"] for name in ("dir", "certificate", "key", "passphrase")}
 
 
-def check_presence(directory, variable, reports, host_copy, certificate=""):
+def check_controller_has_ca(directory, variable, reports, host_copy, certificate=""):
     """Check that the controller has the CA that signed the hosts' certificates, and return (errors, warnings).
 
     A lost CA is an error. A CA that the run would create is a warning.
@@ -79,7 +79,7 @@ def check_presence(directory, variable, reports, host_copy, certificate=""):
     ]
 
 
-def format_alternative_name(address):
+def format_subject_alternative_name(address):
     """Return an IP address or host name as a subject alternative name: "IP:..." or "DNS:..."."""
     try:
         return f"IP:{ipaddress.ip_address(address)}"
@@ -102,7 +102,7 @@ def read_signing_ca(directory, certificate=""):
 
 def read_trusted_cas(directory):
     """Return the concatenated PEM certificates in trusted/, sorted by file name."""
-    return "".join(map(read_text_file, _list_trusted_files(directory)))
+    return "".join(map(read_text_file, _list_trusted_ca_files(directory)))
 
 
 def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
@@ -116,11 +116,11 @@ def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
             f"[TLS_CA_DIR_IS_FILE] {variable}: {directory} is a file. Set the variable to the directory that "
             "contains it"
         )
-    for path in find_misnamed_files(
+    for path in find_certificates_with_wrong_extension(
         [*pathlib.Path(directory).glob("ca.*"), *pathlib.Path(directory).glob("trusted/*")]
     ):
         yield f"[TLS_FILE_MISNAMED] {variable}: {path} is ignored because of its name. Rename it to {path.stem}.crt"
-    existing = [path for path in [own, *_list_trusted_files(directory)] if path.exists()]
+    existing = [path for path in [own, *_list_trusted_ca_files(directory)] if path.exists()]
     corrupt = [path for path in existing if not is_valid_pem_file(path)]
     for path in corrupt:
         yield f"[TLS_CA_UNREADABLE] {variable}: {path} is corrupt or is not a PEM certificate. Restore the file"
@@ -172,10 +172,10 @@ def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
     trusted = [certificate, *(text for path, text in files.items() if path != own)]
     if error := _check_ca_can_sign(certificate, "\n".join(trusted)):
         return insert_after_error_code(f"{name}:", error)
-    return _check_key_variable(prefix, first, key, passphrase) if key else ""
+    return _check_ca_key_variable(prefix, first, key, passphrase) if key else ""
 
 
-def _check_key_variable(prefix, certificate, key, passphrase):
+def _check_ca_key_variable(prefix, certificate, key, passphrase):
     """Return an error if the private key in <role>_ca_key is unreadable or does not match the CA certificate.
 
     Return "" otherwise. The key is checked in memory and never written to a file.
@@ -227,7 +227,7 @@ def find_ca_warnings(directory, variable, is_default=False, certificate=""):
             "that it has "
             "signed. Replace the CA before then"
         )
-    if authority and not _has_key_usage(text):
+    if authority and not _has_key_usage_extension(text):
         reason = "has no keyUsage extension, so clients on Python 3.13 reject the certificates that it signs"
         yield f"[TLS_CA_NO_KEY_USAGE] {subject} {reason}. Replace it with a CA that has keyUsage: keyCertSign, cRLSign"
 
@@ -245,7 +245,7 @@ def _warn_of_deprecated_ca_dir(directory, variable):
     )
 
 
-def check_partial_ca_change(variable, reasons, left_out):
+def check_ca_change_includes_all_hosts(variable, reasons, left_out):
     """Yield an error if servers would switch to a new CA while --limit excludes their peers (`left_out`).
 
     New connections between them would fail. `reasons` lists why the hosts in the run need new certificates.
@@ -257,7 +257,7 @@ def check_partial_ca_change(variable, reasons, left_out):
         )
 
 
-def _has_key_usage(text):
+def _has_key_usage_extension(text):
     """Whether a CA has the keyUsage extension, which RFC 5280 and OpenSSL's VERIFY_X509_STRICT require."""
     from cryptography import x509
 
@@ -268,7 +268,7 @@ def _has_key_usage(text):
     return True
 
 
-def find_misnamed_files(paths):
+def find_certificates_with_wrong_extension(paths):
     """Return the certificate files that would be ignored: their extension is not .crt, and no .crt copy exists."""
     extensions = (".crt", ".pem", ".cer", ".cert")
     return [
@@ -302,7 +302,7 @@ def _is_pem(text):
     return True
 
 
-def _list_trusted_files(directory):
+def _list_trusted_ca_files(directory):
     return sorted(pathlib.Path(directory).glob("trusted/*.crt"))
 
 

@@ -78,7 +78,7 @@ class InventoryCheck(ActionBase):
                 ]
             )
         errors, warnings, found = self.validate()
-        errors = [*self.inventory.find_shared_problems(includes_monitoring=self.ROLE != "monitoring"), *errors]
+        errors = [*self.inventory.find_global_variable_errors(includes_monitoring=self.ROLE != "monitoring"), *errors]
         return (
             build_failure_result(errors)
             if errors
@@ -97,36 +97,38 @@ class InventoryCheck(ActionBase):
                 f"To proceed, rerun with -e cistern_confirm={name}"
             )
 
-    def applies_changes(self, tags):
+    def will_apply_tagged_tasks(self, tags):
         """Whether tasks with these `tags` will make changes in this run: they are selected, and check mode is off.
 
         The current task's tags are added to `tags`, because those tasks inherit them too.
         """
-        return health.applies_changes(self.vars, {*tags, *self._task.tags} - {"always"})
+        return health.will_apply_tagged_tasks(self.vars, {*tags, *self._task.tags} - {"always"})
 
-    def find_bystanders(self, members, register):
+    def find_hosts_that_skipped_role(self, members, register):
         """Yield an error if some hosts of the play skipped the role, but are assumed to be deployment members.
 
         All hosts of the play are assumed to be members if the inventory has no group for the role.
         """
         batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
-        if skipped := [name for name in members if name in batch and not self.inventory.get_result(name, register)]:
+        if skipped := [
+            name for name in members if name in batch and not self.inventory.get_registered_result(name, register)
+        ]:
             yield (
                 f"[ROLE_SKIPPED_ON_MEMBERS] {', '.join(skipped)}: skipped the role, but by default Cistern treats "
                 "every host of the play as one of its servers. Put the servers in an inventory group, and name that "
                 "group in cistern_groups"
             )
 
-    def find_report(self, name, register):
+    def find_observed_host_state(self, name, register):
         """Return a host's inspection result from the variable `register` or from site.yml, or None if unreachable."""
-        results = (self.inventory.get_result(name, each) for each in (register, "__observed"))
+        results = (self.inventory.get_registered_result(name, each) for each in (register, "__observed"))
         return next((result for result in results if result and not result.get("unreachable")), None)
 
     def list_excluded_hosts(self):
         """Return the hosts that --limit excludes from this play, except those that site.yml has already inspected."""
         others = {*self.vars["groups"]["all"]} - {*self.vars["ansible_play_hosts_all"]}
         limited = others if self.vars.get("ansible_limit") else ()
-        return {name for name in limited if not self.inventory.get_result(name, "__observed")}
+        return {name for name in limited if not self.inventory.get_registered_result(name, "__observed")}
 
 
 def build_failure_result(errors):

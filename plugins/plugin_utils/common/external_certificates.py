@@ -16,7 +16,7 @@ DIRECTORY = "issued"
 
 def read_certificate(directory, host):
     """Return a host's PEM certificate with its intermediate certificates, or "" if it has none."""
-    path = _build_path(directory, host, "crt")
+    path = _build_host_file_path(directory, host, "crt")
     return certificates.read_text_file(path) if host and path.is_file() else ""
 
 
@@ -37,8 +37,10 @@ def find_certificate_errors(directory, host, address, role, values, is_shown=Fal
     given = {name: str(values.get(f"{role}_ca_{name}") or "") for name in ("passphrase", "certificate", "key")}
     ca_errors = [*certificates.find_ca_errors(directory, f"{role}_ca_dir", **given)]
     yield from ca_errors
-    paths = [_build_path(directory, host, kind) for kind in ("crt", "key")]
-    for path in certificates.find_misnamed_files(_build_path(directory, host, kind) for kind in ("pem", "cer", "cert")):
+    paths = [_build_host_file_path(directory, host, kind) for kind in ("crt", "key")]
+    for path in certificates.find_certificates_with_wrong_extension(
+        _build_host_file_path(directory, host, kind) for kind in ("pem", "cer", "cert")
+    ):
         if path.is_file():
             remedy = f"Rename it to {paths[0].name}, and its key to {paths[1].name}"
             yield f"[TLS_FILE_MISNAMED] {role}_ca_dir: {path} is ignored because of its name. {remedy}"
@@ -75,7 +77,7 @@ def find_unused_certificates(directory, hosts, role):
         )
 
 
-def _build_path(directory, host, kind):
+def _build_host_file_path(directory, host, kind):
     return pathlib.Path(directory, DIRECTORY, f"{host}.{kind}")
 
 
@@ -118,16 +120,16 @@ def _check_certificate(authorities, source, pair, address, role, is_shown):
             f"[TLS_CERT_UNTRUSTED] does not chain to {source}. Append the intermediate certificates, "
             "or provide the correct CA"
         )
-    if not _matches_address(leaf, address):
+    if not _is_certificate_valid_for_address(leaf, address):
         yield (
             f"[TLS_CERT_NAME_MISMATCH] is not valid for {address}, where clients connect ({role}_address). "
             "Reissue it with this subject alternative name"
         )
-    if not _has_extended_usage(leaf, "SERVER_AUTH"):
+    if not _has_extended_key_usage(leaf, "SERVER_AUTH"):
         yield (
             "[TLS_CERT_NO_SERVER_AUTH] cannot be used by a server. Reissue it with the extended key usage serverAuth"
         )
-    elif is_shown and not _has_extended_usage(leaf, "CLIENT_AUTH"):
+    elif is_shown and not _has_extended_key_usage(leaf, "CLIENT_AUTH"):
         yield (
             "[TLS_CERT_NO_CLIENT_AUTH] cannot be used by a client, but nodes present it to each other. "
             "Reissue it with the extended key usage clientAuth as well"
@@ -154,7 +156,7 @@ def _is_issued_by(one, authority=None):
     return True
 
 
-def _matches_address(own, address):
+def _is_certificate_valid_for_address(own, address):
     """Whether the certificate's subject alternative names match an IP address or host name."""
     from cryptography import x509
 
@@ -168,7 +170,7 @@ def _matches_address(own, address):
     return bool({address.lower(), domain.lower()} & {name.lower() for name in names.get_values_for_type(x509.DNSName)})
 
 
-def _has_extended_usage(own, use):
+def _has_extended_key_usage(own, use):
     """Whether a certificate allows an extended key usage: "SERVER_AUTH" or "CLIENT_AUTH"."""
     from cryptography import x509
 

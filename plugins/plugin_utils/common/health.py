@@ -50,7 +50,7 @@ UNITS = (
 )
 
 
-def applies_changes(task_vars, tags):
+def will_apply_tagged_tasks(task_vars, tags):
     """Whether tasks with these `tags` will make changes in this run: they are selected, and check mode is off."""
     selected = {"all", "tagged", *tags} & set(task_vars["ansible_run_tags"])
     return (
@@ -58,20 +58,20 @@ def applies_changes(task_vars, tags):
     )
 
 
-def compute_verdict(hosts, strict):
+def build_health_check_result(hosts, strict):
     """Return the task result of the final health check. `hosts` is {host: its registered results}.
 
     The task fails on critical problems, and also on warnings if `strict` is true.
     """
-    verified = _collect_verified_problems(hosts)
+    verified = _collect_final_health_check_problems(hosts)
     failures = [
         add_context_to_message(scope, text) for scope, texts in verified.items() for text in texts if is_critical(text)
     ]
-    failures += _find_sentinel_only_failures(hosts)
+    failures += _find_quorum_errors_in_sentinel_only_run(hosts)
     warnings = []
     results = [registers.get("__redis_verified") or {} for registers in hosts.values()]
     synchronized = {host for result in results for host in result.get("synchronized", [])}
-    for scope, message in _collect_reports(hosts):
+    for scope, message in _collect_health_problems(hosts):
         if extract_error_code(message) in SYNCHRONIZING and strip_error_code(message).split()[0] in synchronized:
             continue
         if extract_error_code(message) == "SENTINEL_NO_QUORUM":
@@ -88,7 +88,7 @@ def compute_verdict(hosts, strict):
     return {**result, "failed": True, "msg": "\n".join([heading, *(f"- {text}" for text in failures)])}
 
 
-def _find_sentinel_only_failures(hosts):
+def _find_quorum_errors_in_sentinel_only_run(hosts):
     """Return the errors about a lost Sentinel quorum when the run includes only Sentinel hosts.
 
     If it includes a Redis instance, return []: the redis_health module then checks the quorum.
@@ -97,11 +97,11 @@ def _find_sentinel_only_failures(hosts):
         "instance" in (each.get(name) or {}) for each in hosts.values() for name in ("__redis_observed", "__observed")
     ):
         return []
-    reports = [add_context_to_message(*report) for report in _collect_reports(hosts)]
+    reports = [add_context_to_message(*report) for report in _collect_health_problems(hosts)]
     return [text for text in reports if extract_error_code(text) == "SENTINEL_NO_QUORUM"]
 
 
-def _collect_verified_problems(hosts):
+def _collect_final_health_check_problems(hosts):
     """Return the problems that the final health checks found, as {deployment or cluster: messages}.
 
     If several hosts checked a deployment, use the result with the fewest problems: a host may be partitioned.
@@ -110,15 +110,15 @@ def _collect_verified_problems(hosts):
         result for registers in hosts.values() for name in VERIFIED if "scope" in (result := registers.get(name) or {})
     ]
     views = {result["scope"]: result["health"] for result in sorted(results, key=lambda each: -len(each["health"]))}
-    if _has_postponed_restart(hosts):
+    if _has_pending_port_or_bind_change(hosts):
         # A server still listens on its previous port, so only the hosts' own reports show whether it is down.
-        reported = {scope for scope, text in _collect_reports(hosts) if is_critical(text)}
+        reported = {scope for scope, text in _collect_health_problems(hosts) if is_critical(text)}
         for scope in views.keys() - reported:
             views[scope] = [text for text in views[scope] if extract_error_code(text) not in UNREACHABLE]
     return views
 
 
-def _has_postponed_restart(hosts):
+def _has_pending_port_or_bind_change(hosts):
     changes = ("__redis_configured", "__redis_sentinel_changed")
     pending = [
         text for each in hosts.values() for name in changes for text in (each.get(name) or {}).get("pending", [])
@@ -126,20 +126,20 @@ def _has_postponed_restart(hosts):
     return any(re.search(r"\b(port|bind)\b", text) for text in pending)
 
 
-def _collect_reports(hosts):
+def _collect_health_problems(hosts):
     """Yield (affected host or deployment, message) for each health problem in the hosts' latest results."""
     for host, registers in hosts.items():
-        instance = _find_latest_health(registers, INSTANCE) or {"deployment": [], "instance": []}
+        instance = _find_latest_health_result(registers, INSTANCE) or {"deployment": [], "instance": []}
         deployment = registers.get("redis_deployment")
         yield from ((f"deployment {deployment}", text) for text in instance["deployment"])
         yield from ((host, text) for text in instance["instance"])
-        for name, texts in (_find_latest_health(registers, SENTINEL) or {}).items():
+        for name, texts in (_find_latest_health_result(registers, SENTINEL) or {}).items():
             yield from ((f"deployment {name}", add_context_to_message(host, text)) for text in texts)
-        yield from (("Citus", text) for text in _find_latest_health(registers, CLUSTER) or [])
-        yield from ((host, text) for sources in UNITS for text in _find_latest_health(registers, sources) or [])
+        yield from (("Citus", text) for text in _find_latest_health_result(registers, CLUSTER) or [])
+        yield from ((host, text) for sources in UNITS for text in _find_latest_health_result(registers, sources) or [])
 
 
-def _find_latest_health(registers, sources):
+def _find_latest_health_result(registers, sources):
     results = (registers.get(name) or {} for name, _part in sources)
     parts = [result if part is None else result.get(part) or {} for result, (_name, part) in zip(results, sources)]
     return next((part["health"] for part in parts if "health" in part), None)

@@ -15,12 +15,12 @@ from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import 
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import split_by_type_validity
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import separate_values_from_type_errors
 from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import (
     REPLACED_VARIABLES,
     describe_unknown_variable,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_yaml_misreadings
+from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_unintended_yaml_conversions
 
 # The keys of cistern_groups. Each is also the default name of its inventory group.
 GROUPS = ("redis", "redis_sentinel", "redis_restore_test", "citus", "citus_coordinator", "app", "monitoring")
@@ -31,14 +31,14 @@ OPT_INS = ("cistern_firewall", "cistern_monitoring")
 SHARED_VARIABLES = (*OPT_INS, "cistern_confirm", "cistern_groups", "cistern_ignore_variables", "cistern_target")
 
 
-def _trust_templates(value):
+def _mark_templates_as_trusted(value):
     if isinstance(value, list):
-        return [_trust_templates(item) for item in value]
+        return [_mark_templates_as_trusted(item) for item in value]
     return ansible_compat.trust_as_template(value) if isinstance(value, str) and "{{" in value else value
 
 
 # Loaded on import: Ansible imports action plugins once, before it forks a worker per task and host.
-DEFAULTS = {name: _trust_templates(value) for name, value in role_files.load_all_defaults().items()}
+DEFAULTS = {name: _mark_templates_as_trusted(value) for name, value in role_files.load_all_defaults().items()}
 
 
 def resolve_host_variables(templar, task_vars, role=""):
@@ -92,7 +92,7 @@ class Inventory(Mapping):
     @functools.cached_property
     def targets(self):
         """The hosts that the play's pattern matches, regardless of --limit and serial, as dictionary keys."""
-        return dict.fromkeys(self.source.list_targets())
+        return dict.fromkeys(self.source.list_play_pattern_hosts())
 
     @functools.cached_property
     def groups(self):
@@ -117,7 +117,7 @@ class Inventory(Mapping):
             groups[own] = [name for name in groups[own] if name in self.targets or "redis_password" in self[name]]
         if len(groups["citus"]) == 1 and not groups["citus_coordinator"]:
             groups["citus_coordinator"] = groups["citus"]
-        if not self[current["inventory_hostname"]].get_opt_in("cistern_monitoring"):
+        if not self[current["inventory_hostname"]].get_optional_boolean("cistern_monitoring"):
             groups["monitoring"] = []
         return groups
 
@@ -127,11 +127,11 @@ class Inventory(Mapping):
         keys = ("redis", "redis_sentinel", "citus", "monitoring")
         return dict.fromkeys(name for key in keys for name in self.groups[key])
 
-    def get_result(self, name, register):
+    def get_registered_result(self, name, register):
         """Return a host's registered result, or {}. This is much cheaper than reading the host's variables."""
-        return self.source.get_registers(name).get(register) or {}
+        return self.source.get_registered_variables(name).get(register) or {}
 
-    def machine(self, name):
+    def get_ssh_address_and_port(self, name):
         """Return (address, SSH port), which identifies the machine that an inventory host is on."""
         address, port = self[name].get("ansible_host", name), self[name].get("ansible_port", 22)
         return (str(normalize_ip(address) or normalize_host_name(address)), int(port) if str(port).isdigit() else port)
@@ -146,13 +146,13 @@ class Inventory(Mapping):
         Values of the wrong type are omitted from `values`. Variables that `role` lacks are never evaluated: they are
         None in `values` if validation must reject their names, and omitted otherwise.
         """
-        host, options = self[name], role_files.load_options(role)
+        host, options = self[name], role_files.load_role_argument_spec(role)
         values: dict = {}
         origins, broken = {}, {}
-        for variable, raw in host.select_defined(prefixes).items():
+        for variable, raw in host.select_user_defined_variables(prefixes).items():
             origins[variable] = ansible_compat.format_source_location(raw)
             if variable not in options:
-                if host.describe_unknown(variable, options):
+                if host.describe_unknown_variable(variable, options):
                     values[variable] = None
                 continue
             try:
@@ -160,7 +160,7 @@ class Inventory(Mapping):
             except AnsibleError as error:
                 broken[variable] = _describe_template_error(error)
                 continue
-            if problems := list(find_yaml_misreadings(values[variable])):
+            if problems := list(find_unintended_yaml_conversions(values[variable])):
                 broken[variable] = "; ".join(problems)
             if variable in layers and isinstance(raw, dict):
                 origins.update(
@@ -168,10 +168,10 @@ class Inventory(Mapping):
                 )
         if "redis_deployment".startswith(prefixes) and name in self._instances:
             values.setdefault("redis_deployment", DEFAULTS.get("redis_deployment"))
-        values, wrong_types = split_by_type_validity(values, options)
+        values, wrong_types = separate_values_from_type_errors(values, options)
         return {"values": values, "origins": origins, "broken": {**wrong_types, **broken}}
 
-    def find_shared_problems(self, includes_monitoring=True):
+    def find_global_variable_errors(self, includes_monitoring=True):
         """Return the errors in the cistern_* variables of the hosts that have been read so far.
 
         `includes_monitoring` adds the old names of monitoring variables, which also control other roles' users and
@@ -180,11 +180,11 @@ class Inventory(Mapping):
         errors, is_operation = [], "__cistern_operation" in self.source.current
         renamed = [name for name in REPLACED_VARIABLES if includes_monitoring and name.startswith("monitoring_")]
         for host in self._hosts.values():
-            for variable, raw in host.select_defined(("cistern_", *renamed)).items():
+            for variable, raw in host.select_user_defined_variables(("cistern_", *renamed)).items():
                 problem = None
                 if variable not in SHARED_VARIABLES:
-                    problem = host.describe_unknown(variable, SHARED_VARIABLES)
-                elif variable in OPT_INS and host[variable] is not None and host.get_opt_in(variable) is None:
+                    problem = host.describe_unknown_variable(variable, SHARED_VARIABLES)
+                elif variable in OPT_INS and host[variable] is not None and host.get_optional_boolean(variable) is None:
                     problem = f"[VAR_WRONG_TYPE] must be true or false, not {host[variable]!r}"
                 elif variable == "cistern_ignore_variables" and not isinstance(host[variable] or [], (list, str)):
                     problem = "[VAR_WRONG_TYPE] must be a list of variable names"
@@ -240,7 +240,7 @@ class HostVariables(Mapping):
             return self.inventory.source.current[variable]
         if variable not in self._values:
             raw = self._raw[variable] if variable in self._raw else DEFAULTS[variable]
-            is_final = raw is self.inventory.source.get_registers(self.name).get(variable)
+            is_final = raw is self.inventory.source.get_registered_variables(self.name).get(variable)
             is_plain = isinstance(raw, (int, float)) or (isinstance(raw, str) and "{" not in raw)
             self._values[variable] = raw if is_final or is_plain else self.evaluate(raw)
         return self._values[variable]
@@ -254,13 +254,13 @@ class HostVariables(Mapping):
     def __len__(self):
         return len({**DEFAULTS, **self._raw})
 
-    def select_defined(self, prefixes):
+    def select_user_defined_variables(self, prefixes):
         """Return {variable: unevaluated value} for variables that start with `prefixes`, excluding role defaults."""
         return {
             variable: raw
             for variable, raw in self._raw.items()
             if variable.startswith(prefixes)
-            and (not _is_default(variable, raw) or variable in self._inventory_variables)
+            and (not _is_role_default(variable, raw) or variable in self._inventory_variables)
         }
 
     def needs_facts(self):
@@ -273,14 +273,14 @@ class HostVariables(Mapping):
                     return True
         return False
 
-    def get_opt_in(self, variable):
+    def get_optional_boolean(self, variable):
         """Return an opt-in variable such as cistern_firewall as a boolean, or None if it is unset or not a boolean."""
         try:
             return boolean(self.get(variable))
         except TypeError:
             return None
 
-    def describe_unknown(self, variable, known):
+    def describe_unknown_variable(self, variable, known):
         """Return the error for a variable name that is not in `known`, or None if it is an ignored or foreign name."""
         problem = describe_unknown_variable(variable, tuple(known))
         ignored = self.get("cistern_ignore_variables") if problem else None
@@ -295,10 +295,10 @@ class HostVariables(Mapping):
     @functools.cached_property
     def evaluate(self):
         """A function that evaluates the Jinja templates in a raw value, using this host's variables."""
-        return self.inventory.source.create_evaluator({**DEFAULTS, **self._raw})
+        return self.inventory.source.create_template_evaluator({**DEFAULTS, **self._raw})
 
 
-def _is_default(variable, raw):
+def _is_role_default(variable, raw):
     """Whether a variable's unevaluated value equals the role default. The number 0 does not count as false."""
     default = DEFAULTS.get(variable)
     return variable in DEFAULTS and raw == default and isinstance(raw, bool) == isinstance(default, bool)

@@ -11,7 +11,7 @@ from pathlib import Path
 POLL_SECONDS = 3
 
 
-def list_lock_candidates(members, product, targets):
+def list_hosts_that_can_store_lock(members, product, targets):
     """Return the hosts that can store the lock of each targeted deployment, as [{name, host}] in locking order.
 
     `targets` names deployments, directly or by one of their hosts.
@@ -27,7 +27,7 @@ def list_lock_candidates(members, product, targets):
     ]
 
 
-def identify_run(pid, playbook):
+def build_lock_holder_record(pid, playbook):
     """Return the record that identifies the ansible-playbook process `pid` as a lock holder."""
     process = {"namespace": _read_pid_namespace(), "pid": pid, "started": _read_process_start_time(pid)}
     try:
@@ -48,7 +48,7 @@ def describe_lock_holder(holder):
     return "{user}@{controller} ({playbook}, PID {pid}) since {since}".format(**holder)
 
 
-def is_running(holder):
+def is_lock_holder_running(holder):
     """Whether the ansible-playbook process of a lock holder on this controller is still running."""
     return _read_process_start_time(holder["pid"]) == holder["started"]
 
@@ -73,7 +73,7 @@ def acquire_deployment_lock(request, holder, on_wait):
             was_released = first and lease["renewed"] < first["renewed"] + first["duration"]
             return {**result, "overlapped": first["holder"]} if first and was_released else result
         is_local = other["namespace"] == holder["namespace"]
-        if is_local and not is_running(other):
+        if is_local and not is_lock_holder_running(other):
             replace = other["id"]
         elif is_local or (first and lease != first):
             return {**result, "overlapped": other}

@@ -13,20 +13,20 @@ def normalize_path(path, real=()):
     return dict(real).get(plain, plain)
 
 
-def is_within(path, directory):
+def is_within_directory(path, directory):
     """Whether `path` equals `directory` or is inside it. Both must be results of normalize_path()."""
     return f"{path}/".startswith(f"{directory}/")
 
 
 def validate_backup_path(path, data_dir):
     """Yield the reasons why `path` is unsuitable as the backup directory for the data directory `data_dir`."""
-    hidden = next((each for each in HIDDEN_DIRECTORIES if is_within(normalize_path(path), each)), None)
+    hidden = next((each for each in HIDDEN_DIRECTORIES if is_within_directory(normalize_path(path), each)), None)
     if hidden:
         yield (
             f"[BACKUP_PATH_OUTSIDE_SANDBOX] the backup services cannot access {hidden}. Use another directory, "
             "such as /srv/backup"
         )
-    elif is_within(normalize_path(path), normalize_path(data_dir)):
+    elif is_within_directory(normalize_path(path), normalize_path(data_dir)):
         yield f"[BACKUP_PATH_IN_DATA_DIR] {path} is inside the data directory {data_dir}. Use a directory outside it"
     if re.search(r"[\s'\"%\\]", path):
         yield (

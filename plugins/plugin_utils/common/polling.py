@@ -26,7 +26,7 @@ class PollingAction(ReportingAction):
         while True:
             args["timeout"] = max(0, int(limit - (time.monotonic() - began)))
             result = self._execute_module(module_args=args, task_vars=task_vars)
-            total = merge_results(total, result)
+            total = merge_module_results(total, result)
             moving = result.get("progress")
             if not moving or result.get("failed"):
                 return {**total, "notes": [*notes, *total.get("notes", [])]} if notes else total
@@ -37,7 +37,7 @@ class PollingAction(ReportingAction):
                 self._display.display(f"  {task_vars['inventory_hostname']}: {last_message}")
 
 
-def merge_results(total, result):
+def merge_module_results(total, result):
     """Return the latest result, with the steps, diff and changed status of the earlier calls merged in."""
     steps = [*total["steps"], *[step for step in result.get("steps", []) if step not in total["steps"]]]
     diff = total.get("diff") or result.get("diff")

@@ -8,7 +8,7 @@ SHARED = ROLES.parent / "templates"
 OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}
 
 
-def render_files(action, task_vars, files, role=None):
+def render_file_templates(action, task_vars, files, role=None):
     """Render the templates of file specifications on the controller, and return the specifications with `content`.
 
     See model.base.build_file_spec(). `content` replaces `template`, `vars` and `source`.
@@ -19,7 +19,7 @@ def render_files(action, task_vars, files, role=None):
     """
     templars: dict = {}
 
-    def render(path, own):
+    def render_template(path, own):
         source = _find_role_file(action, "templates", path, role)
         directory = source.removesuffix(path)
         if directory not in templars:  # a new environment has to look up every filter again
@@ -34,7 +34,7 @@ def render_files(action, task_vars, files, role=None):
         if file.get("absent"):
             file.pop("content", None)
         elif template:
-            file["content"] = render(template, own)
+            file["content"] = render_template(template, own)
         elif source:
             file["content"] = action._loader.get_text_file_contents(_find_role_file(action, "files", source, role))
         if file.pop("secret", False) and "content" in file:

@@ -40,7 +40,7 @@ def load_vars(role):
 
 
 @functools.cache
-def load_options(role):
+def load_role_argument_spec(role):
     """Return {variable: option} from meta/argument_specs.yml. Variables of other entry points become optional."""
     specs = read_role_file(role, "meta/argument_specs.yml")["argument_specs"]
     operations = [spec["options"] for name, spec in specs.items() if name != "main"]

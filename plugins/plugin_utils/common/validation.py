@@ -26,7 +26,7 @@ TYPES: dict = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool
 STRING_HINT = """, which is a string. Define it in YAML, or pass it as JSON: -e '{"name": ...}'"""
 
 
-def format_label(host, key, name=None):
+def format_variable_with_location(host, key, name=None):
     """Return a variable's name for error messages: "name (file:line)", or only the name if its origin is unknown."""
     origin = host.origins.get(key)
     return f"{name or key} ({origin})" if origin else f"{name or key}"
@@ -45,26 +45,27 @@ def validate_variables(host, options, home):
     `home` is the inventory location to suggest for a missing variable.
     """
     for name, error in host.broken.items():
-        yield add_context_to_message(format_label(host, name), error)
+        yield add_context_to_message(format_variable_with_location(host, name), error)
     for name in host.values:
         if name not in options and (problem := describe_unknown_variable(name, tuple(options))):
-            yield add_context_to_message(format_label(host, name), problem)
+            yield add_context_to_message(format_variable_with_location(host, name), problem)
     for name, option in options.items():
         if name in host.values and name not in host.broken:
             problem = validate_value(host.values[name], option, _is_secret(name))
             if problem:
-                yield add_context_to_message(format_label(host, name), problem)
-            elif _is_secret(name) and _has_published_password(name, host.values[name]):
+                yield add_context_to_message(format_variable_with_location(host, name), problem)
+            elif _is_secret(name) and _has_example_password(name, host.values[name]):
                 yield (
-                    f"[VAR_PASSWORD_PUBLISHED] {format_label(host, name)}: contains a public password from Cistern's "
-                    "examples. Replace it, for example with the output of `openssl rand -hex 16`. If it is already "
-                    "deployed, see docs/troubleshooting.md#an-example-password-is-deployed"
+                    f"[VAR_PASSWORD_PUBLISHED] {format_variable_with_location(host, name)}: "
+                    "contains a public password from Cistern's examples. Replace it, "
+                    "for example with the output of `openssl rand -hex 16`. If it is already deployed, "
+                    "see docs/troubleshooting.md#an-example-password-is-deployed"
                 )
         elif option.get("required") and name not in host.broken:
             yield f"[VAR_MISSING] {name}: is required. Set it in {home}"
 
 
-def split_by_type_validity(values, options):
+def separate_values_from_type_errors(values, options):
     """Split variables into ({variable: value} with the correct type, {variable: type error} for the others).
 
     null counts as correct, because a host may use it to unset a group's value.
@@ -75,7 +76,7 @@ def split_by_type_validity(values, options):
         name: validate_value(value, {"type": options[name]["type"]})
         and validate_value(value, options[name], _is_secret(name))
         for name, value in given.items()
-        if not is_off(value, options[name])
+        if not is_unquoted_yaml_off(value, options[name])
     }
     broken = {name: problem for name, problem in found.items() if problem}
     return {name: value for name, value in values.items() if name not in broken}, broken
@@ -86,7 +87,7 @@ def _is_secret(name):
     return name.endswith(secrets.VARIABLES)
 
 
-def _has_published_password(name, value):
+def _has_example_password(name, value):
     """Whether a value contains one of the publicly known passwords from the collection's examples.
 
     Variables for previous passwords and restore sources are exempt, so that such a password can be replaced.
@@ -94,9 +95,9 @@ def _has_published_password(name, value):
     if str(name).endswith(("previous_password", "_restore_backup")):
         return False
     if isinstance(value, dict):
-        return any(_has_published_password(key, each) for key, each in value.items())
+        return any(_has_example_password(key, each) for key, each in value.items())
     if isinstance(value, list):
-        return any(_has_published_password(name, each) for each in value)
+        return any(_has_example_password(name, each) for each in value)
     return isinstance(value, str) and any(published in value for published in PUBLISHED_PASSWORDS)
 
 
@@ -105,28 +106,31 @@ def validate_password(host, name):
     value = host.values.get(name)
     if isinstance(value, str) and len(value) < MIN_PASSWORD_LENGTH:
         yield (
-            f"[VAR_PASSWORD_TOO_SHORT] {format_label(host, name)}: has {len(value)} characters. "
+            f"[VAR_PASSWORD_TOO_SHORT] {format_variable_with_location(host, name)}: has {len(value)} characters. "
             f"Use at least {MIN_PASSWORD_LENGTH}"
         )
     if isinstance(value, str) and re.search(r"[\n\r\0]", value):
-        yield f"[VAR_LINE_BREAK] {format_label(host, name)}: contains a line break. Remove it"
+        yield f"[VAR_LINE_BREAK] {format_variable_with_location(host, name)}: contains a line break. Remove it"
 
 
 def validate_certificate_names(host, variable):
     """Yield an error for each invalid subject alternative name. Non-ASCII names must be IDNA-encoded."""
     names = host.values.get(variable)
     for name in names if isinstance(names, list) else ():
-        if _is_name_or_address(str(name)) and isinstance(name, str):
+        if _is_host_name_or_ip_address(str(name)) and isinstance(name, str):
             continue
         try:
             ascii_name = str(name).encode("idna").decode()
         except UnicodeError:
             ascii_name = str(name)
         remedy = f". Use {ascii_name}" if ascii_name != str(name) else ""
-        yield f"[VAR_INVALID_ADDRESS] {format_label(host, variable)}: {name!r} is not a host name or IP address{remedy}"
+        yield (
+            f"[VAR_INVALID_ADDRESS] {format_variable_with_location(host, variable)}: "
+            f"{name!r} is not a host name or IP address{remedy}"
+        )
 
 
-def _is_name_or_address(text):
+def _is_host_name_or_ip_address(text):
     if ":" in text or re.fullmatch(r"[\d.]+", text):
         with contextlib.suppress(ValueError):
             return bool(ipaddress.ip_address(text))
@@ -139,7 +143,7 @@ def validate_thresholds(host, variable, known):
     """Yield the errors in a variable of the form {threshold: number}. `known` contains the valid names."""
     values = host.values.get(variable)
     for name, value in values.items() if isinstance(values, dict) else ():
-        where = format_label(host, (variable, name), f"{name} in {variable}")
+        where = format_variable_with_location(host, (variable, name), f"{name} in {variable}")
         if REPLACED_KEYS.get(name) in known:
             yield f"[VAR_REPLACED] {where}: no longer exists; use {REPLACED_KEYS[name]}"
         elif name not in known:
@@ -152,7 +156,7 @@ def validate_thresholds(host, variable, known):
             yield f"[VAR_OUT_OF_RANGE] {where}: must be 0 or more, not {value!r}"
 
 
-def is_off(value, option):
+def is_unquoted_yaml_off(value, option):
     """Whether a value is an unquoted `off`, which YAML reads as false, and `off` is a valid choice."""
     return value is False and "off" in option.get("choices", ())
 
@@ -163,7 +167,7 @@ def validate_value(value, option, is_secret=False):
     expected_type = TYPES[kind]
     if kind == "int" and isinstance(value, str) and re.fullmatch(r"-?(0|[1-9]\d*)", value):
         value = int(value)
-    if is_off(value, option):
+    if is_unquoted_yaml_off(value, option):
         return None
     if kind == "bool" and isinstance(value, str) and value.lower() in ("true", "false", "yes", "no"):
         value = value.lower() in ("true", "yes")

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import
 DECIMAL_NUMBER = re.compile(r"[-+]?(0|[1-9][0-9]*)(\.[0-9]+)?")
 
 
-def find_yaml_misreadings(value):
+def find_unintended_yaml_conversions(value):
     """Yield an error for each number, date or key in a value that YAML has converted unexpectedly."""
     if isinstance(value, dict):
         for key, each in value.items():
@@ -20,11 +20,11 @@ def find_yaml_misreadings(value):
                     f"[VAR_YAML_KEY_NOT_STRING] YAML reads the key {key} as a boolean or number, as it does with on, "
                     "no and 12. Quote the key"
                 )
-            for text in find_yaml_misreadings(each):
+            for text in find_unintended_yaml_conversions(each):
                 yield add_context_to_message(key, text)
     elif isinstance(value, (list, tuple)):
         for each in value:
-            yield from find_yaml_misreadings(each)
+            yield from find_unintended_yaml_conversions(each)
     elif isinstance(value, datetime.date):
         yield f"[VAR_YAML_UNQUOTED_DATE] YAML reads {get_source_text(value) or value} as a date. Quote the value"
     elif isinstance(value, (int, float)) and not isinstance(value, bool):

@@ -1,6 +1,10 @@
 """Run all of the doctor's checks and sort their findings. Pure."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import SEVERITIES, Diagnosis, load_catalogue
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
+    SEVERITIES,
+    Diagnosis,
+    load_finding_definitions,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import (
     access,
     application,
@@ -38,10 +42,10 @@ def collect_findings(want, evidence):
     See context.py for `want` and `evidence`.
     """
     case, order = Diagnosis(want, evidence), list(evidence)
-    redundant = replication.find_redundant_hosts(case)
+    redundant = replication.find_replica_hosts(case)
     findings = [
         each._replace(severity="warning")
-        if each.host in redundant and load_catalogue()[each.id].get("warning_on_replica")
+        if each.host in redundant and load_finding_definitions()[each.id].get("warning_on_replica")
         else each
         for module in CHECKS
         for each in module.collect_findings(case)

@@ -36,7 +36,7 @@ class Finding(typing.NamedTuple):
 
 
 @functools.cache
-def load_catalogue():
+def load_finding_definitions():
     """Return the definitions of all finding types from findings.yml, as {id: {severity, part, means}}.
 
     `warning_on_replica` marks findings that are only warnings on a replica.
@@ -54,10 +54,10 @@ class Diagnosis:
         """Return a Finding. `severity` overrides the default from findings.yml. Empty evidence is omitted."""
         deployment = (self.want["hosts"].get(host, {}).get("redis") or {}).get("deployment", "")
         details = {key: value for key, value in (evidence or {}).items() if value not in ("", None, [], {})}
-        default_severity = load_catalogue()[name]["severity"]
+        default_severity = load_finding_definitions()[name]["severity"]
         return Finding(name, severity or default_severity, host, deployment, message, details, fix)
 
-    def iter_components(self, part):
+    def iter_hosts_with_component(self, part):
         """Yield (host, desired state, observed state) for each host that reported a component, such as "redis"."""
         for host, state in self.evidence.items():
             want = self.want["hosts"].get(host, {}).get(part)
@@ -77,52 +77,52 @@ class Diagnosis:
                     seen.add(wanted["machine"])
                     yield host, state["machine"]
 
-    def get_observed(self, host, part):
+    def get_observed_state(self, host, part):
         """Return the observed state of a host's component, or None."""
         return self.evidence.get(host, {}).get(part)
 
-    def is_responding(self, host, part):
+    def is_server_responding(self, host, part):
         """Whether a Redis or Sentinel server responded to a local probe. None if the server was not probed."""
-        if not self.is_inspected(host, part):
+        if not self.is_server_inspected(host, part):
             return None
-        return bool((self.get_observed(host, part) or {}).get("answers"))
+        return bool((self.get_observed_state(host, part) or {}).get("answers"))
 
-    def is_inspected(self, host, part):
+    def is_server_inspected(self, host, part):
         """Whether the doctor tried to query a server. False for hosts excluded by --limit or without redis-py."""
         return host in self.evidence and part not in self.evidence[host].get("needs_redis_py", [])
 
-    def format_playbook(self, name, *more, limit=""):
+    def format_playbook_command(self, name, *more, limit=""):
         """Return an ansible-playbook command for the controller."""
-        limit_args = [f"--limit {quote_word(limit)}"] if limit else []
+        limit_args = [f"--limit {quote_shell_argument(limit)}"] if limit else []
         return " ".join(["ansible-playbook", self.want["inventory"], f"playbooks/{name}.yml", *more, *limit_args])
 
-    def format_converge(self, host, *more, part="redis"):
+    def format_reprovision_command(self, host, *more, part="redis"):
         """Return the ansible-playbook command that reprovisions a host and the other members of its deployment.
 
         The data-safety checks must see all members.
         """
         if part == "citus":
-            return self.format_playbook("citus", *more)
+            return self.format_playbook_command("citus", *more)
         hosts = [host]
         for deployment in self.want["deployments"].values():
             members = [each["host"] for each in deployment["nodes"] + deployment["sentinels"]]
             if host in members and modes.get_deployment_mode(deployment).linked:
                 hosts += members
-        return self.format_playbook("redis", *more, limit=",".join(sorted(set(hosts))))
+        return self.format_playbook_command("redis", *more, limit=",".join(sorted(set(hosts))))
 
-    def format_diff(self, host):
-        return self.format_playbook("site", "--check --diff", limit=host)
+    def format_check_mode_command(self, host):
+        return self.format_playbook_command("site", "--check --diff", limit=host)
 
 
-def quote_word(text):
+def quote_shell_argument(text):
     """Quote a value as one shell word."""
     return shlex.quote(str(text))
 
 
-def format_port_test(end):
+def format_port_test_command(end):
     """Return a shell command that tests a TCP connection to `end`, an address and port such as "address:port"."""
     address, port = split_endpoint(end)
-    return f"nc -vz {quote_word(address)} {port}"
+    return f"nc -vz {quote_shell_argument(address)} {port}"
 
 
 def split_endpoint(endpoint):
@@ -136,7 +136,7 @@ def format_redis_cli(server, *words):
     The command reads the password from the environment (docs/troubleshooting.md).
     """
     options = server.get("options", [])
-    address_args = [] if "127.0.0.1" in server["addresses"] else [f"-h {quote_word(server['addresses'][0])}"]
+    address_args = [] if "127.0.0.1" in server["addresses"] else [f"-h {quote_shell_argument(server['addresses'][0])}"]
     port_args = [f"-p {server['port']}"] if server["port"] != 6379 else []
     return " ".join(["redis-cli", *options, *address_args, *port_args, *words])
 

@@ -20,14 +20,14 @@ def build_probe_options(variables, topology):
     """
     host, groups, parts, directories = variables.name, variables["groups"], {}, []
     if host in groups["redis"]:
-        parts["redis"] = describe_redis(variables, _uses_tls(host, "nodes", topology))
+        parts["redis"] = describe_expected_redis_instance(variables, _uses_tls(host, "nodes", topology))
         directories += [parts["redis"]["directory"], "/var/log/redis"]
     if host in topology["sentinels"]:
-        parts["sentinel"] = describe_sentinel(variables, _uses_tls(host, "sentinels", topology))
+        parts["sentinel"] = describe_expected_sentinel(variables, _uses_tls(host, "sentinels", topology))
     if host in groups["app"]:
-        parts["app"] = describe_application(host, variables.inventory, topology)
+        parts["app"] = describe_expected_env_file(host, variables.inventory, topology)
     if host in groups["citus"]:
-        parts["citus"] = describe_citus(variables)
+        parts["citus"] = describe_expected_citus_node(variables)
         directories.append(parts["citus"]["data_dir"])
     return {**parts, "directories": list(dict.fromkeys(directories or ["/"]))}
 
@@ -37,10 +37,10 @@ def _uses_tls(host, part, topology):
     deployments = [
         each for each in topology["deployments"].values() if host in [member["host"] for member in each[part]]
     ]
-    return any(tls.has_tls_links(each["tls"]) for each in deployments)
+    return any(tls.has_tls_between_servers(each["tls"]) for each in deployments)
 
 
-def describe_redis(variables, uses_tls):
+def describe_expected_redis_instance(variables, uses_tls):
     name = instance.format_service_name(variables["redis_instance"])
     directory = f"{trust.DIRECTORY}/{variables['redis_deployment']}"
     has_tls = variables["redis_tls"] not in (False, tls.OFF)
@@ -56,7 +56,7 @@ def describe_redis(variables, uses_tls):
     }
 
 
-def describe_sentinel(variables, uses_tls):
+def describe_expected_sentinel(variables, uses_tls):
     return {
         "unit": instance.SENTINEL_UNIT,
         "conf": instance.SENTINEL_CONF,
@@ -67,12 +67,12 @@ def describe_sentinel(variables, uses_tls):
     }
 
 
-def build_cli_options(deployment, part, default_user):
+def build_redis_cli_options(deployment, part, default_user):
     """Return the TLS and user options of redis-cli for a deployment's instances or Sentinels."""
     authorities = f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"
-    tls_options = ["--tls", "--cacert", authorities] if tls.has_tls_links(deployment["tls"]) else []
+    tls_options = ["--tls", "--cacert", authorities] if tls.has_tls_between_servers(deployment["tls"]) else []
     if tls_options and deployment["clients"] != "no":
-        client = certificates.get_client_paths(deployment["name"])
+        client = certificates.get_client_certificate_paths(deployment["name"])
         tls_options += ["--cert", client["certificate"], "--key", client["key"]]
     return tls_options + (["--user", redis_users.ADMIN] if part == "redis" and not default_user else [])
 
@@ -82,7 +82,7 @@ def list_connect_addresses(bind):
     return list(dict.fromkeys(map(convert_to_connect_address, bind if isinstance(bind, list) else [bind])))
 
 
-def describe_application(host, inventory, topology):
+def describe_expected_env_file(host, inventory, topology):
     """Return the expected path and contents of a host's .env file, as {path, values, secrets}.
 
     If the host's variables are invalid, only the path is set.
@@ -101,7 +101,7 @@ def describe_application(host, inventory, topology):
     }
 
 
-def describe_citus(variables):
+def describe_expected_citus_node(variables):
     """Return the unit, paths and addresses of a Citus node, as the `citus` option of the doctor_probe module."""
     version, cluster = variables["postgresql_version"], variables["citus_cluster"]
     return {
@@ -112,11 +112,11 @@ def describe_citus(variables):
         "database": variables["citus_database"],
         "data_dir": variables["citus_data_dir"],
         "certificates": [f"{CITUS_TLS_DIRECTORY}/node.crt", f"{CITUS_TLS_DIRECTORY}/ca.crt"],
-        "packages": _list_held_packages(variables),
+        "packages": _list_held_apt_packages(variables),
     }
 
 
-def _list_held_packages(variables):
+def _list_held_apt_packages(variables):
     version, series = str(variables["postgresql_version"]), ".".join(str(variables["citus_version"]).split(".")[:2])
     extension = variables["citus_package"].replace("{postgresql}", version).replace("{citus}", series)
     return [f"postgresql-{version}", extension]

@@ -47,7 +47,7 @@ def _format_finding(each):
         yield f"      fix: {each.fix}"
 
 
-def build_document(findings, evidence, when):
+def build_json_report(findings, evidence, when):
     """Return the doctor's findings as a dictionary for the JSON report. `when` is an ISO 8601 timestamp."""
     return {
         "version": VERSION,

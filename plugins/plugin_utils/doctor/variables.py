@@ -5,7 +5,7 @@ import typing
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 
@@ -30,11 +30,17 @@ def _validate_host(host, options, thresholds):
     yield from variables.validate_thresholds(host, "doctor_thresholds", thresholds)
     seconds = host.values.get("doctor_timeout", 1)
     if parse_integer_or_default(seconds, 1) < 1:
-        yield f"[VAR_OUT_OF_RANGE] {format_label(host, 'doctor_timeout')}: must be at least 1 second, not {seconds}"
+        yield (
+            f"[VAR_OUT_OF_RANGE] {format_variable_with_location(host, 'doctor_timeout')}: must be at least 1 second, "
+            f"not {seconds}"
+        )
     path = host.values.get("doctor_json")
     if not isinstance(path, str) or not path:
         return
-    label, directory = format_label(host, "doctor_json"), os.path.dirname(os.path.abspath(os.path.expanduser(path)))
+    label, directory = (
+        format_variable_with_location(host, "doctor_json"),
+        os.path.dirname(os.path.abspath(os.path.expanduser(path))),
+    )
     if not os.path.isdir(directory):
         yield (
             f"[DOCTOR_OUTPUT_DIR_MISSING] {label}: the directory {directory} does not exist on the controller; "

@@ -5,7 +5,7 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 
 # These ports have no authentication, so firewall_allow does not apply to them.
 PEER_ONLY_PORTS = ("cluster-port",)
@@ -47,7 +47,7 @@ class Machine(list):
         return [*filter(None, own), *(each for host in self for each in host.get("firewall_source_addresses", options))]
 
 
-def group_by_machine(hosts):
+def group_hosts_by_machine(hosts):
     found: dict = {}
     for host in hosts:
         found.setdefault(host.machine, Machine()).append(host)
@@ -56,7 +56,7 @@ def group_by_machine(hosts):
 
 def validate_firewall_variables(hosts, options):
     """Validate the firewall variables of all hosts, and return the errors without duplicates."""
-    machines = group_by_machine(hosts)
+    machines = group_hosts_by_machine(hosts)
     found = [text for host in hosts for text in variables.validate_variables(host, options, home="group_vars/all")]
     found += [text for host in hosts for text in _find_invalid_networks(host, options)]
     found += [
@@ -67,7 +67,7 @@ def validate_firewall_variables(hosts, options):
         if port["port"] > MAX_PORT and not port.get("spare")
     ]
     if any(_list_protected_ports(host) for host in hosts):
-        found += _find_alias_conflicts(machines)
+        found += _find_machines_with_two_ansible_hosts(machines)
     found += [
         f"[FIREWALL_PEER_ADDRESS_MISSING] firewall_source_addresses: {caller[0].name} has only the host name "
         f"{caller[0].addresses[0]}, but firewall rules need IP addresses. Set this variable to its source addresses"
@@ -84,8 +84,8 @@ def _find_invalid_networks(host, options):
         for each in host.get(variable, options):
             if _parse_network(each) is None:
                 yield (
-                    f"[FIREWALL_INVALID_NETWORK] {format_label(host, variable)}: {each!r} is not a valid network. Use "
-                    f"{_suggest_network(each)}"
+                    f"[FIREWALL_INVALID_NETWORK] {format_variable_with_location(host, variable)}: "
+                    f"{each!r} is not a valid network. Use {_suggest_valid_cidr(each)}"
                 )
     for port in _list_protected_ports(host):
         for each in host.networks.get(port["variable"], []):
@@ -96,7 +96,7 @@ def _find_invalid_networks(host, options):
                 )
 
 
-def _find_alias_conflicts(machines):
+def _find_machines_with_two_ansible_hosts(machines):
     """Yield an error for each machine that appears under two different ansible_host values.
 
     Only one host's rules would apply to such a machine.
@@ -121,7 +121,7 @@ def build_port_rules(hosts, options, play_hosts):
     `protected_ports` lists the machine's protected ports as {port, description, networks}.
     `networks` is {nftables address family: [allowed network]}.
     """
-    machines, found = group_by_machine(hosts), {}
+    machines, found = group_hosts_by_machine(hosts), {}
     for members in machines.values():
         taken = {port["port"] for host in members for port in host.ports if not port.get("spare")}
         services: dict = {}
@@ -133,7 +133,7 @@ def build_port_rules(hosts, options, play_hosts):
             {
                 "port": number,
                 "description": "; ".join(f"{host.name}, {port['variable']}" for host, port in served),
-                "networks": _group_by_family(
+                "networks": _group_networks_by_ip_version(
                     [each for host, port in served for each in _list_allowed_sources(host, port, machines, options)]
                 ),
             }
@@ -167,7 +167,7 @@ def _list_allowed_sources(host, port, machines, options):
     return [*found, *host.networks.get(port["variable"], []), *allowed]
 
 
-def _group_by_family(networks):
+def _group_networks_by_ip_version(networks):
     found, known = {}, [_parse_network(each) for text in networks for each in EVERYWHERE.get(text, (text,))]
     for version, family in FAMILIES.items():
         same = {network for network in known if network and network.version == version}
@@ -187,7 +187,7 @@ def _parse_network(text):
     return None if "%" in str(text) else network
 
 
-def _suggest_network(text):
+def _suggest_valid_cidr(text):
     """Return the network that was probably intended: 10.0.0.0/8 for 10.1.2.3/8."""
     try:
         return ipaddress.ip_network(str(text).partition("%")[0].strip(), strict=False)

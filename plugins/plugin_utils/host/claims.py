@@ -6,7 +6,7 @@ These are the claims that module_utils/host/claims checks on the host.
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 
@@ -43,7 +43,7 @@ def is_host_name(address):
     return normalize_ip(text) is None and text not in ("*", "::*") and normalize_host_name(text) != "localhost"
 
 
-def build_redis_claims(instances, sentinel_hosts, deployments, options):
+def list_required_redis_resources(instances, sentinel_hosts, deployments, options):
     """Return {host: required ports, directories, units and addresses} for the Redis instances and Sentinels.
 
     A host of redis_sentinel may have only a Sentinel.
@@ -52,7 +52,7 @@ def build_redis_claims(instances, sentinel_hosts, deployments, options):
     sentinels = {each["host"] for deployment in deployments.values() for each in deployment["sentinels"]}
     managed_units: dict = {}
     for each in instances:
-        managed_units.setdefault(each.machine, []).append(format_redis_unit(each, options))
+        managed_units.setdefault(each.machine, []).append(format_redis_unit_name(each, options))
     for name in sentinels:
         managed_units.setdefault(hosts[name].machine, []).append(SENTINEL)
     # A Sentinel uses TLS if its deployments do, regardless of its own host's variables.
@@ -60,77 +60,95 @@ def build_redis_claims(instances, sentinel_hosts, deployments, options):
         each["host"]
         for deployment in deployments.values()
         for each in deployment["sentinels"]
-        if any(hosts[node["host"]].tls() == "required" for node in deployment["nodes"])
+        if any(hosts[node["host"]].get_tls_setting() == "required" for node in deployment["nodes"])
     }
     instance_hosts = {each.name for each in instances}
-    names = _list_names_by_machine(hosts, deployments)
+    names = _list_dns_names_by_machine(hosts, deployments)
     found = {}
     for name, each in hosts.items():
         claims = {**{what: list(empty or []) for what, empty in EMPTY.items()}, "host": name, "clusters": None}
         claims["ours"] = sorted(set(managed_units.get(each.machine, [])))
         if name in instance_hosts:
-            _add_instance_claims(claims, each, options)
+            _add_required_instance_resources(claims, each, options)
         if name in sentinels:
-            _add_sentinel_claims(claims, each, options, name in with_tls)
-        claims["names"] = sorted({*names.get(each.machine, ()), *_list_bind_names(claims)})
+            _add_required_sentinel_resources(claims, each, options, name in with_tls)
+        claims["names"] = sorted({*names.get(each.machine, ()), *_list_host_names_in_bind_addresses(claims)})
         if name in instance_hosts | sentinels:
             found[name] = claims
     return found
 
 
-def format_redis_unit(instance, options):
+def format_redis_unit_name(instance, options):
     name = instance.get("redis_instance", options)
     return f"redis-server{f'@{name}' if name else ''}.service"
 
 
-def _add_instance_claims(claims, each, options):
-    claims["ports"].append(_build_port_claim(each, "redis_port", each.get("redis_port", options), each.bind()))
-    if each.tls() != "off":
-        claims["ports"].append(_build_port_claim(each, "redis_tls_port", each.tls_port(options), each.bind()))
-    for layer, values in each.get_config_layers().items():
-        if each.tls() == "off" and parse_integer_or_default(values.get("tls-port"), 0):
-            where = format_label(each, (layer, "tls-port"), f"tls-port in {layer}")
+def _add_required_instance_resources(claims, each, options):
+    claims["ports"].append(
+        _describe_required_port(each, "redis_port", each.get("redis_port", options), each.list_bind_addresses())
+    )
+    if each.get_tls_setting() != "off":
+        claims["ports"].append(
+            _describe_required_port(each, "redis_tls_port", each.get_tls_port(options), each.list_bind_addresses())
+        )
+    for layer, values in each.get_directives_by_config_variable().items():
+        if each.get_tls_setting() == "off" and parse_integer_or_default(values.get("tls-port"), 0):
+            where = format_variable_with_location(each, (layer, "tls-port"), f"tls-port in {layer}")
             claims["ports"].append(
                 {
                     "label": where,
                     "variable": "tls-port",
                     "port": parse_integer_or_default(values["tls-port"], 0),
-                    "addresses": each.bind(),
+                    "addresses": each.list_bind_addresses(),
                 }
             )
         if values.get("bind-source-addr"):
-            where = format_label(each, (layer, "bind-source-addr"), f"bind-source-addr in {layer}")
+            where = format_variable_with_location(each, (layer, "bind-source-addr"), f"bind-source-addr in {layer}")
             claims["binds"].append(
-                _build_bind_claim(where, "bind-source-addr", [values["bind-source-addr"]], is_list=False)
+                _describe_required_bind_addresses(
+                    where, "bind-source-addr", [values["bind-source-addr"]], is_list=False
+                )
             )
-    if each.bus_port(options):
-        claims["ports"].append(_build_port_claim(each, "cluster-port", each.bus_port(options), each.bind()))
+    if each.get_cluster_bus_port(options):
+        claims["ports"].append(
+            _describe_required_port(
+                each, "cluster-port", each.get_cluster_bus_port(options), each.list_bind_addresses()
+            )
+        )
     name = each.get("redis_instance", options)
     directory = each.values.get("redis_data_dir") or f"/var/lib/redis{f'/{name}' if name else ''}"
     claims["directories"].append(
-        {"label": format_label(each, "redis_data_dir"), "variable": "redis_data_dir", "path": str(directory)}
+        {
+            "label": format_variable_with_location(each, "redis_data_dir"),
+            "variable": "redis_data_dir",
+            "path": str(directory),
+        }
     )
     claims["units"].append(
         {
-            "label": format_label(each, "redis_instance"),
-            "unit": format_redis_unit(each, options),
+            "label": format_variable_with_location(each, "redis_instance"),
+            "unit": format_redis_unit_name(each, options),
             "program": "/usr/bin/redis-server",
             "conf": f"/etc/redis/redis{f'-{name}' if name else ''}.conf",
             "user": "redis",
             "variables": OPTIONS,
         }
     )
-    claims["binds"].append(_build_bind_claim(format_label(each, "redis_bind"), "redis_bind", each.bind()))
+    claims["binds"].append(
+        _describe_required_bind_addresses(
+            format_variable_with_location(each, "redis_bind"), "redis_bind", each.list_bind_addresses()
+        )
+    )
 
 
-def _add_sentinel_claims(claims, each, options, uses_tls):
-    bind = each.sentinel_bind()
+def _add_required_sentinel_resources(claims, each, options, uses_tls):
+    bind = each.list_sentinel_bind_addresses()
     claims["ports"].append(
-        _build_port_claim(each, "redis_sentinel_port", each.get("redis_sentinel_port", options), bind)
+        _describe_required_port(each, "redis_sentinel_port", each.get("redis_sentinel_port", options), bind)
     )
     if uses_tls:
         claims["ports"].append(
-            _build_port_claim(each, "redis_sentinel_tls_port", each.sentinel_tls_port(options), bind)
+            _describe_required_port(each, "redis_sentinel_tls_port", each.get_sentinel_tls_port(options), bind)
         )
     claims["units"].append(
         {
@@ -142,25 +160,29 @@ def _add_sentinel_claims(claims, each, options, uses_tls):
             "variables": SENTINEL_OPTIONS,
         }
     )
-    claims["binds"].append(_build_bind_claim(format_label(each, "redis_sentinel_bind"), "redis_sentinel_bind", bind))
+    claims["binds"].append(
+        _describe_required_bind_addresses(
+            format_variable_with_location(each, "redis_sentinel_bind"), "redis_sentinel_bind", bind
+        )
+    )
 
 
-def _build_port_claim(host, variable, port, addresses):
+def _describe_required_port(host, variable, port, addresses):
     return {
-        "label": format_label(host, variable),
+        "label": format_variable_with_location(host, variable),
         "variable": variable,
         "port": parse_integer_or_default(port, 0),
         "addresses": list(addresses),
     }
 
 
-def _build_bind_claim(label, variable, addresses, is_list=True):
+def _describe_required_bind_addresses(label, variable, addresses, is_list=True):
     # The prefix "-" marks an address as optional.
     needed = [str(each) for each in addresses if not str(each).startswith("-") and str(each) not in ("*", "::*")]
     return {"label": label, "variable": variable, "addresses": needed, "is_list": is_list}
 
 
-def _list_names_by_machine(everyone, deployments):
+def _list_dns_names_by_machine(everyone, deployments):
     """Return {machine: the DNS names in the deployments that have an instance or a Sentinel on it}."""
     found: dict = {}
     for deployment in deployments.values():
@@ -171,53 +193,58 @@ def _list_names_by_machine(everyone, deployments):
     return found
 
 
-def _list_bind_names(claims):
+def _list_host_names_in_bind_addresses(claims):
     addresses = [each for bind in claims["binds"] for each in bind["addresses"]]
     return [each for each in addresses if is_host_name(each)]
 
 
-def build_citus_claims(nodes, options):
+def list_required_citus_resources(nodes, options):
     """Return {host: required ports, directories, units and addresses} for the Citus nodes that are not absent."""
     present = [node for node in nodes if node.get("citus_node_state", options) != "absent"]
-    names = sorted({node.address() for node in present if is_host_name(node.address())})
+    names = sorted({node.get_address() for node in present if is_host_name(node.get_address())})
     found = {}
     for node in present:
         here = [each for each in nodes if each.machine == node.machine]
         bind = list_citus_bind_addresses(node)
-        bound = _build_bind_claim(format_label(node, "citus_bind"), "citus_bind", bind)
+        bound = _describe_required_bind_addresses(format_variable_with_location(node, "citus_bind"), "citus_bind", bind)
         found[node.name] = {
             **EMPTY,
             "host": node.name,
-            "ours": [f"postgresql@{_format_cluster_name(each, options).replace('/', '-')}.service" for each in here],
-            "clusters": [_format_cluster_name(each, options) for each in here],
-            "ports": [_build_port_claim(node, "citus_port", node.get("citus_port", options), bind)],
+            "ours": [
+                f"postgresql@{_format_postgresql_cluster_name(each, options).replace('/', '-')}.service"
+                for each in here
+            ],
+            "clusters": [_format_postgresql_cluster_name(each, options) for each in here],
+            "ports": [_describe_required_port(node, "citus_port", node.get("citus_port", options), bind)],
             "directories": [
                 {
-                    "label": format_label(node, "citus_data_dir"),
+                    "label": format_variable_with_location(node, "citus_data_dir"),
                     "variable": "citus_data_dir",
                     "path": node.values.get("citus_data_dir")
-                    or f"/var/lib/postgresql/{_format_cluster_name(node, options)}",
+                    or f"/var/lib/postgresql/{_format_postgresql_cluster_name(node, options)}",
                 }
             ],
             "units": [
                 {
-                    "label": format_label(node, "citus_cluster"),
-                    "unit": f"postgresql@{_format_cluster_name(node, options).replace('/', '-')}.service",
+                    "label": format_variable_with_location(node, "citus_cluster"),
+                    "unit": f"postgresql@{_format_postgresql_cluster_name(node, options).replace('/', '-')}.service",
                     "program": "/usr/bin/pg_ctlcluster",
                 }
             ],
             "binds": [bound],
-            "names": sorted({*(names if len(present) > 1 else []), *_list_bind_names({"binds": [bound]})}),
+            "names": sorted(
+                {*(names if len(present) > 1 else []), *_list_host_names_in_bind_addresses({"binds": [bound]})}
+            ),
         }
     return found
 
 
 def list_citus_bind_addresses(node):
     bind = node.values.get("citus_bind")
-    return [str(each) for each in bind] if isinstance(bind, list) else ["127.0.0.1", node.address()]
+    return [str(each) for each in bind] if isinstance(bind, list) else ["127.0.0.1", node.get_address()]
 
 
-def _format_cluster_name(node, options):
+def _format_postgresql_cluster_name(node, options):
     return f"{node.get('postgresql_version', options)}/{node.get('citus_cluster', options)}"
 
 
@@ -236,28 +263,37 @@ EXPORTERS_PASSWORD = {
 }
 
 
-def build_monitoring_claims(hosts, options):
+def list_required_monitoring_resources(hosts, options):
     """Return {host: required ports, units and addresses} for the monitoring services on each host's machine."""
     return {
-        host.name: _build_machine_claims(host, [each for each in hosts if each.machine == host.machine], options)
+        host.name: _list_required_monitoring_resources_of_machine(
+            host, [each for each in hosts if each.machine == host.machine], options
+        )
         for host in hosts
     }
 
 
-def _build_machine_claims(host, members, options):
+def _list_required_monitoring_resources_of_machine(host, members, options):
     has = {"node": True, "redis": any(each.instance or each.sentinel for each in members)}
     has["postgresql"] = any(each.node for each in members)
     bind = str(host.get("monitoring_bind", options))
     has_prometheus = any(each.watches for each in members)
-    services = [(*EXPORTERS[name], [host.address()]) for name in EXPORTERS if has[name]]
+    services = [(*EXPORTERS[name], [host.get_address()]) for name in EXPORTERS if has[name]]
     services += [(*each, [bind]) for each in PROMETHEUS] if has_prometheus else []
     binds = [
-        _build_bind_claim(
-            format_label(host, "monitoring_address"), "monitoring_address", [host.address()], is_list=False
+        _describe_required_bind_addresses(
+            format_variable_with_location(host, "monitoring_address"),
+            "monitoring_address",
+            [host.get_address()],
+            is_list=False,
         )
     ]
     binds += (
-        [_build_bind_claim(format_label(host, "monitoring_bind"), "monitoring_bind", [bind], is_list=False)]
+        [
+            _describe_required_bind_addresses(
+                format_variable_with_location(host, "monitoring_bind"), "monitoring_bind", [bind], is_list=False
+            )
+        ]
         if has_prometheus
         else []
     )
@@ -266,7 +302,7 @@ def _build_machine_claims(host, members, options):
         "host": host.name,
         "ours": [f"{program}.service" for program, _variable, _addresses in services],
         "ports": [
-            _build_port_claim(host, variable, host.get(variable, options), where)
+            _describe_required_port(host, variable, host.get(variable, options), where)
             for _program, variable, where in services
         ],
         "units": [

@@ -21,23 +21,23 @@ from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import 
 from ansible_collections.cistern.core.plugins.module_utils.host.names import TIMED_OUT
 
 
-def find_resolution_problems(targets, observed):
+def find_dns_resolution_problems(targets, observed):
     """Check how the servers' host names resolve, and return [(is_error, message, hosts)] without duplicates."""
     found: dict = {}
     for target in targets:
-        answers = _collect_answers(target, observed)
+        answers = _collect_dns_answers(target, observed)
         for is_error, text, hosts in [
-            *_find_unresolved(target, answers),
-            *_find_loopback_answers(target, answers, observed),
-            *_find_inconsistent_answers(target, answers, observed),
-            *_find_unbound_addresses(target, answers, observed),
+            *_find_failed_dns_lookups(target, answers),
+            *_find_loopback_dns_answers(target, answers, observed),
+            *_find_inconsistent_dns_answers(target, answers, observed),
+            *_find_resolved_addresses_without_listener(target, answers, observed),
         ]:
             # A problem is an error if it breaks any server with this name, even if it is only a risk for another.
             found[text] = (is_error or found.get(text, (False, ()))[0], hosts)
     return [(is_error, text, hosts) for text, (is_error, hosts) in found.items()]
 
 
-def _collect_answers(target, observed):
+def _collect_dns_answers(target, observed):
     """Return {host: result of resolving the server's host name on that host}, using one host per machine."""
     found, seen = {}, set()
     # Prefer the target's own host for its machine.
@@ -49,7 +49,7 @@ def _collect_answers(target, observed):
     return found
 
 
-def _find_unresolved(target, answers):
+def _find_failed_dns_lookups(target, answers):
     for host, answer in answers.items():
         if answer["why"] == TIMED_OUT:
             yield (
@@ -63,14 +63,14 @@ def _find_unresolved(target, answers):
             yield (
                 True,
                 f"[HOST_NAME_UNRESOLVED] {target['label']}: {host} cannot resolve {target['name']} ({answer['why']}). "
-                f"Set {target['variable']}: {_suggest_address(target, answers)} for {target['host']}, or add "
+                f"Set {target['variable']}: {_suggest_ip_address(target, answers)} for {target['host']}, or add "
                 "the name to DNS "
                 f"or to /etc/hosts on {host}",
                 [host],
             )
 
 
-def _find_loopback_answers(target, answers, observed):
+def _find_loopback_dns_answers(target, answers, observed):
     """Yield a problem for each machine that resolves a server's host name to a loopback address.
 
     This is common on Debian, where /etc/hosts maps the machine's own name to 127.0.1.1.
@@ -86,7 +86,7 @@ def _find_loopback_answers(target, answers, observed):
             remedy = edit_hosts or "correct the DNS record"
             yield True, f"[HOST_PEER_NAME_LOOPBACK] {target['label']}: {text}; {remedy}", [host]
         elif target["shared"]:
-            suggestion = _suggest_address(target, answers, observed)
+            suggestion = _suggest_ip_address(target, answers, observed)
             remedy = edit_hosts or f"make the name resolve to {suggestion} there too"
             yield (
                 # A server that listens on this loopback address still works.
@@ -98,7 +98,7 @@ def _find_loopback_answers(target, answers, observed):
             )
 
 
-def _suggest_address(target, answers, observed=None):
+def _suggest_ip_address(target, answers, observed=None):
     """Return an IP address to suggest instead of a server's host name.
 
     Prefer a listen address, then a resolved address, then any address of the machine.
@@ -111,7 +111,7 @@ def _suggest_address(target, answers, observed=None):
     return "<its IP address>"
 
 
-def _find_inconsistent_answers(target, answers, observed):
+def _find_inconsistent_dns_answers(target, answers, observed):
     """Yield a problem if machines resolve a server's host name to different addresses.
 
     It is an error if one of the addresses belongs to another machine, and otherwise a warning (it may be NAT).
@@ -121,7 +121,7 @@ def _find_inconsistent_answers(target, answers, observed):
         addresses = sorted(address for address in answer["addresses"] if not is_loopback(address))
         if addresses:
             by_address.setdefault(", ".join(addresses), []).append(host)
-    owners = _map_address_owners(observed)
+    owners = _map_ip_addresses_to_machines(observed)
     for addresses, hosts in by_address.items():
         for address in addresses.split(", "):
             owner = owners.get(address, target["machine"])
@@ -129,7 +129,7 @@ def _find_inconsistent_answers(target, answers, observed):
                 owner_host = next(host for host in observed if observed[host]["machine"] == owner)
                 resolve = "resolve" if len(hosts) > 1 else "resolves"
                 text = f"{' and '.join(hosts)} {resolve} {target['name']} to {address}, which belongs to {owner_host}"
-                suggestion = _suggest_address(
+                suggestion = _suggest_ip_address(
                     {**target, "bind": [*target["bind"], *observed[target["host"]]["own"]]}, {}
                 )
                 yield (
@@ -149,7 +149,7 @@ def _find_inconsistent_answers(target, answers, observed):
         )
 
 
-def _map_address_owners(observed):
+def _map_ip_addresses_to_machines(observed):
     """Return {IP address: machine}, omitting addresses that several machines have, such as those of bridges."""
     found: dict = {}
     for host in observed.values():
@@ -158,7 +158,7 @@ def _map_address_owners(observed):
     return {address: next(iter(machines)) for address, machines in found.items() if len(machines) == 1}
 
 
-def _find_unbound_addresses(target, answers, observed):
+def _find_resolved_addresses_without_listener(target, answers, observed):
     """Yield a problem if a server's host name resolves to an address that the server does not listen on."""
     here = observed.get(target["host"])
     if not here:
@@ -174,7 +174,7 @@ def _find_unbound_addresses(target, answers, observed):
         unbound = [address for address in local if address not in bound]
         if not is_error and not target["first"]:
             continue
-        suggestion = bound[0] if bound else _suggest_address(target, {})
+        suggestion = bound[0] if bound else _suggest_ip_address(target, {})
         risk = "" if is_error else ", which a resolver may return first"
         yield (
             bool(is_error),
@@ -202,7 +202,7 @@ def _is_listening_on(target, address, observed):
 # Targets of an inventory
 
 
-def list_redis_targets(instances, sentinel_hosts, deployments, is_name, label_of):
+def list_redis_servers_with_dns_names(instances, sentinel_hosts, deployments, is_name, label_of):
     """Return the name, host and listen addresses of each instance and Sentinel that is addressed by a host name."""
     hosts = {each.name: each for each in [*sentinel_hosts, *instances]}
     found = []
@@ -219,7 +219,7 @@ def list_redis_targets(instances, sentinel_hosts, deployments, is_name, label_of
                         "machine": each.machine,
                         "label": label_of(each, "redis_address"),
                         "variable": "redis_address",
-                        "bind": each.sentinel_bind() if is_sentinel else each.bind(),
+                        "bind": each.list_sentinel_bind_addresses() if is_sentinel else each.list_bind_addresses(),
                         "bind_variable": "redis_sentinel_bind" if is_sentinel else "redis_bind",
                         "first": True,
                         "shared": shared,
@@ -228,10 +228,10 @@ def list_redis_targets(instances, sentinel_hosts, deployments, is_name, label_of
     return found
 
 
-def list_citus_targets(nodes, citus_bind, is_name, label_of):
+def list_citus_nodes_with_dns_names(nodes, citus_bind, is_name, label_of):
     return [
         {
-            "name": node.address(),
+            "name": node.get_address(),
             "host": node.name,
             "machine": node.machine,
             "label": label_of(node, "citus_address"),
@@ -242,5 +242,5 @@ def list_citus_targets(nodes, citus_bind, is_name, label_of):
             "shared": len(nodes) > 1,
         }
         for node in nodes
-        if is_name(node.address())
+        if is_name(node.get_address())
     ]

@@ -6,31 +6,33 @@ from ansible_collections.cistern.core.plugins.module_utils.host import facts
 FEATURES = {"cistern_firewall": facts.FIREWALL, "cistern_monitoring": facts.EXPORTERS}
 
 
-def find_programs(inventory, host, registers):
+def find_installed_service_paths(inventory, host, registers):
     """Return the paths that show which Cistern services (firewall, exporters) a host has, or None if unknown.
 
     The paths come from `facts.programs` in the first of the registered results `registers` that has them.
     """
     for register in registers:
-        result = inventory.get_result(host, register)
+        result = inventory.get_registered_result(host, register)
         found = result.get("facts") or (result.get("node") or {}).get("facts") or {}
         if "programs" in found:
             return found["programs"]
     return None
 
 
-def find_refusals(inventory, hosts, registers):
+def find_services_installed_without_opt_in(inventory, hosts, registers):
     """Return an error if the firewall or exporters are installed but cistern_firewall/cistern_monitoring is unset."""
-    programs = {host: find_programs(inventory, host, registers) or [] for host in hosts}
+    programs = {host: find_installed_service_paths(inventory, host, registers) or [] for host in hosts}
     firewall, exporters = (
-        [host for host in hosts if path in programs[host] and inventory[host].get_opt_in(variable) is None]
+        [host for host in hosts if path in programs[host] and inventory[host].get_optional_boolean(variable) is None]
         for variable, path in FEATURES.items()
     )
     if firewall:
         # The inventory hosts of a machine share one table, and only some of them may want rules.
-        decided = (name for name in inventory.servers if inventory[name].get_opt_in("cistern_firewall") is not None)
-        machines = set(map(inventory.machine, decided))
-        firewall = [host for host in firewall if inventory.machine(host) not in machines]
+        decided = (
+            name for name in inventory.servers if inventory[name].get_optional_boolean("cistern_firewall") is not None
+        )
+        machines = set(map(inventory.get_ssh_address_and_port, decided))
+        firewall = [host for host in firewall if inventory.get_ssh_address_and_port(host) not in machines]
     errors = []
     if firewall:
         errors.append(

@@ -5,7 +5,7 @@ import os
 
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv, env_file
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import (
-    read_authority,
+    read_ca_settings,
     read_signing_ca,
     read_trusted_cas,
 )
@@ -19,21 +19,21 @@ LONGEST_COMMON_NAME = 64
 class Client(Model):
     """A host that uses the Redis deployments and the Citus cluster of the inventory without managing them."""
 
-    def describe_services(self):
+    def detect_redis_and_citus_in_inventory(self):
         """Return {redis: bool, citus: bool}: whether the inventory has Redis hosts and Citus hosts."""
         return {service: bool(self.groups[service]) for service in ("redis", "citus")}
 
-    def get_check(self, service, register):
+    def get_validation_result(self, service, register):
         """Return the registered result of the Redis or Citus inventory validation, or {} if there are no such hosts."""
-        return self.require_result(register) if self.groups[service] else {}
+        return self.require_registered_result(register) if self.groups[service] else {}
 
     @property
     def deployments(self):
-        return self.get_check("redis", "__redis_check").get("deployments", {})
+        return self.get_validation_result("redis", "__redis_check").get("deployments", {})
 
     @property
     def cluster(self):
-        return self.get_check("citus", "__citus_check")
+        return self.get_validation_result("citus", "__citus_check")
 
 
 class Application(Client):
@@ -41,16 +41,16 @@ class Application(Client):
 
     @functools.cached_property
     def _env_file_args(self):
-        """The arguments that env_file.build_env_file() and env_file.find_errors() have in common."""
+        """The arguments that env_file.build_env_file() and env_file.find_env_variable_errors() have in common."""
         cluster = self.cluster
         if cluster:
             # Password rotation alternates between two roles. If the server is down, keep the role of the current file.
-            uses_second = self.get_result("__app_env_present").get("rc") == 0
+            uses_second = self.get_registered_result("__app_env_present").get("rc") == 0
             cluster = {
                 **cluster,
-                "role": self.get_result("__app_env_login").get("role") or cluster["roles"][uses_second],
+                "role": self.get_registered_result("__app_env_login").get("role") or cluster["roles"][uses_second],
             }
-        policies = self.get_check("redis", "__cache_check").get("policies", {})
+        policies = self.get_validation_result("redis", "__cache_check").get("policies", {})
         return self.inventory, self.deployments, env_file.BASELINE, cluster, policies
 
     @functools.cached_property
@@ -70,21 +70,21 @@ class Application(Client):
 
     @property
     def redis_authority(self):
-        return read_authority(self.inventory[self.tls_deployment["nodes"][0]["host"]], "redis")
+        return read_ca_settings(self.inventory[self.tls_deployment["nodes"][0]["host"]], "redis")
 
     def find_errors(self):
         """Validate the .env variables of all application hosts, and return the errors."""
-        if not any(self.describe_services().values()):
+        if not any(self.detect_redis_and_citus_in_inventory().values()):
             return ["[APP_NO_DATA_SERVICES] The inventory has no Redis or Citus hosts for the .env file to refer to"]
-        return env_file.find_errors(self.groups["app"], *self._env_file_args)
+        return env_file.find_env_variable_errors(self.groups["app"], *self._env_file_args)
 
-    def find_missing_authorities(self):
+    def find_missing_ca_certificates(self):
         """Return the paths of the CA certificates that the application needs and the controller lacks."""
         authorities = [self.redis_authority] if self.tls_deployment else []
-        authorities += [read_authority(self.coordinator, "citus")] if self.env["ca"] else []
+        authorities += [read_ca_settings(self.coordinator, "citus")] if self.env["ca"] else []
         return [f"{ca['dir']}/ca.crt" for ca in authorities if not read_signing_ca(ca["dir"], ca["certificate"])]
 
-    def describe_files(self):
+    def build_file_specs(self):
         """Return the file specifications of the .env file (first), the CA certificates and the cache policy."""
         env = self.env
         describe = functools.partial(build_file_spec, owner=env["owner"], group=env["group"])
@@ -98,10 +98,10 @@ class Application(Client):
             # Other users have no need to read the key names.
             files.append(describe(env["policy"]["path"], "0640", content=env["policy"]["content"]))
         if self.tls_deployment:
-            files += redis_certificates.list_trust_files(self.tls_deployment, self.redis_authority)
+            files += redis_certificates.list_ca_bundle_and_tls_endpoint_files(self.tls_deployment, self.redis_authority)
         return files
 
-    def describe_certificate(self):
+    def describe_client_certificate(self):
         """Return the options for issuing the application's Redis client certificate, or {} if Redis requires none.
 
         The result is {server, authority, issuer, rotate}.
@@ -128,10 +128,10 @@ class Application(Client):
 
 
 SPECS = {
-    "services": lambda variables: Client(variables).describe_services(),
+    "services": lambda variables: Client(variables).detect_redis_and_citus_in_inventory(),
     "errors": lambda variables: Application(variables).find_errors(),
-    "missing_authorities": lambda variables: Application(variables).find_missing_authorities(),
+    "missing_authorities": lambda variables: Application(variables).find_missing_ca_certificates(),
     "database_password": lambda variables: Application(variables).coordinator["citus_password"],
-    "files": lambda variables: Application(variables).describe_files(),
-    "certificate": lambda variables: Application(variables).describe_certificate(),
+    "files": lambda variables: Application(variables).build_file_specs(),
+    "certificate": lambda variables: Application(variables).describe_client_certificate(),
 }

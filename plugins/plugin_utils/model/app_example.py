@@ -75,14 +75,14 @@ class Example(Application):
         names = ("venv/bin/python", "migrate.py", "chat.sql")
         return [*prefix, "--", *(f"{self.release['path']}/{name}" for name in names)]
 
-    def describe_units(self):
+    def describe_systemd_units(self):
         """Return the systemd_units arguments for the example's service and socket.
 
         systemd holds the socket, so clients wait during a restart.
         """
         release = self.release["path"]
         socket, service = "/etc/systemd/system/chat.socket", "/etc/systemd/system/chat.service"
-        inputs = [service, f"{release}/venv/pyvenv.cfg", *(file["path"] for file in self.describe_files())]
+        inputs = [service, f"{release}/venv/pyvenv.cfg", *(file["path"] for file in self.build_file_specs())]
         return {
             "files": [
                 build_file_spec(path, template=f"{path[1:]}.j2", vars={"release": release})
@@ -102,5 +102,5 @@ SPECS = {
     "installation": lambda variables: Example(variables).describe_installation(),
     "migration": lambda variables: Example(variables).build_migration_command(),
     "tables": lambda variables: Example(variables).coordinator["citus_tables"],
-    "units": lambda variables: Example(variables).describe_units(),
+    "units": lambda variables: Example(variables).describe_systemd_units(),
 }

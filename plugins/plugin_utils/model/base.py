@@ -62,18 +62,18 @@ class Model:
         """Return the variable `name` as a boolean, converting strings from -e or an INI inventory. Unset is false."""
         return boolean(self.variables.get(name) or False, strict=False)
 
-    def get_result(self, register, host=None):
+    def get_registered_result(self, register, host=None):
         """Return a registered result of this or another host, or {}."""
-        return self.inventory.get_result(host or self.host, register)
+        return self.inventory.get_registered_result(host or self.host, register)
 
-    def collect_results(self, register):
+    def collect_registered_results(self, register):
         """Return {host: result} of one registered variable, for the hosts of the play that have registered it."""
-        results = {host: self.get_result(register, host) for host in self["ansible_play_hosts_all"]}
+        results = {host: self.get_registered_result(register, host) for host in self["ansible_play_hosts_all"]}
         return {host: result for host, result in results.items() if result}
 
-    def require_result(self, register):
+    def require_registered_result(self, register):
         """Return the registered result of an earlier task. Raises AnsibleError if that task did not run."""
-        result = self.get_result(register)
+        result = self.get_registered_result(register)
         if not result or result.get("skipped"):
             raise AnsibleError(
                 f"[ROLE_TASKS_SKIPPED] The role's first tasks, which validate and inspect {self.host}, did not run. "
@@ -86,7 +86,7 @@ class Model:
 def build_file_spec(path, mode="0644", owner="root", group=None, **options):
     """Return the specification of a file to manage on a host: path, ownership, mode and content source.
 
-    rendering.render_files() takes these specifications. The group defaults to the owner.
+    rendering.render_file_templates() takes these specifications. The group defaults to the owner.
 
     `options` are `template` and `vars`, `source` or `content`, and those of the modules, such as `absent`.
     Without `template`, `source` and `content`, the entry describes a directory.
@@ -94,7 +94,7 @@ def build_file_spec(path, mode="0644", owner="root", group=None, **options):
     return {"path": path, "owner": owner, "group": group or owner, "mode": mode, **options}
 
 
-def get_program_directory(package):
+def get_python_package_install_directory(package):
     """Return the directory on the host for the Python code of a background job, such as the backup job.
 
     Each job has its own copy of the code, so that updating one job cannot break another.
@@ -102,13 +102,13 @@ def get_program_directory(package):
     return f"/usr/local/lib/cistern/programs/{package}/cistern"
 
 
-def list_program_globs(directory):
+def list_installed_python_module_globs(directory):
     """Return the glob patterns that match a background job's Python files, used to delete obsolete files."""
     return [f"{directory}/*/*.py", f"{directory}/*/*/*.py"]
 
 
 @functools.cache
-def build_program_file_specs(directory, package):
+def build_python_package_file_specs(directory, package):
     """Return the file specifications that copy a module_utils package and its imports to a directory on the host.
 
     Do not put that directory on sys.path: its `redis` package would hide redis-py.

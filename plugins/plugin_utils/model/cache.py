@@ -7,21 +7,21 @@ import re
 from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, shards
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed_families
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_key_families_with_warming
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
-from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_lock_candidates
+from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_hosts_that_can_store_lock
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     Model,
     build_file_spec,
-    build_program_file_specs,
-    get_program_directory,
-    list_program_globs,
+    build_python_package_file_specs,
+    get_python_package_install_directory,
+    list_installed_python_module_globs,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import format_service_name, format_unit_name
 
-PROGRAM_DIRECTORY = get_program_directory("cache")
+PROGRAM_DIRECTORY = get_python_package_install_directory("cache")
 UNIT_DIRECTORY = "/etc/systemd/system"
 # The textfile directory of the packaged node exporter.
 METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
@@ -37,7 +37,7 @@ class Cache(Model):
 
     @functools.cached_property
     def check(self):
-        return self.require_result("__cache_check")
+        return self.require_registered_result("__cache_check")
 
     @functools.cached_property
     def instance(self):
@@ -63,7 +63,7 @@ class Cache(Model):
     @functools.cached_property
     def database(self):
         """The database connection options for cache warming, without password and CA, or {} if no SQL query is used."""
-        if not any("sql" in family["warm"] for family in select_warmed_families(self.families).values()):
+        if not any("sql" in family["warm"] for family in select_key_families_with_warming(self.families).values()):
             return {}
         options = {key: value for key, value in self.check["databases"][self.host].items() if key != "sslrootcert"}
         return {**options, "seconds": parse_integer_or_default(self["cache_warm_query_timeout"], 0)}
@@ -73,19 +73,19 @@ class Cache(Model):
         """The controller path of the CA certificate of the cache warming database, or "" if there is none."""
         return self.check["databases"][self.host]["sslrootcert"] if self.database else ""
 
-    def read_ca(self, may_be_missing=False):
+    def read_database_ca_certificates(self, may_be_missing=False):
         """Return the PEM CA certificates for verifying the cache warming database, including those of a CA rotation."""
         if not self.ca_path:
             return ""
         try:
-            certificate = self._read_citus_certificate() or self.inventory.source.read_file(self.ca_path)
+            certificate = self._read_citus_ca_certificate() or self.inventory.source.read_file(self.ca_path)
         except AnsibleError:
             if not (may_be_missing or self["ansible_check_mode"]):
                 raise
             certificate = ""
         return f"{certificate}\n{read_trusted_cas(os.path.dirname(self.ca_path))}"
 
-    def _read_citus_certificate(self):
+    def _read_citus_ca_certificate(self):
         """Return the PEM value of citus_ca_certificate if it is the CA of the cache warming database, otherwise ""."""
         for name in self.groups["citus_coordinator"][:1]:
             node = self.inventory[name]
@@ -94,15 +94,15 @@ class Cache(Model):
                 return "\n".join(PEM_CERTIFICATE.findall(str(node["citus_ca_certificate"])))
         return ""
 
-    def is_needed(self):
+    def is_cache_role_needed(self):
         """Whether the cache role must run: the host has cache key families, or may have obsolete cache services."""
-        observed = self.get_result("__redis_observed") or self.get_result("__observed")
+        observed = self.get_registered_result("__redis_observed") or self.get_registered_result("__observed")
         programs = observed.get("facts", {}).get("programs", ["unknown"])
         return bool(self.instance and (self.families or any("redis-backup" not in path for path in programs)))
 
-    def describe_data_files(self):
+    def describe_warming_data_files(self):
         """Return the cache_warm_files arguments: the warming data files to upload and their directory on the host."""
-        files = [{"family": name, "file": path} for name, path in find_data_files(self.families).items()]
+        files = [{"family": name, "file": path} for name, path in find_warming_data_files(self.families).items()]
         return {"directory": self.data_directory, "files": files}
 
 
@@ -114,7 +114,7 @@ class Services(Cache):
         """The cache key families that are warmed automatically (timer, restart or failover), with their data files."""
         return {
             name: {**family, "warm": {**family["warm"], "path": f"{self.data_directory}/{name}.jsonl"}}
-            for name, family in select_warmed_families(self.families).items()
+            for name, family in select_key_families_with_warming(self.families).items()
             if family["warm"].get("every") or family["warm"].get("after")
         }
 
@@ -122,19 +122,19 @@ class Services(Cache):
     def is_monitored(self):
         return bool(self.families and self.groups["monitoring"])
 
-    def describe_units(self, ca_may_be_missing=False):
+    def describe_systemd_units(self, ca_may_be_missing=False):
         """Return the systemd_units arguments that install or remove the cache warming and metrics services."""
-        warm_files, warm_units = self._describe_warming(ca_may_be_missing)
-        metrics_files, metrics_units = self._describe_metrics()
+        warm_files, warm_units = self._describe_warming_services(ca_may_be_missing)
+        metrics_files, metrics_units = self._describe_metrics_service()
         files = [*warm_files, *metrics_files]
         users = ["cistern-warm"] if self.automatic_families else []
         users += ["cistern-report"] if self.is_monitored else []
         sweep = [f"{UNIT_DIRECTORY}/cistern-cache-warm-{self.name}@*.timer"]
-        if not find_data_files(self.families):
+        if not find_warming_data_files(self.families):
             sweep.append(f"{self.data_directory}/*.jsonl")
         if users:
-            files += build_program_file_specs(PROGRAM_DIRECTORY, "cache")
-            sweep += list_program_globs(PROGRAM_DIRECTORY)
+            files += build_python_package_file_specs(PROGRAM_DIRECTORY, "cache")
+            sweep += list_installed_python_module_globs(PROGRAM_DIRECTORY)
         # The instances of a machine share these files, so no instance removes them.
         shared = [USER_FILES[user] for user in users]
         shared += ["etc/tmpfiles.d/cistern-report.conf"] if self.is_monitored else []
@@ -147,7 +147,7 @@ class Services(Cache):
         units = [*warm_units, *metrics_units]
         return {"files": files, "users": users, "units": units, "remove_unlisted": sweep, "packages": packages}
 
-    def _describe_warming(self, ca_may_be_missing):
+    def _describe_warming_services(self, ca_may_be_missing):
         """Return (file specifications, systemd units) for the cache warming services."""
         families, conf = self.automatic_families, f"/etc/cistern/cache-warm-{self.name}"
         service, watcher = f"cistern-cache-warm-{self.name}@", f"cistern-cache-watch-{self.name}.service"
@@ -167,16 +167,16 @@ class Services(Cache):
             ),
             build_file_spec(
                 f"{conf}.crt",
-                content=self.read_ca(ca_may_be_missing) if families else "",
+                content=self.read_database_ca_certificates(ca_may_be_missing) if families else "",
                 absent=not (families and self.ca_path),
             ),
         ]
         services = [
-            self._describe_unit(f"{service}.service", "cistern-cache-warm@.service", bool(families), **options),
-            self._describe_unit(watcher, "cistern-cache-watch.service", is_watched, **options),
+            self._build_unit_file_spec(f"{service}.service", "cistern-cache-warm@.service", bool(families), **options),
+            self._build_unit_file_spec(watcher, "cistern-cache-watch.service", is_watched, **options),
         ]
         timers = [
-            self._describe_unit(
+            self._build_unit_file_spec(
                 f"{service}{name}.timer", "cistern-cache-warm@.timer", True, family_name=name, every=every
             )
             for name, family in families.items()
@@ -185,9 +185,9 @@ class Services(Cache):
         watcher_files = [
             *(file["path"] for file in credentials),
             "/etc/cistern/cistern-warm.password",
-            certificates.get_client_paths(self.deployment)["certificate"],
+            certificates.get_client_certificate_paths(self.deployment)["certificate"],
             f"{UNIT_DIRECTORY}/{watcher}",
-            *(file["path"] for file in build_program_file_specs(PROGRAM_DIRECTORY, "cache")),
+            *(file["path"] for file in build_python_package_file_specs(PROGRAM_DIRECTORY, "cache")),
         ]
         units = [{"name": watcher, "files": watcher_files, "absent": not is_watched}]
         units += [{"name": os.path.basename(timer["path"]), "files": [timer["path"]]} for timer in timers]
@@ -207,7 +207,7 @@ class Services(Cache):
             "database": {**self.database, "ca": bool(self.ca_path)} if self.database else {},
         }
 
-    def _describe_metrics(self):
+    def _describe_metrics_service(self):
         """Return (file specifications, systemd units) for the service that exports cache metrics."""
         unit, conf = f"cistern-cache-metrics-{self.name}", f"/etc/cistern/cache-metrics-{self.name}.json"
         wanted, every = self.is_monitored, self["cache_metrics_interval"]
@@ -215,10 +215,10 @@ class Services(Cache):
             self._describe_job_config_file(
                 conf, "cache-metrics.json", "0644", self._build_metrics_job() if wanted else None
             ),
-            self._describe_unit(
+            self._build_unit_file_spec(
                 f"{unit}.service", "cistern-cache-metrics.service", wanted, conf=conf, directory=METRICS_DIRECTORY
             ),
-            self._describe_unit(f"{unit}.timer", "cistern-cache-metrics.timer", wanted, every=every),
+            self._build_unit_file_spec(f"{unit}.timer", "cistern-cache-metrics.timer", wanted, every=every),
         ]
         return files, [{"name": f"{unit}.timer", "files": [f"{UNIT_DIRECTORY}/{unit}.timer"], "absent": not wanted}]
 
@@ -242,23 +242,23 @@ class Services(Cache):
     def _describe_job_config_file(self, path, template, mode, job):
         return build_file_spec(path, mode, template=f"etc/cistern/{template}.j2", vars={"job": job}, absent=not job)
 
-    def _describe_unit(self, name, template, is_wanted, **own):
+    def _build_unit_file_spec(self, name, template, is_wanted, **own):
         uses_mtls = self["redis_tls_clients"] != "password" and self["redis_tls"] in ("both", "required")
         own.update(
             deployment=self.deployment,
             server_unit=format_unit_name(self.instance["name"]),
-            client_key=certificates.get_client_paths(self.deployment)["key"] if uses_mtls else "",
+            client_key=certificates.get_client_certificate_paths(self.deployment)["key"] if uses_mtls else "",
         )
         template = f"etc/systemd/system/{template}.j2"
         return build_file_spec(f"{UNIT_DIRECTORY}/{name}", template=template, vars=own, absent=not is_wanted)
 
-    def describe_observation(self):
+    def build_host_inspection_options(self):
         """Return the observe module's options for inspecting the cache services, or {} without a Redis instance."""
-        if self.host not in self.get_result("__cache_check").get("instances", {}):
+        if self.host not in self.get_registered_result("__cache_check").get("instances", {}):
             return {}
         # The Citus role may create the CA later in the same run, so a missing CA is only a difference here.
-        units = self.describe_units(ca_may_be_missing=True)
-        return {"cache": units, "needs_changes": {"cache": {"has_files": bool(find_data_files(self.families))}}}
+        units = self.describe_systemd_units(ca_may_be_missing=True)
+        return {"cache": units, "needs_changes": {"cache": {"has_files": bool(find_warming_data_files(self.families))}}}
 
 
 class Operations(Cache):
@@ -267,9 +267,9 @@ class Operations(Cache):
     @functools.cached_property
     def _request(self):
         deployment, names = (self.variables.get(name, "") for name in ("cistern_target", "cache_warm_families"))
-        return deployments.resolve_warm_request(self.check["policies"], deployment, names)
+        return deployments.resolve_cache_warming_request(self.check["policies"], deployment, names)
 
-    def describe_warm_request(self):
+    def describe_cache_warming_request(self):
         """Return the validated cache warming request: the deployment, key families, data files and locks.
 
         The result is {errors, deployment, families, files, locks, applies}. `applies` is true on that deployment's
@@ -278,14 +278,14 @@ class Operations(Cache):
         deployment = self._request["deployment"]
         return {
             **self._request,
-            "files": find_data_files(self._request["families"]),
-            "locks": self.list_locks(deployment),
+            "files": find_warming_data_files(self._request["families"]),
+            "locks": self.list_deployment_lock_hosts(deployment),
             "applies": bool(deployment) and deployment == self.deployment,
         }
 
-    def describe_warm_connection(self):
+    def build_cache_warming_connection_args(self):
         """Return the Redis and database connection arguments of the cache_warm module for this host."""
-        secrets = {"password": self["cache_warm_password"], "ca": self.read_ca()}
+        secrets = {"password": self["cache_warm_password"], "ca": self.read_database_ca_certificates()}
         return {
             "name": self.name,
             "host": self.instance["addresses"][0],
@@ -293,28 +293,30 @@ class Operations(Cache):
             "database": {**self.database, **secrets} if self.database else {},
         }
 
-    def list_locks(self, target):
-        return list_lock_candidates(self.check["members"], "redis", [target])
+    def list_deployment_lock_hosts(self, target):
+        return list_hosts_that_can_store_lock(self.check["members"], "redis", [target])
 
-    def list_flush_locks(self):
+    def list_lock_hosts_for_cache_flush(self):
         """Return the hosts on which to lock the deployment during a cache flush, or [] if this is not a flush."""
         deployment, _errors = deployments.select_deployment(
             self.variables.get("cistern_target"), self.check["policies"]
         )
-        return self.list_locks(deployment) if deployment and self.is_enabled("cache_flush") else []
+        return self.list_deployment_lock_hosts(deployment) if deployment and self.is_enabled("cache_flush") else []
 
     def find_warming_problem(self):
         """Return an error message if cache warming skipped cluster slots whose primary did not respond, or ""."""
-        results = [result for result in self.collect_results("__cache_warmed").values() if "skipped" not in result]
+        results = [
+            result for result in self.collect_registered_results("__cache_warmed").values() if "skipped" not in result
+        ]
         # A failed result has no slots, and its own error has been reported.
         slots = [result.get("slots", [f"0-{redis_slots.COUNT - 1}"]) for result in results]
-        return _describe_missing_primary(slots, "warmed")
+        return _describe_slots_without_primary(slots, "warmed")
 
     def find_invalidation_problem(self):
         """Return an error message if stale keys may remain after a cache invalidation, or ""."""
-        results = self.collect_results("__cache_invalidated").values()
+        results = self.collect_registered_results("__cache_invalidated").values()
         primaries = [result for result in results if result.get("role") == "primary"]
-        problem = _describe_missing_primary([result["slots"] for result in primaries], "deleted")
+        problem = _describe_slots_without_primary([result["slots"] for result in primaries], "deleted")
         if not problem and any(result["moved"] for result in primaries):
             return (
                 "[CACHE_SLOTS_MOVED] Cluster slots migrated during the run, so stale keys may remain in them. Run "
@@ -323,14 +325,16 @@ class Operations(Cache):
         return problem
 
 
-def find_data_files(families):
+def find_warming_data_files(families):
     """Return {name: data file path on the controller} for the cache key families that are warmed from a file."""
     return {
-        name: each["warm"]["file"] for name, each in select_warmed_families(families).items() if "file" in each["warm"]
+        name: each["warm"]["file"]
+        for name, each in select_key_families_with_warming(families).items()
+        if "file" in each["warm"]
     }
 
 
-def _describe_missing_primary(slots, action):
+def _describe_slots_without_primary(slots, action):
     """Return an error message if the primary of some cluster slots did not respond, or "".
 
     `slots` contains a list of slot ranges for each instance that responded.
@@ -346,14 +350,14 @@ def _describe_missing_primary(slots, action):
 
 
 SPECS = {
-    "is_needed": lambda variables: Cache(variables).is_needed(),
-    "data_files": lambda variables: Cache(variables).describe_data_files(),
-    "units": lambda variables: Services(variables).describe_units(),
-    "observation": lambda variables: Services(variables).describe_observation(),
-    "warm_request": lambda variables: Operations(variables).describe_warm_request(),
-    "warm_connection": lambda variables: Operations(variables).describe_warm_connection(),
+    "is_needed": lambda variables: Cache(variables).is_cache_role_needed(),
+    "data_files": lambda variables: Cache(variables).describe_warming_data_files(),
+    "units": lambda variables: Services(variables).describe_systemd_units(),
+    "observation": lambda variables: Services(variables).build_host_inspection_options(),
+    "warm_request": lambda variables: Operations(variables).describe_cache_warming_request(),
+    "warm_connection": lambda variables: Operations(variables).build_cache_warming_connection_args(),
     "warm_problem": lambda variables: Operations(variables).find_warming_problem(),
-    "flush_locks": lambda variables: Operations(variables).list_flush_locks(),
+    "flush_locks": lambda variables: Operations(variables).list_lock_hosts_for_cache_flush(),
     "invalidate_problem": lambda variables: Operations(variables).find_invalidation_problem(),
-    "reports": lambda variables: Model(variables).collect_results("__cache_reported"),
+    "reports": lambda variables: Model(variables).collect_registered_results("__cache_reported"),
 }

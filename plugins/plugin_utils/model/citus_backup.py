@@ -8,14 +8,14 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     build_file_spec,
-    build_program_file_specs,
-    get_program_directory,
-    list_program_globs,
+    build_python_package_file_specs,
+    get_python_package_install_directory,
+    list_installed_python_module_globs,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import (
     SOCKET_DIR,
     ClusterModel,
-    select_endpoint,
+    get_node_endpoint,
 )
 
 DEFAULTS = {
@@ -30,13 +30,13 @@ DEFAULTS = {
     "options": {},
 }
 HEADER = "# Written by Cistern from citus_backup. To change it, edit that variable and run playbooks/citus.yml.\n"
-PROGRAM_DIR = get_program_directory("backup")
+PROGRAM_DIR = get_python_package_install_directory("backup")
 UNIT_DIR = "/etc/systemd/system"
 # The textfile directory of the packaged node exporter.
 METRICS_DIR = "/var/lib/prometheus/node-exporter"
 
 
-def format_stanza(host):
+def format_pgbackrest_stanza_name(host):
     """Return a node's pgBackRest stanza name: its inventory name, with unsupported characters replaced."""
     return re.sub(r"[^A-Za-z0-9._-]", "-", host)
 
@@ -54,35 +54,41 @@ class BackupModel(ClusterModel):
     @property
     def stanzas(self):
         """Return {host, address, port, stanza} for each Citus node that stays in the cluster, coordinator first."""
-        return [{**select_endpoint(node), "stanza": format_stanza(node["host"])} for node in self.present_nodes]
+        return [
+            {**get_node_endpoint(node), "stanza": format_pgbackrest_stanza_name(node["host"])}
+            for node in self.present_nodes
+        ]
 
     @property
     def config_path(self):
-        return self._format_path("conf")
+        return self._format_pgbackrest_file_path("conf")
 
     @property
     def paths(self):
-        """This node's stanza, port and paths for the pgBackRest configuration; see backup.render_config()."""
+        """This node's stanza, port and paths for pgBackRest; see backup.render_pgbackrest_config()."""
         return {
-            "stanza": format_stanza(self.host),
+            "stanza": format_pgbackrest_stanza_name(self.host),
             "data_dir": self["citus_data_dir"],
             "port": self["citus_port"],
             "socket_dir": SOCKET_DIR,
             "lock_dir": f"{self.backup_state_dir}/pgbackrest",
-            "ssh_key": self._format_path("ssh-key"),
-            "known_hosts": self._format_path("known-hosts"),
+            "ssh_key": self._format_pgbackrest_file_path("ssh-key"),
+            "known_hosts": self._format_pgbackrest_file_path("known-hosts"),
         }
 
     @property
     def archive_command(self):
-        command = f"pgbackrest --config={self.config_path} --stanza={format_stanza(self.host)} archive-push %p"
+        command = (
+            f"pgbackrest --config={self.config_path} --stanza={format_pgbackrest_stanza_name(self.host)} archive-push "
+            "%p"
+        )
         return command if self.is_backed_up else ""
 
-    def list_archive_files(self):
+    def list_wal_archiving_config_files(self):
         """Return the file specifications that WAL archiving needs: pgBackRest configuration and SSH files."""
         config = key = known_hosts = ""
         if self.is_backed_up:
-            config = HEADER + backup.render_config(self.settings, self.paths)
+            config = HEADER + backup.render_pgbackrest_config(self.settings, self.paths)
             key, known_hosts = (self.settings[name] or "" for name in ("ssh_key", "known_hosts"))
         return [
             build_file_spec(self.config_path, "0640", group="postgres", content=config, secret=True, absent=not config),
@@ -92,7 +98,7 @@ class BackupModel(ClusterModel):
             build_file_spec(self.paths["known_hosts"], content=f"{known_hosts.strip()}\n", absent=not known_hosts),
         ]
 
-    def build_units(self):
+    def build_systemd_units_args(self):
         """Return the systemd_units arguments that install or remove the backup services and timers."""
         is_absent, files, checks = not self.is_backed_up, self._list_service_files(), []
         # This unit comes first, so that no timer starts if the stanza cannot be created.
@@ -106,10 +112,10 @@ class BackupModel(ClusterModel):
             if not is_unused:
                 checks.append({"command": ["systemd-analyze", "calendar", calendar], "files": [path]})
         if self.is_backed_up:
-            files += build_program_file_specs(PROGRAM_DIR, "backup")
+            files += build_python_package_file_specs(PROGRAM_DIR, "backup")
             if directory := backup.describe_repository(self.settings)["directory"]:
                 files.append(build_file_spec(directory, "0750", "postgres"))
-        sweep = [] if is_absent else list_program_globs(PROGRAM_DIR)
+        sweep = [] if is_absent else list_installed_python_module_globs(PROGRAM_DIR)
         return {
             "files": [*files, *self._list_metrics_files()],
             "units": units,
@@ -117,7 +123,7 @@ class BackupModel(ClusterModel):
             "checks": checks,
         }
 
-    def check_request(self):
+    def check_backup_prerequisites(self):
         """Return the reason why citus_backup.yml cannot run, or ""."""
         if not self["citus_backup"]:
             return "[BACKUP_NOT_CONFIGURED] citus_backup: is not set. Set it for all nodes and run playbooks/citus.yml"
@@ -130,7 +136,7 @@ class BackupModel(ClusterModel):
             return f"[BACKUP_TARGET_INVALID] cistern_target: must be the cluster's database, {self['citus_database']}"
         return ""
 
-    def _format_path(self, extension):
+    def _format_pgbackrest_file_path(self, extension):
         return f"/etc/pgbackrest/cistern-{self['citus_cluster']}.{extension}"
 
     @property
@@ -163,7 +169,7 @@ class BackupModel(ClusterModel):
         }
         prefix = f"{UNIT_DIR}/{self.backup_unit}"
         files = [
-            (job_path, "etc/cistern/citus-backup.json.j2", {"job": self._build_job()}),
+            (job_path, "etc/cistern/citus-backup.json.j2", {"job": self._build_backup_job_settings()}),
             (f"{prefix}@.service", "etc/systemd/system/cistern-citus-backup@.service.j2", service),
             (f"{prefix}-stanza.service", "etc/systemd/system/cistern-citus-backup-stanza.service.j2", service),
         ]
@@ -182,12 +188,12 @@ class BackupModel(ClusterModel):
             build_file_spec("/etc/tmpfiles.d/cistern-report.conf", template="etc/tmpfiles.d/cistern-report.conf.j2"),
         ]
 
-    def _build_job(self):
+    def _build_backup_job_settings(self):
         """Return the settings that the backup services read from a world-readable JSON file."""
         return {
             "host": self.host,
             "deployment": self["citus_database"],
-            "stanza": format_stanza(self.host),
+            "stanza": format_pgbackrest_stanza_name(self.host),
             "config": self.config_path,
             "data_dir": self["citus_data_dir"],
             "binaries": f"/usr/lib/postgresql/{self['postgresql_version']}/bin",

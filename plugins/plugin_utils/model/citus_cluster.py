@@ -3,7 +3,7 @@
 from functools import cached_property
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
-from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_lock_candidates
+from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_hosts_that_can_store_lock
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model
 
 CHECK, OBSERVED = "__citus_check", "__citus_observed"
@@ -12,7 +12,7 @@ SOCKET_DIR = "/var/run/postgresql"
 COMMON_NAME = "citus-node"
 
 
-def select_endpoint(node):
+def get_node_endpoint(node):
     """Return {host, address, port}, which is how the modules identify a node."""
     return {key: node[key] for key in ("host", "address", "port")}
 
@@ -31,7 +31,7 @@ class ClusterModel(Model):
 
     @cached_property
     def check(self):
-        return self.require_result(CHECK)
+        return self.require_registered_result(CHECK)
 
     @property
     def nodes(self):
@@ -98,27 +98,29 @@ class ClusterModel(Model):
     @property
     def report(self):
         """The state of this Citus node, as inspected earlier in the run."""
-        return self.require_result(OBSERVED)["node"]
+        return self.require_registered_result(OBSERVED)["node"]
 
-    def get_report(self, host):
+    def get_observed_node_state(self, host):
         """Return the state of the Citus node `host`, as inspected earlier in the run, or {} if it was not inspected."""
-        return self.get_result(OBSERVED, host).get("node") or {}
+        return self.get_registered_result(OBSERVED, host).get("node") or {}
 
-    def list_application_roles(self):
+    def list_application_database_role_states(self):
         """Return the state of the application's PostgreSQL login on each existing Citus node, coordinator first.
 
         Each state is {name, next, whole}. The application alternates between two roles at each password rotation.
         """
-        roles = ((self.get_report(host).get("database") or {}).get("role") for host in self.present_hosts)
+        roles = ((self.get_observed_node_state(host).get("database") or {}).get("role") for host in self.present_hosts)
         return [role for role in roles if role]
 
-    def needs_run(self):
+    def is_citus_role_needed(self):
         """Whether the Citus role must run its remaining tasks on this node. True on all nodes if any needs changes."""
         hosts = self.play_hosts
         if self.host not in hosts or find_failed_hosts(hosts, self.variables):
             return False
-        is_due = any(self.get_result(OBSERVED, host).get("needs_changes", {}).get("node", True) for host in hosts)
-        return is_due or bool(self.require_result("__citus_validated")["lost"])
+        is_due = any(
+            self.get_registered_result(OBSERVED, host).get("needs_changes", {}).get("node", True) for host in hosts
+        )
+        return is_due or bool(self.require_registered_result("__citus_validated")["lost"])
 
     def describe_node(self):
         """Return this node's inventory-derived values for tasks: role in the cluster, unit names and endpoints."""
@@ -128,19 +130,19 @@ class ClusterModel(Model):
             "is_backed_up": self.is_backed_up,
             "has_failed_peer": bool(find_failed_hosts(self.play_hosts, self.variables)),
             "rolling_order": self.play_hosts,
-            "endpoints": [select_endpoint(node) for node in self.nodes],
+            "endpoints": [get_node_endpoint(node) for node in self.nodes],
             "unit": self.unit,
             "socket_dir": SOCKET_DIR,
             "backup_unit": self.backup_unit,
             "backup_state_dir": self.backup_state_dir,
         }
 
-    def list_locks(self):
+    def list_cluster_lock_hosts(self):
         """Return the hosts that can store the lock against concurrent runs on this cluster, as [{name, host}].
 
         The result is the same on every host of the play.
         """
-        return list_lock_candidates(
+        return list_hosts_that_can_store_lock(
             {"cluster": {"instances": [node["host"] for node in self.nodes]}}, "citus", ["cluster"]
         )
 
@@ -148,8 +150,8 @@ class ClusterModel(Model):
         return {
             "database": self["citus_database"],
             "port": self["citus_port"],
-            "coordinator": select_endpoint(self.coordinator),
-            "nodes": [{**select_endpoint(node), "state": node["state"]} for node in self.nodes[1:]],
+            "coordinator": get_node_endpoint(self.coordinator),
+            "nodes": [{**get_node_endpoint(node), "state": node["state"]} for node in self.nodes[1:]],
             "rebalance": self["citus_auto_rebalance"],
             "timeout": self["citus_shard_move_timeout"],
         }
@@ -159,9 +161,11 @@ class ClusterModel(Model):
 
         The module also tests the connections between nodes if a node was reconfigured.
         """
-        reports = {format_endpoint(node): self.get_report(node["host"]) for node in self.nodes}
+        reports = {format_endpoint(node): self.get_observed_node_state(node["host"]) for node in self.nodes}
         return {
             **self.build_cluster_args(),
             "free_bytes": {name: report["free_bytes"] for name, report in reports.items() if "free_bytes" in report},
-            "verify": any(self.get_result("__citus_configured", host).get("changed") for host in self.play_hosts),
+            "verify": any(
+                self.get_registered_result("__citus_configured", host).get("changed") for host in self.play_hosts
+            ),
         }

@@ -3,7 +3,7 @@
 from functools import cached_property
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_delivery
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_env_files_are_deployed
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
@@ -37,7 +37,7 @@ class RestoreModel(ClusterModel):
 
         Every node is queried, because each may have its own local backup repository.
         """
-        return {host: self.get_result(RESTORE_OBSERVED, host) for host in self.present_hosts}
+        return {host: self.get_registered_result(RESTORE_OBSERVED, host) for host in self.present_hosts}
 
     @property
     def journals(self):
@@ -46,7 +46,7 @@ class RestoreModel(ClusterModel):
 
     @property
     def repository(self):
-        """The restore points, backups and free disk space that the Citus nodes reported, for restore.plan()."""
+        """The restore points, backups and free disk space of the Citus nodes, for restore.plan_cluster_restore()."""
         results = self.observations.values()
         return {
             "points": self.observations[self.coordinator["host"]]["points"],
@@ -57,7 +57,7 @@ class RestoreModel(ClusterModel):
             "backups": {stanza: backups for result in results for stanza, backups in result["backups"].items()},
         }
 
-    def check_request(self):
+    def check_restore_prerequisites(self):
         """Return the reasons why the restore cannot start."""
         database, errors = self["citus_database"], []
         if self.variables.get("cistern_target") != database:
@@ -70,11 +70,11 @@ class RestoreModel(ClusterModel):
             errors.append(f"[VAR_MISSING] citus_restore_backup: has no `{'` and no `'.join(missing)}` key")
         return errors
 
-    def build_args(self):
+    def build_citus_restore_args(self):
         """Return the citus_restore module arguments that are the same in every restore phase. They contain secrets."""
         server, plan = ServerModel(self.variables), {}
-        if self.get_result(RESTORE_OBSERVED):
-            plan = {**self._plan_restore()["nodes"].get(self.host, {}), "role": self._find_application_role()}
+        if self.get_registered_result(RESTORE_OBSERVED):
+            plan = {**self._plan_restore()["nodes"].get(self.host, {}), "role": self._find_application_database_role()}
         return {
             "node": {
                 "version": self["postgresql_version"],
@@ -87,12 +87,12 @@ class RestoreModel(ClusterModel):
             "password": self["citus_password"],
             "unit": self.backup_unit,
             "state": self.backup_state_dir,
-            "source": self._render_source(server.backup.paths) if self.source else {},
+            "source": self._render_source_repository_config(server.backup.paths) if self.source else {},
             "plan": plan,
             "hba": {"open": server.describe_hba_file(), "closed": server.describe_hba_file(is_restoring=True)},
         }
 
-    def describe_status(self):
+    def describe_restore_status(self):
         """Return the restore's errors and progress, or the available restore points if citus_restore_to is unset.
 
         The result is {errors, has_previous_data, problems} or {points}.
@@ -100,12 +100,12 @@ class RestoreModel(ClusterModel):
         `errors` prevent the restore. `problems` occurred in its phases, on any node, and cause a rollback.
         """
         if not self.variables.get("citus_restore_to"):
-            return {"points": restore.format_points(self.repository)}
+            return {"points": restore.format_restore_points(self.repository)}
         problems = [
             add_context_to_message(host, problem)
             for register in RESTORE_PHASES
             for host in self.present_hosts
-            if (problem := self.get_result(register, host).get("problem"))
+            if (problem := self.get_registered_result(register, host).get("problem"))
         ]
         return {
             "errors": self._plan_restore()["errors"],
@@ -118,33 +118,35 @@ class RestoreModel(ClusterModel):
         nodes = [*({**node, "is_coordinator": False} for node in workers), {**coordinator, "is_coordinator": True}]
         target, source = self["citus_restore_to"], self.variables.get("citus_restore_source", "")
         database = self["citus_database"]
-        return restore.plan(target, self.repository, nodes, self.journals, source, database, self.confirmations)
+        return restore.plan_cluster_restore(
+            target, self.repository, nodes, self.journals, source, database, self.confirmations
+        )
 
-    def _find_application_role(self):
+    def _find_application_database_role(self):
         """Return the PostgreSQL role that the application logged in as before the restore.
 
         The name comes from the servers, or from the saved progress of an interrupted restore.
         """
-        results = [self.get_result("__citus_role_before", host) for host in self.present_hosts]
+        results = [self.get_registered_result("__citus_role_before", host) for host in self.present_hosts]
         return next((result["role"] for result in (*results, *self.journals.values()) if result.get("role")), "")
 
-    def _render_source(self, paths):
+    def _render_source_repository_config(self, paths):
         """Return the pgBackRest configuration, SSH key and known hosts for restoring another environment's backup.
 
         An unset file is "", not a newline: Ansible would mask that secret value everywhere in the module's result.
         """
         key, known_hosts = self.source.get("ssh_key"), self.source.get("known_hosts")
         return {
-            "conf": backup.render_config({**self.source, "keep": {}}, {**paths, **SOURCE_PATHS}),
+            "conf": backup.render_pgbackrest_config({**self.source, "keep": {}}, {**paths, **SOURCE_PATHS}),
             "ssh-key": f"{key}\n" if key else "",
             "known-hosts": f"{known_hosts}\n" if known_hosts else "",
         }
 
 
 class RotationModel(ClusterModel):
-    def check_request(self):
+    def check_password_rotation_prerequisites(self):
         """Return the reason why the password cannot be rotated now, or ""."""
-        roles = self.list_application_roles()
+        roles = self.list_application_database_role_states()
         if self.is_limited:
             return "[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a password rotation must include all nodes. Remove --limit"
         if not roles:
@@ -159,23 +161,28 @@ class RotationModel(ClusterModel):
                 "[CITUS_ROTATION_IN_PROGRESS] A rotation to a different citus_password has not finished. "
                 "Set citus_password to that password again and rerun"
             )
-        if hosts := [host for host in self.groups["redis"] if self._get_warming_user(host) in self.check["roles"]]:
+        if hosts := [
+            host for host in self.groups["redis"] if self._get_cache_warming_database_user(host) in self.check["roles"]
+        ]:
             return (
                 "[CITUS_ROTATION_ROLE_SHARED] cache_warm_database: uses the application's role, whose name changes "
                 f"with each rotation. Use a separate role; see docs/cache-warm.md [{', '.join(hosts)}]"
             )
         return ""
 
-    def plan(self):
+    def plan_password_rotation(self):
         """Return the database role that receives the new password, and the conditions for revoking the old password.
 
         With `ends_early`, the grace period ends once no client uses the old password. That requires that every
         application was restarted and that the operator did not set citus_rotate_grace_seconds.
         """
-        seconds, delivery = self.variables.get("citus_rotate_grace_seconds"), check_delivery(self.inventory)
+        seconds, delivery = (
+            self.variables.get("citus_rotate_grace_seconds"),
+            check_env_files_are_deployed(self.inventory),
+        )
         is_timed = seconds not in (None, "")
         return {
-            "next_role": self.list_application_roles()[0]["next"],
+            "next_role": self.list_application_database_role_states()[0]["next"],
             "common_names": self.common_names,
             "seconds": int(seconds) if is_timed else DEFAULT_GRACE_SECONDS,
             "is_timed": is_timed,
@@ -183,6 +190,6 @@ class RotationModel(ClusterModel):
             "stale_applications": delivery["missing"],
         }
 
-    def _get_warming_user(self, host):
+    def _get_cache_warming_database_user(self, host):
         database = self.inventory[host].get("cache_warm_database")
         return database.get("user") if isinstance(database, dict) else None

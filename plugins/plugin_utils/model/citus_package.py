@@ -37,11 +37,11 @@ def find_downgrades(upgrades):
     return [
         f"{name} {change['has']}"
         for name, change in upgrades.items()
-        if _parse_release(change["gets"]) < _parse_release(change["has"])
+        if _parse_upstream_version(change["gets"]) < _parse_upstream_version(change["has"])
     ]
 
 
-def _parse_release(version):
+def _parse_upstream_version(version):
     """Return the upstream part of a Debian version: [13, 2, 1] for 13.2.1.citus-1."""
     found = re.match(r"(?:\d+:)?([\d.]*\d)", version)
     return [int(part) for part in found[1].split(".")] if found else []
@@ -54,7 +54,7 @@ class PackageModel(ClusterModel):
         postgresql = self["postgresql_version"]
         return [
             f"postgresql-{postgresql}",
-            schema.format_package(self["citus_package"], postgresql, self["citus_version"]),
+            schema.format_package_name(self["citus_package"], postgresql, self["citus_version"]),
         ]
 
     @property
@@ -70,7 +70,7 @@ class PackageModel(ClusterModel):
             packages += ["pgbackrest", "acl", "python3-prometheus-client"] if self.is_monitored else ["pgbackrest"]
         return {"packages": packages, "held": self.server_packages, "hold": self.is_enabled("citus_package_hold")}
 
-    def list_sources(self):
+    def list_apt_repositories(self):
         """Return the APT repositories, each {name, uri, suite, components, key, key_path}."""
         release, distribution = self.report["facts"]["release"], self.report["facts"]["distribution"].lower()
         pgdg = {
@@ -96,28 +96,32 @@ class PackageModel(ClusterModel):
             if source
         ]
 
-    def build_query(self):
+    def build_apt_candidates_args(self):
         """Return the apt_candidates module arguments that look up the available PostgreSQL and Citus versions."""
         postgresql, citus = self.server_packages
         return {
-            "sources": [attach_signing_key(source) for source in self.list_sources()],
+            "sources": [attach_signing_key(source) for source in self.list_apt_repositories()],
             "packages": [
                 {"name": postgresql, "suggest_prefix": "postgresql-"},
                 {"name": citus, "version": self["citus_version"], "suggest_prefix": self.citus_prefix},
             ],
         }
 
-    def plan(self):
+    def plan_package_changes(self):
         """Return the packages to install, upgrade and hold, and the APT files to write.
 
         The result is complete only after the apt_candidates module has looked up the available versions.
         """
-        installed, offered, apt = self.report["facts"]["packages"], self.get_result("__citus_offered"), self.apt
+        installed, offered, apt = (
+            self.report["facts"]["packages"],
+            self.get_registered_result("__citus_offered"),
+            self.apt,
+        )
         missing = [name for name in apt["packages"] if name not in installed]
         candidates = offered.get("install", [])
         upgrades = find_upgrades(candidates, installed)
         extensions = self.report["database"].get("extensions", {})
-        sources = {"sources": self.list_sources()}
+        sources = {"sources": self.list_apt_repositories()}
         return {
             "missing": missing,
             # Otherwise the candidates are not queried, because installing them would upgrade a running server.
@@ -128,7 +132,7 @@ class PackageModel(ClusterModel):
                 *offered.get("key_files", []),
             ],
             "install": [*candidates, *(name for name in missing if not name.startswith("postgresql-"))],
-            "wrongly_held": pending_changes.find_hold_mismatches(installed, apt["held"], apt["hold"]),
+            "wrongly_held": pending_changes.find_apt_hold_mismatches(installed, apt["held"], apt["hold"]),
             "selection": "hold" if apt["hold"] else "install",
             "upgrades": upgrades,
             "downgrades": find_downgrades(upgrades),

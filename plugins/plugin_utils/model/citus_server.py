@@ -19,7 +19,7 @@ RENEWAL_DAYS = 30
 HBA_RULE = {"type": "hostssl", "database": "all", "user": None, "address": "", "method": "scram-sha-256", "options": ""}
 
 
-def format_network(address):
+def format_pg_hba_address(address):
     """Format an address for pg_hba.conf: an IP address becomes a /32 or /128 network; a host name is unchanged."""
     try:
         return str(ipaddress.ip_network(address))
@@ -73,7 +73,7 @@ class ServerModel(ClusterModel):
             "pg_hba.conf",
             "0640",
             observers=self.observers,
-            node_networks=[format_network(node["address"]) for node in self.nodes],
+            node_networks=[format_pg_hba_address(node["address"]) for node in self.nodes],
             mapped_roles=self.mapped_roles,
             application_roles=self.check["roles"],
             rules=[format_hba_rule(rule, self.check["roles"]) for rule in self["citus_hba"] or []],
@@ -84,7 +84,7 @@ class ServerModel(ClusterModel):
         path = f"/etc/postgresql/{self['postgresql_version']}/{self['citus_cluster']}/{name}"
         return build_file_spec(path, mode, "postgres", template=f"etc/postgresql/cluster/{name}.j2", vars=values)
 
-    def _list_files(self):
+    def _list_config_file_specs(self):
         quoted_names = [
             name if name == COMMON_NAME else '"' + str(name).replace('"', '""') + '"' for name in self.common_names
         ]
@@ -100,11 +100,11 @@ class ServerModel(ClusterModel):
                 template="etc/needrestart/conf.d/cistern-citus.conf.j2",
                 absent=not self.is_enabled("citus_package_hold"),
             ),
-            *self.backup.list_archive_files(),
+            *self.backup.list_wal_archiving_config_files(),
         ]
 
     def _needs_certificate(self, host):
-        return bool(self.get_report(host).get("tls", {}).get("why"))
+        return bool(self.get_observed_node_state(host).get("tls", {}).get("why"))
 
     @cached_property
     def tls(self):
@@ -113,7 +113,7 @@ class ServerModel(ClusterModel):
         authority = certificates.read_signing_ca(directory, self["citus_ca_certificate"])
         external = external_certificates.read_certificate(directory, self.host)
         # Unless this node needs a certificate, the register belongs to another service on the host.
-        signed = self.get_result("__certificates_signed") if self._needs_certificate(self.host) else {}
+        signed = self.get_registered_result("__certificates_signed") if self._needs_certificate(self.host) else {}
         return {
             "ca": HOST_CA,
             "certificate": f"{TLS_DIR}/node.crt",
@@ -127,7 +127,7 @@ class ServerModel(ClusterModel):
             "certificate_content": external or signed.get("certificate", ""),
         }
 
-    def build_args(self):
+    def build_citus_server_args(self):
         """Return the citus_server module arguments that are the same in every call for this node. They have secrets."""
         return {
             "host": self.host,
@@ -142,7 +142,7 @@ class ServerModel(ClusterModel):
             "clients": self["citus_max_client_connections"],
             "layers": [self[layer] for layer in LAYERS],
             "conf": self._describe_config_file("conf.d/50-cistern.conf", "0644"),
-            "files": self._list_files(),
+            "files": self._list_config_file_specs(),
             "archive_command": self.backup.archive_command,
             "tls": self.tls,
             "database": {"name": self["citus_database"], "roles": self.check["roles"]},
@@ -150,17 +150,17 @@ class ServerModel(ClusterModel):
             "packages": [*self.packages.apt["packages"], f"{self.packages.citus_prefix}*"],
         }
 
-    def build_observation(self):
+    def build_host_inspection_options(self):
         """Return the observe action's options for inspecting this node.
 
         Return {} if the host is not a node or citus_check did not run.
         """
-        if all(node["host"] != self.host for node in self.get_result(CHECK).get("nodes", [])):
+        if all(node["host"] != self.host for node in self.get_registered_result(CHECK).get("nodes", [])):
             return {}
         start_file = self.start_file["path"]
         request = {
             "node": {
-                **self.build_args(),
+                **self.build_citus_server_args(),
                 "claims": self.check["claims"].get(self.host, {}),
                 "other_files": [
                     package_model.SOURCES_FILE,
@@ -185,16 +185,16 @@ class ServerModel(ClusterModel):
             if tables := self["citus_tables"]:
                 request["tables"] = {"database": self["citus_database"], "port": self["citus_port"], "tables": tables}
         if self.is_backed_up:
-            request["node_backup"] = self.backup.build_units()
+            request["node_backup"] = self.backup.build_systemd_units_args()
         return request
 
-    def plan_changes(self):
+    def plan_provisioning_steps(self):
         """Return which provisioning steps this Citus node needs, and their arguments.
 
         `restarts` lists the hosts to restart, and is the same on all nodes.
         """
-        report, is_present, roles = self.report, self.is_present, self.list_application_roles()
-        configured = {host: self.get_result("__citus_configured", host) for host in self.play_hosts}
+        report, is_present, roles = self.report, self.is_present, self.list_application_database_role_states()
+        configured = {host: self.get_registered_result("__citus_configured", host) for host in self.play_hosts}
         pending = [host for host, result in configured.items() if result.get("pending")]
         return {
             "needs_packages": is_present
@@ -202,7 +202,8 @@ class ServerModel(ClusterModel):
             "needs_configuration": is_present and (report["differs"] or self._needs_certificate(self.host)),
             "needs_database": is_present
             and pending_changes.has_database_drift(report["database"], self["citus_user"], self.observers),
-            "needs_backup_units": self.is_backed_up or pending_changes.has_backup_units(report, self.backup_unit),
+            "needs_backup_units": self.is_backed_up
+            or pending_changes.has_backup_services_installed(report, self.backup_unit),
             "needs_stop": not is_present and self.start_file["path"] in report["facts"]["files"],
             "needs_revert": self.host in pending and any(result.get("failed") for result in configured.values()),
             "restarts": pending if self["citus_restart_policy"] == "rolling" else [],
@@ -223,7 +224,7 @@ class ServerModel(ClusterModel):
             "needs_trust": bool(tls["authority"]) and (not self.report["tls"]["trusts"] or has_new_names),
             "needs_issued_key": needs and tls["issued"],
             "needs_signature": needs and not tls["issued"],
-            "authority": {**certificates.read_authority(self.variables, "citus"), "name": "CA of the Citus nodes"},
+            "authority": {**certificates.read_ca_settings(self.variables, "citus"), "name": "CA of the Citus nodes"},
             "server": {
                 "key": tls["key"],
                 "names": tls["names"],

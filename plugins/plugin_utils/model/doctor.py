@@ -12,12 +12,12 @@ class Doctor(Client):
     @functools.cached_property
     def topology(self):
         """The Redis deployments, the Sentinels and the Citus cluster, from redis_check and citus_check."""
-        sentinels = self.get_check("redis", "__redis_check").get("sentinels", {})
+        sentinels = self.get_validation_result("redis", "__redis_check").get("sentinels", {})
         return {"deployments": self.deployments, "sentinels": sentinels, "cluster": self.cluster}
 
-    def describe_host(self, host):
+    def describe_expected_host_services(self, host):
         """Return a host's expected services and their settings, without passwords, for the diagnostic checks."""
-        machine = {"machine": " ".join(map(str, self.inventory.machine(host)))}
+        machine = {"machine": " ".join(map(str, self.inventory.get_ssh_address_and_port(host)))}
         try:
             parts = expected.build_probe_options(self.inventory[host], self.topology)
         except AnsibleError:
@@ -27,7 +27,7 @@ class Doctor(Client):
             for name, deployment in self.deployments.items() if part in parts else ():
                 if any(member["host"] == host for member in deployment[members]):
                     default_user = boolean(self.inventory[host]["redis_default_user"], strict=False)
-                    parts[part]["options"] = expected.build_cli_options(deployment, part, default_user)
+                    parts[part]["options"] = expected.build_redis_cli_options(deployment, part, default_user)
                     if part == "redis":
                         parts[part].update(deployment=name, mode=deployment["mode"])
         for options in parts.values():
@@ -37,4 +37,4 @@ class Doctor(Client):
         return {**parts, **machine}
 
 
-SPECS = {"services": lambda variables: Client(variables).describe_services()}
+SPECS = {"services": lambda variables: Client(variables).detect_redis_and_citus_in_inventory()}

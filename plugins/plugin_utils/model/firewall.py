@@ -17,14 +17,14 @@ OBSERVATIONS = ("__firewall_observed", "__observed", "__redis_observed", "__citu
 class Firewall(Model):
     def __init__(self, variables):
         super().__init__(variables)
-        self.machines = self.require_result("__firewall_check")["machines"]
+        self.machines = self.require_registered_result("__firewall_check")["machines"]
         # One entry per protected port of the machine.
         self.ports = self.machines.get(self.host, {}).get("protected_ports", [])
 
-    def state(self):
+    def compute_task_conditions(self):
         """Return the flags, such as is_needed and has_rules, that decide which firewall tasks run on this host."""
-        programs = opt_in.find_programs(self.inventory, self.host, OBSERVATIONS)
-        is_undecided = any(self.variables.get_opt_in(name) is None for name in opt_in.FEATURES)
+        programs = opt_in.find_installed_service_paths(self.inventory, self.host, OBSERVATIONS)
+        is_undecided = any(self.variables.get_optional_boolean(name) is None for name in opt_in.FEATURES)
         has_work = bool(self.ports) or programs is None or UNIT_FILE in programs
         return {
             "is_needed": self.host in self.machines and has_work,
@@ -33,21 +33,23 @@ class Firewall(Model):
             "program": PROGRAM,
         }
 
-    def find_refusal(self):
+    def find_missing_opt_in_error(self):
         """Return an error message if the firewall or the exporters are installed but their opt-in is unset, or ""."""
-        return "\n".join(opt_in.find_refusals(self.inventory, [self.host], OBSERVATIONS))
+        return "\n".join(opt_in.find_services_installed_without_opt_in(self.inventory, [self.host], OBSERVATIONS))
 
-    def elect_host(self):
+    def elect_host_to_apply_rules(self):
         """Choose one inventory host to apply the firewall rules when several share a machine.
 
         Return {ticket, is_winner}. `ticket` is a hash of the machine and its rules, which the caller stores in the fact
         __firewall_ticket. The first host with that ticket wins, so hosts that skip the role never do.
         """
-        ticket = hashlib.sha256(json.dumps([self.inventory.machine(self.host), self.ports]).encode()).hexdigest()
-        holders = (name for name in self.machines if self.get_result("__firewall_ticket", name) == ticket)
+        ticket = hashlib.sha256(
+            json.dumps([self.inventory.get_ssh_address_and_port(self.host), self.ports]).encode()
+        ).hexdigest()
+        holders = (name for name in self.machines if self.get_registered_result("__firewall_ticket", name) == ticket)
         return {"ticket": ticket, "is_winner": next(holders, None) == self.host}
 
-    def describe_units(self):
+    def describe_systemd_units(self):
         """Return the systemd_units options that install or remove the firewall service and its rules.
 
         The module changes nothing while nftables is missing (`requires_packages`).
@@ -74,30 +76,30 @@ class Firewall(Model):
         return {"files": files, "units": [unit], "checks": checks, "packages": ["nftables"], "requires_packages": True}
 
 
-def _build_observation(variables):
+def _build_host_inspection_options(variables):
     """Return the observe action's options for inspecting the firewall, or {} if the firewall was not validated."""
-    machine = Model(variables).get_result("__firewall_check").get("machines", {}).get(variables.name)
+    machine = Model(variables).get_registered_result("__firewall_check").get("machines", {}).get(variables.name)
     if machine and not machine["protected_ports"]:
         return {"needs_changes": {"firewall_left": {}}}
     if machine and machine["is_owner"]:
-        return {"firewall": Firewall(variables).describe_units(), "needs_changes": {"firewall": {}}}
+        return {"firewall": Firewall(variables).describe_systemd_units(), "needs_changes": {"firewall": {}}}
     return {}
 
 
-def _is_enabled(variables):
+def _is_firewall_variable_set(variables):
     """Whether any server sets cistern_firewall, to true or false.
 
     Call it with run_once, because it may evaluate the variables of all servers.
     """
     inventory = variables.inventory
-    return any(inventory[name].get_opt_in("cistern_firewall") is not None for name in inventory.servers)
+    return any(inventory[name].get_optional_boolean("cistern_firewall") is not None for name in inventory.servers)
 
 
 SPECS = {
-    "is_enabled": _is_enabled,
-    "state": lambda variables: Firewall(variables).state(),
-    "refusal": lambda variables: Firewall(variables).find_refusal(),
-    "election": lambda variables: Firewall(variables).elect_host(),
-    "units": lambda variables: Firewall(variables).describe_units(),
-    "observation": _build_observation,
+    "is_enabled": _is_firewall_variable_set,
+    "state": lambda variables: Firewall(variables).compute_task_conditions(),
+    "refusal": lambda variables: Firewall(variables).find_missing_opt_in_error(),
+    "election": lambda variables: Firewall(variables).elect_host_to_apply_rules(),
+    "units": lambda variables: Firewall(variables).describe_systemd_units(),
+    "observation": _build_host_inspection_options,
 }

@@ -7,9 +7,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     Model,
     build_file_spec,
-    build_program_file_specs,
-    get_program_directory,
-    list_program_globs,
+    build_python_package_file_specs,
+    get_python_package_install_directory,
+    list_installed_python_module_globs,
 )
 
 THRESHOLDS = role_files.load_yaml_file(Path(__file__).parents[1] / "monitoring/data/thresholds.yml")
@@ -22,7 +22,7 @@ ALERTMANAGER = "prometheus-alertmanager.service"
 
 UNITS = "/etc/systemd/system"
 LIBRARY = "/usr/local/lib/cistern"
-PROGRAM_DIRECTORY = get_program_directory("monitoring")
+PROGRAM_DIRECTORY = get_python_package_install_directory("monitoring")
 RULES = "/etc/prometheus/rules"
 TARGETS = "/etc/prometheus/targets"
 DASHBOARDS = "/usr/local/share/cistern/dashboards"
@@ -49,16 +49,16 @@ def _format_drop_in_path(unit):
     return f"{UNITS}/{unit}.d/cistern.conf"
 
 
-def _describe_template(path, values=None, **options):
+def _build_template_file_spec(path, values=None, **options):
     """Return the specification of a file rendered from the role's template at the same path under templates/."""
     return build_file_spec(path, template=f"{path[1:]}.j2", vars=values or {}, **options)
 
 
-def _describe_static_file(path, mode="0644"):
+def _build_static_file_spec(path, mode="0644"):
     return build_file_spec(path, mode, source=path[1:])
 
 
-def _describe_copied_files(sources, directory):
+def _build_copied_file_specs(sources, directory):
     return [build_file_spec(f"{directory}/{Path(path).name}", source=path) for path in sorted(map(str, sources))]
 
 
@@ -66,7 +66,7 @@ def _bracket_ipv6(address):
     return f"[{address}]" if ":" in address else address
 
 
-def _describe_removal(units, *paths):
+def _build_unit_removal_options(units, *paths):
     """Return the systemd_units options that remove these units and then delete `paths` in order.
 
     Nothing is removed unless the last path exists: it shows that the role installed the units.
@@ -79,15 +79,15 @@ def _describe_removal(units, *paths):
 
 
 REMOVALS = [
-    _describe_removal([REDIS_EXPORTER], REDIS_WRAPPER, REDIS_PASSWORD, _format_drop_in_path(REDIS_EXPORTER)),
-    _describe_removal([POSTGRES_EXPORTER], CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)),
-    _describe_removal(
+    _build_unit_removal_options([REDIS_EXPORTER], REDIS_WRAPPER, REDIS_PASSWORD, _format_drop_in_path(REDIS_EXPORTER)),
+    _build_unit_removal_options([POSTGRES_EXPORTER], CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)),
+    _build_unit_removal_options(
         ["cistern-certificates.timer"],
         *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-holes")),
-        *list_program_globs(PROGRAM_DIRECTORY),
+        *list_installed_python_module_globs(PROGRAM_DIRECTORY),
         *(f"{LIBRARY}/monitoring/*", f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
     ),
-    _describe_removal(
+    _build_unit_removal_options(
         [PROMETHEUS, ALERTMANAGER],
         *(
             *SWEEP,
@@ -97,7 +97,7 @@ REMOVALS = [
             _format_drop_in_path(PROMETHEUS),
         ),
     ),
-    _describe_removal([NODE_EXPORTER], SYSUSERS, _format_drop_in_path(NODE_EXPORTER)),
+    _build_unit_removal_options([NODE_EXPORTER], SYSUSERS, _format_drop_in_path(NODE_EXPORTER)),
 ]
 
 
@@ -109,12 +109,12 @@ class Monitoring(Model):
 
     def __init__(self, variables):
         super().__init__(variables)
-        self.check = self.require_result("__monitoring_check")
+        self.check = self.require_registered_result("__monitoring_check")
         # Empty on a host of the play that is in none of the monitored groups.
         self.machine = self.check["machines"].get(self.host, {})
         self.has_redis, self.has_postgresql = bool(self.machine.get("redis")), bool(self.machine.get("postgresql"))
 
-    def state(self):
+    def compute_task_conditions(self):
         """Return {is_owner}: whether this inventory host configures monitoring for its machine."""
         return {"is_owner": self.machine.get("is_owner", False)}
 
@@ -140,12 +140,12 @@ class Monitoring(Model):
             "claims": claims,
         }
 
-    def describe_units(self):
+    def describe_systemd_units(self):
         """Return the systemd_units options that install this machine's exporters, Prometheus and Alertmanager."""
         has_server, has_prometheus = self.has_redis or self.has_postgresql, self.machine["watches"]
         components = (
             (self._describe_node_exporter, True),
-            (self._describe_certificate_metrics, has_server),
+            (self._describe_certificate_metrics_service, has_server),
             (self._describe_redis_exporter, self.has_redis),
             (self._describe_postgres_exporter, self.has_postgresql),
             (self._describe_prometheus, has_prometheus),
@@ -160,9 +160,9 @@ class Monitoring(Model):
             **({"ownership_marker": _format_drop_in_path(PROMETHEUS)} if has_prometheus else {}),
         }
 
-    def describe_conflicts(self):
+    def format_resource_conflicts(self):
         """Return one error message that lists the resource conflicts on all machines of the play, or ""."""
-        results = self.collect_results("__monitoring_configured").values()
+        results = self.collect_registered_results("__monitoring_configured").values()
         errors = [text for result in results for text in result.get("refused", [])]
         summary = (
             f"[INVENTORY_INVALID] The inventory has {len(errors)} error{'s' if len(errors) > 1 else ''}. "
@@ -170,7 +170,7 @@ class Monitoring(Model):
         )
         return "\n".join([summary, *(f"- {text}" for text in errors)]) if errors else ""
 
-    def describe_removals(self):
+    def build_uninstall_options(self):
         """Return the systemd_units options that uninstall each component, if cistern_target selects this host."""
         target = self["cistern_target"]
         return REMOVALS if target == self.host or (target == "all" and self.machine.get("is_owner")) else []
@@ -178,7 +178,7 @@ class Monitoring(Model):
     def _describe_exporter(self, unit, kind, other_files=(), other_addresses=()):
         """Return an exporter's systemd drop-in and unit. Changes to the drop-in or `other_files` cause a restart."""
         allowed = ["localhost", self.machine["address"], *self.check["prometheus_addresses"], *other_addresses]
-        drop_in = _describe_template(
+        drop_in = _build_template_file_spec(
             _format_drop_in_path(unit), {"machine": self.machine, "allowed": " ".join(dict.fromkeys(allowed))}
         )
         ready = f"http://{self.machine['listen'][kind]}/metrics"
@@ -188,15 +188,15 @@ class Monitoring(Model):
         drop_in, unit = self._describe_exporter(NODE_EXPORTER, "node")
         return [drop_in], [unit]
 
-    def _describe_certificate_metrics(self):
+    def _describe_certificate_metrics_service(self):
         values = {"has_redis": self.has_redis, "advisories_path": ADVISORIES}
         files = [
-            _describe_static_file(SYSUSERS),
-            _describe_template("/etc/tmpfiles.d/cistern-report.conf"),
+            _build_static_file_spec(SYSUSERS),
+            _build_template_file_spec("/etc/tmpfiles.d/cistern-report.conf"),
             build_file_spec(LIBRARY, "0755"),
-            *build_program_file_specs(PROGRAM_DIRECTORY, "monitoring"),
-            _describe_template(f"{UNITS}/cistern-certificates.service", values),
-            _describe_template(f"{CERTIFICATES}.timer", values),
+            *build_python_package_file_specs(PROGRAM_DIRECTORY, "monitoring"),
+            _build_template_file_spec(f"{UNITS}/cistern-certificates.service", values),
+            _build_template_file_spec(f"{CERTIFICATES}.timer", values),
             # Earlier versions installed a shell script.
             build_file_spec(f"{LIBRARY}/certificates", absent=True),
         ]
@@ -210,11 +210,11 @@ class Monitoring(Model):
         known, is_bus_open = self.check["advisories"], self.host in self.check["open_buses"]
         relevant = [each for each in known["advisories"] if is_bus_open or each["needs"] != "peer"]
         advisories = build_file_spec(ADVISORIES, content=json.dumps({**known, "advisories": relevant}))
-        return [_describe_static_file(REDIS_WRAPPER, "0755"), drop_in, advisories], [unit]
+        return [_build_static_file_spec(REDIS_WRAPPER, "0755"), drop_in, advisories], [unit]
 
     def _describe_postgres_exporter(self):
         drop_in, unit = self._describe_exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])
-        return [build_file_spec("/etc/cistern", "0755"), _describe_static_file(CITUS_QUERIES), drop_in], [unit]
+        return [build_file_spec("/etc/cistern", "0755"), _build_static_file_spec(CITUS_QUERIES), drop_in], [unit]
 
     def _describe_prometheus(self):
         bind, shipped = self["monitoring_bind"], role_files.ROLES / "monitoring/files"
@@ -224,22 +224,22 @@ class Monitoring(Model):
         thresholds = {**THRESHOLDS, **self["monitoring_thresholds"]}
         files = [
             *(build_file_spec(path, "0755") for path in (RULES, TARGETS, DASHBOARDS)),
-            _describe_template(
+            _build_template_file_spec(
                 PROMETHEUS_CONFIG, {"local_address": local, "jobs": list(targets), "deployments": deployments}
             ),
-            _describe_template(f"{RULES}/thresholds.yml", {"thresholds": thresholds, **declared}),
-            _describe_template(ALERTMANAGER_CONFIG, mode="0600", owner="prometheus", secret=True),
+            _build_template_file_spec(f"{RULES}/thresholds.yml", {"thresholds": thresholds, **declared}),
+            _build_template_file_spec(ALERTMANAGER_CONFIG, mode="0600", owner="prometheus", secret=True),
             *(
-                _describe_template(_format_drop_in_path(unit), {"listen_address": _bracket_ipv6(bind)})
+                _build_template_file_spec(_format_drop_in_path(unit), {"listen_address": _bracket_ipv6(bind)})
                 for unit in (PROMETHEUS, ALERTMANAGER)
             ),
             *(
                 build_file_spec(f"{TARGETS}/{job}.json", content=json.dumps(targets[job], indent=2) + "\n")
                 for job in sorted(targets)
             ),
-            *_describe_copied_files(shipped.glob("rules/*.yml"), RULES),
-            *_describe_copied_files(self["monitoring_rules"], f"{RULES}/own"),
-            *_describe_copied_files(shipped.glob("dashboards/*.json"), DASHBOARDS),
+            *_build_copied_file_specs(shipped.glob("rules/*.yml"), RULES),
+            *_build_copied_file_specs(self["monitoring_rules"], f"{RULES}/own"),
+            *_build_copied_file_specs(shipped.glob("dashboards/*.json"), DASHBOARDS),
         ]
         # Prometheus rereads target files without a reload.
         rules = [file["path"] for file in files if file["path"].startswith(f"{RULES}/")]
@@ -258,25 +258,25 @@ class Monitoring(Model):
         ]
 
 
-def _build_observation(variables):
+def _build_host_inspection_options(variables):
     """Return the observe action's options for inspecting the exporters, or {} if monitoring was not validated."""
-    if not Model(variables).get_result("__monitoring_check").get("machines"):
+    if not Model(variables).get_registered_result("__monitoring_check").get("machines"):
         return {}
     model = Monitoring(variables)
-    if not model.state()["is_owner"]:
+    if not model.compute_task_conditions()["is_owner"]:
         return {}
     return {
-        "exporters": {**model.describe_units(), **model.describe_prerequisites()},
+        "exporters": {**model.describe_systemd_units(), **model.describe_prerequisites()},
         "needs_changes": {"exporters": {}},
     }
 
 
 SPECS = {
     "is_enabled": lambda variables: bool(variables["groups"]["monitoring"]),
-    "state": lambda variables: Monitoring(variables).state(),
+    "state": lambda variables: Monitoring(variables).compute_task_conditions(),
     "prerequisites": lambda variables: Monitoring(variables).describe_prerequisites(),
-    "units": lambda variables: Monitoring(variables).describe_units(),
-    "conflicts": lambda variables: Monitoring(variables).describe_conflicts(),
-    "removals": lambda variables: Monitoring(variables).describe_removals(),
-    "observation": _build_observation,
+    "units": lambda variables: Monitoring(variables).describe_systemd_units(),
+    "conflicts": lambda variables: Monitoring(variables).format_resource_conflicts(),
+    "removals": lambda variables: Monitoring(variables).build_uninstall_options(),
+    "observation": _build_host_inspection_options,
 }

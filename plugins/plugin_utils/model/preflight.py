@@ -8,7 +8,7 @@ from ansible.errors import AnsibleError
 GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "app", "monitoring")
 
 
-def run_preflight(variables):
+def check_groups_and_list_hosts_needing_facts(variables):
     """Check that the playbook's groups have hosts, and return the hosts whose variables need facts to be gathered.
 
     Raises:
@@ -34,5 +34,5 @@ def run_preflight(variables):
 
 SPECS = {
     "groups": lambda variables: {name: bool(hosts) for name, hosts in variables["groups"].items()},
-    "hosts_needing_facts": run_preflight,
+    "hosts_needing_facts": check_groups_and_list_hosts_needing_facts,
 }

@@ -1,8 +1,8 @@
 """The parts of the desired state that the Redis role's tasks read. roles/redis/vars/main/specs.yml describes each."""
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_delivery
-from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_lock_candidates
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_env_files_are_deployed
+from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_hosts_that_can_store_lock
 from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost, RedisInstance
@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import
 DEFAULT_GRACE_SECONDS = 300
 
 
-def describe_observation(variables):
+def build_host_inspection_options(variables):
     """Return the observe action's options for inspecting a host's Redis instance, backup jobs and Sentinel."""
     instance, sentinel = Backup(variables), Sentinel(variables)
     if instance.host not in instance.groups["redis"] and instance.host not in instance.groups["redis_sentinel"]:
@@ -29,39 +29,39 @@ def describe_observation(variables):
         "needs_changes": {},
     }
     if instance.has_sentinel:
-        request |= {"packages": sentinel.package_names, "sentinel": sentinel.describe_sentinel()}
-        request["needs_changes"]["sentinel"] = sentinel.describe_requirements(sentinel.package_names)
+        request |= {"packages": sentinel.package_names, "sentinel": sentinel.describe_desired_sentinel_state()}
+        request["needs_changes"]["sentinel"] = sentinel.describe_required_packages(sentinel.package_names)
     if instance.has_instance:
-        requirements = instance.describe_requirements(instance.package_names)
-        request |= {"packages": instance.package_names, "instance": instance.describe_instance()}
+        requirements = instance.describe_required_packages(instance.package_names)
+        request |= {"packages": instance.package_names, "instance": instance.describe_desired_instance_state()}
         request["needs_changes"] |= {"packages": requirements, "instance": requirements}
         if instance.is_backed_up:
-            request["backup"], request["needs_changes"]["backup"] = instance.describe_units(), {}
+            request["backup"], request["needs_changes"]["backup"] = instance.describe_systemd_units(), {}
         else:
             request["needs_changes"]["backup_left"] = {"unit": instance.job_unit}
     return request
 
 
-def describe_firewall_observation(variables):
+def build_firewall_inspection_options(variables):
     """Return the observe action's options for inspecting the firewall, or {} if site.yml has applied the rules."""
-    is_validated = "machines" in RedisHost(variables).get_result("__firewall_check")
+    is_validated = "machines" in RedisHost(variables).get_registered_result("__firewall_check")
     return firewall.SPECS["observation"](variables) if is_validated and "__cistern_in_site" not in variables else {}
 
 
-def describe_sentinel_observation(variables):
+def build_sentinel_inspection_options(variables):
     sentinel = Sentinel(variables)
     options = {"packages": sentinel.package_names, "files": sentinel.observed_files}
-    return {**options, "sentinel": sentinel.describe_sentinel()}
+    return {**options, "sentinel": sentinel.describe_desired_sentinel_state()}
 
 
-def list_locks(variables):
+def list_required_deployment_locks(variables):
     """Return the locks that keep other runs off the Redis deployments that this run changes, as [{name, host}].
 
     If __redis_lock_targets is set, it selects the deployments, by name or by host.
     """
     host = RedisHost(variables)
     targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.selected["active"]
-    return list_lock_candidates(host.check["members"], "redis", targets)
+    return list_hosts_that_can_store_lock(host.check["members"], "redis", targets)
 
 
 def describe_switchover(variables):
@@ -77,7 +77,7 @@ def describe_switchover(variables):
     return {"host": name, "password": password, "sentinel_password": host.get_sentinel_password(deployment)}
 
 
-def describe_removal(variables):
+def build_uninstall_options(variables):
     """Return the task conditions and module options for removing this host's instance, backup jobs and Sentinel.
 
     tasks/remove.yml reads them. `deployments` lacks the members that are being removed.
@@ -103,7 +103,7 @@ def describe_removal(variables):
             "deployment": {**deployment, "me": node["endpoint"]} if deployment and instance.mode.linked else {},
             "sentinel_password": instance.sentinel_password if deployment and instance.mode.replicated else "",
         }
-        removal["backup"] = instance.describe_units(is_removed=True) if instance.is_backed_up else {}
+        removal["backup"] = instance.describe_systemd_units(is_removed=True) if instance.is_backed_up else {}
     if instance.host in leaving["sentinels"]:
         monitored = [*instance.deployments.values(), *leaving["instances"].values()]
         removal["sentinel"] = {
@@ -115,16 +115,19 @@ def describe_removal(variables):
     return removal
 
 
-def describe_rotation(variables):
+def describe_password_rotation_progress(variables):
     """Return the progress of a password rotation, from the results of all hosts."""
     host = RedisHost(variables)
-    instances = host.collect_results("__redis_rotated").values()
+    instances = host.collect_registered_results("__redis_rotated").values()
     # The users that still accept a password that the inventory no longer has
     users = [user for result in instances for user in result.get("users_with_old_password", [])]
     has_sentinels = any(
-        result.get("has_old_password") for result in host.collect_results("__redis_sentinel_rotated").values()
+        result.get("has_old_password")
+        for result in host.collect_registered_results("__redis_sentinel_rotated").values()
     )
-    applications = check_delivery(host.inventory, host.select_deployments(variables["ansible_play_hosts_all"]))
+    applications = check_env_files_are_deployed(
+        host.inventory, host.select_deployments(variables["ansible_play_hosts_all"])
+    )
     is_timed = str(variables.get("redis_rotate_grace_seconds", "")) != ""
     return {
         "has_changes": bool(users) or has_sentinels or any(result.get("changed") for result in instances),
@@ -136,37 +139,37 @@ def describe_rotation(variables):
     }
 
 
-def _bind_method(model, method):
+def _wrap_model_method_as_function(model, method):
     return lambda variables: method(model(variables))
 
 
 SPECS = {
-    "observation": describe_observation,
-    "firewall_observation": describe_firewall_observation,
-    "locks": list_locks,
+    "observation": build_host_inspection_options,
+    "firewall_observation": build_firewall_inspection_options,
+    "locks": list_required_deployment_locks,
     "tls_vulnerability": lambda variables: advisories.describe_tls_vulnerability(
         RedisHost(variables).observed["facts"]
     ),
-    "server": _bind_method(RedisInstance, RedisInstance.describe_server),
-    "instance": _bind_method(RedisInstance, RedisInstance.describe_instance),
-    "packages": _bind_method(RedisInstance, RedisInstance.describe_packages),
-    "certificates": _bind_method(RedisInstance, RedisInstance.describe_certificates),
-    "rollout": _bind_method(RedisInstance, RedisInstance.describe_rollout),
-    "restart": _bind_method(RedisInstance, RedisInstance.describe_restart),
+    "server": _wrap_model_method_as_function(RedisInstance, RedisInstance.build_connection_args),
+    "instance": _wrap_model_method_as_function(RedisInstance, RedisInstance.describe_desired_instance_state),
+    "packages": _wrap_model_method_as_function(RedisInstance, RedisInstance.plan_instance_packages),
+    "certificates": _wrap_model_method_as_function(RedisInstance, RedisInstance.plan_instance_certificates),
+    "rollout": _wrap_model_method_as_function(RedisInstance, RedisInstance.plan_reconfiguration_and_restart),
+    "restart": _wrap_model_method_as_function(RedisInstance, RedisInstance.plan_rolling_restart),
     "application_rules": lambda variables: RedisInstance(variables).application_rules,
-    "sentinel": _bind_method(Sentinel, Sentinel.describe_sentinel),
-    "sentinel_observation": describe_sentinel_observation,
-    "sentinel_packages": _bind_method(Sentinel, Sentinel.describe_packages),
-    "sentinel_certificates": _bind_method(Sentinel, Sentinel.describe_certificates),
-    "sentinel_rollout": _bind_method(Sentinel, Sentinel.describe_rollout),
-    "backup": _bind_method(Backup, Backup.describe_backup),
-    "backup_units": _bind_method(Backup, Backup.describe_units),
-    "backup_errors": _bind_method(Backup, Backup.validate_backup_request),
-    "backup_listing": _bind_method(Backup, Backup.describe_listing),
-    "restore": _bind_method(Backup, Backup.describe_restore),
-    "restore_errors": _bind_method(Backup, Backup.validate_restore_request),
-    "drill_errors": _bind_method(Backup, Backup.validate_drill_request),
+    "sentinel": _wrap_model_method_as_function(Sentinel, Sentinel.describe_desired_sentinel_state),
+    "sentinel_observation": build_sentinel_inspection_options,
+    "sentinel_packages": _wrap_model_method_as_function(Sentinel, Sentinel.plan_sentinel_packages),
+    "sentinel_certificates": _wrap_model_method_as_function(Sentinel, Sentinel.plan_sentinel_certificates),
+    "sentinel_rollout": _wrap_model_method_as_function(Sentinel, Sentinel.plan_reconfiguration_and_restart),
+    "backup": _wrap_model_method_as_function(Backup, Backup.build_backup_task_options),
+    "backup_units": _wrap_model_method_as_function(Backup, Backup.describe_systemd_units),
+    "backup_errors": _wrap_model_method_as_function(Backup, Backup.validate_backup_request),
+    "backup_listing": _wrap_model_method_as_function(Backup, Backup.format_backup_list),
+    "restore": _wrap_model_method_as_function(Backup, Backup.build_restore_task_options),
+    "restore_errors": _wrap_model_method_as_function(Backup, Backup.validate_restore_request),
+    "drill_errors": _wrap_model_method_as_function(Backup, Backup.validate_restore_test_request),
     "switchover": describe_switchover,
-    "removal": describe_removal,
-    "rotation": describe_rotation,
+    "removal": build_uninstall_options,
+    "rotation": describe_password_rotation_progress,
 }

@@ -15,9 +15,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     build_file_spec,
-    build_program_file_specs,
-    get_program_directory,
-    list_program_globs,
+    build_python_package_file_specs,
+    get_python_package_install_directory,
+    list_installed_python_module_globs,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup
@@ -33,7 +33,7 @@ DEFAULTS = {
     "password": "",
 }
 METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
-PROGRAM_DIRECTORY = get_program_directory("backup")
+PROGRAM_DIRECTORY = get_python_package_install_directory("backup")
 # The listing mentions the time between the first and the last shard of a backup if it exceeds this.
 NOTABLE_SPREAD_SECONDS = 600
 
@@ -85,7 +85,7 @@ class Backup(RedisInstance):
             "nodes": self.nodes,
             "sentinels": self.mode.has_sentinels,
             "slots": self.mode.has_slots,
-            "shown": backup.redact_repository(self.options["repository"]),
+            "shown": backup.redact_repository_credentials(self.options["repository"]),
             "aof": aof if self.copies_aof else {},
             **{key: self.options[key] for key in ("keep", "schedule", "verify")},
             "metrics": f"{METRICS_DIRECTORY}/{self.job_unit}.prom" if self.is_monitored else "",
@@ -104,7 +104,7 @@ class Backup(RedisInstance):
             "has_ssh_key": self.options["ssh_key"] != "",
         }
 
-    def describe_units(self, is_removed=False):
+    def describe_systemd_units(self, is_removed=False):
         """Return the systemd_units options that install the backup jobs, or remove them if backups are disabled."""
         options, absent = self.options, is_removed or not self.is_backed_up
         conf, units = f"/etc/cistern/redis-backup-{self.name}", f"/etc/systemd/system/{self.job_unit}"
@@ -113,46 +113,50 @@ class Backup(RedisInstance):
         if self.mode.has_slots:
             repository["cluster_password"] = self.backup_cluster_password
 
-        def template(path, name, mode="0644", absent=absent, **more):
+        def build_template_file_spec(path, name, mode="0644", absent=absent, **more):
             return build_file_spec(path, mode, template=f"etc/{name}.j2", vars={**values, **more}, absent=absent)
 
-        def secret(suffix, content, absent=absent):
+        def build_secret_file_spec(suffix, content, absent=absent):
             return build_file_spec(f"{conf}.{suffix}", "0600", content=content, secret=True, absent=absent)
 
-        def timer(operation, description, calendar, **more):
+        def build_timer_file_spec(operation, description, calendar, **more):
             name = "systemd/system/cistern-redis-backup@.timer"
             more |= {"does": description, "calendar": calendar}
-            return template(f"{units}@{operation}.timer", name, absent=absent or not calendar, **more)
+            return build_template_file_spec(f"{units}@{operation}.timer", name, absent=absent or not calendar, **more)
 
         secrets = [
-            secret("password", f"{options['password']}\n"),
-            secret("repository", json.dumps(repository)),
-            secret("ssh-key", f"{options['ssh_key'].strip()}\n", absent or options["ssh_key"] == ""),
+            build_secret_file_spec("password", f"{options['password']}\n"),
+            build_secret_file_spec("repository", json.dumps(repository)),
+            build_secret_file_spec("ssh-key", f"{options['ssh_key'].strip()}\n", absent or options["ssh_key"] == ""),
         ]
         timers = [
             # All shards of a cluster are copied at the same time.
-            timer("take", "Take a backup", options["schedule"], spread="0" if self.mode.has_slots else "60s"),
-            timer("verify", "Verify the newest backup", options["verify"]),
+            build_timer_file_spec(
+                "take", "Take a backup", options["schedule"], spread="0" if self.mode.has_slots else "60s"
+            ),
+            build_timer_file_spec("verify", "Verify the newest backup", options["verify"]),
         ]
         files = [
-            template(f"{conf}.json", "cistern/redis-backup.json", "0600"),
+            build_template_file_spec(f"{conf}.json", "cistern/redis-backup.json", "0600"),
             *secrets,
-            template(
+            build_template_file_spec(
                 f"/etc/tmpfiles.d/{self.job_unit}.conf",
                 "tmpfiles.d/cistern-redis-backup.conf",
                 absent=absent or not self.is_local,
             ),
-            template(f"{units}@.service", "systemd/system/cistern-redis-backup@.service"),
-            template(f"{units}-repository.service", "systemd/system/cistern-redis-backup-repository.service"),
-            template(f"{units}-clean.service", "systemd/system/cistern-redis-backup-clean.service"),
+            build_template_file_spec(f"{units}@.service", "systemd/system/cistern-redis-backup@.service"),
+            build_template_file_spec(
+                f"{units}-repository.service", "systemd/system/cistern-redis-backup-repository.service"
+            ),
+            build_template_file_spec(f"{units}-clean.service", "systemd/system/cistern-redis-backup-clean.service"),
             *timers,
         ]
         # The instances of a machine share these files, so they are never removed.
         if not absent:
-            files += [template("/etc/sysusers.d/cistern-backup.conf", "sysusers.d/cistern-backup.conf")]
-            files += build_program_file_specs(PROGRAM_DIRECTORY, "backup")
+            files += [build_template_file_spec("/etc/sysusers.d/cistern-backup.conf", "sysusers.d/cistern-backup.conf")]
+            files += build_python_package_file_specs(PROGRAM_DIRECTORY, "backup")
         if self.is_monitored and not absent:
-            files += [template("/etc/tmpfiles.d/cistern-report.conf", "tmpfiles.d/cistern-report.conf")]
+            files += [build_template_file_spec("/etc/tmpfiles.d/cistern-report.conf", "tmpfiles.d/cistern-report.conf")]
         else:
             files += [build_file_spec(f"{METRICS_DIRECTORY}/{self.job_unit}.prom", absent=True)]
         # The first unit creates the repository. If it fails, no timer starts.
@@ -168,7 +172,7 @@ class Backup(RedisInstance):
             "files": files,
             "units": services,
             "users": ["cistern-backup"],
-            "remove_unlisted": list_program_globs(PROGRAM_DIRECTORY),
+            "remove_unlisted": list_installed_python_module_globs(PROGRAM_DIRECTORY),
             "checks": [
                 {"command": ["systemd-analyze", "calendar", f["vars"]["calendar"] or "weekly"], "files": [f["path"]]}
                 for f in timers
@@ -176,7 +180,7 @@ class Backup(RedisInstance):
             "packages": ["restic", "python3-redis", *(name for name, is_needed in optional.items() if is_needed)],
         }
 
-    def describe_backup(self):
+    def build_backup_task_options(self):
         """Return whether the backup tasks must run, and the redis_backup module's unit name and state directory."""
         # Without an observation, the module has to look for jobs of a previous configuration.
         programs = self.observed.get("facts", {}).get("programs", [f"{self.job_unit}@"])
@@ -205,7 +209,7 @@ class Backup(RedisInstance):
     def validate_restore_request(self):
         """Return the errors in a restore request: in cistern_target and in the redis_restore_* variables."""
         choices, external = self.deployments_with_backups, self.variables.get("redis_restore_backup")
-        source, errors = self.variables.get("redis_restore_source"), self._select_families()["errors"]
+        source, errors = self.variables.get("redis_restore_source"), self._select_key_families_to_restore()["errors"]
         if self["cistern_target"] not in choices:
             errors.append(
                 f"[BACKUP_NOT_CONFIGURED] cistern_target: {self['cistern_target']} has no redis_backup, and a restore "
@@ -220,7 +224,7 @@ class Backup(RedisInstance):
             )
         return errors
 
-    def validate_drill_request(self):
+    def validate_restore_test_request(self):
         """Return the errors in a restore test request: in cistern_target and in redis_restore_test_source."""
         target, source = (self.variables.get("cistern_target", ""), self.variables.get("redis_restore_test_source", ""))
         hosts = [host for host in self.groups["redis"] if self.inventory[host]["redis_deployment"] == target]
@@ -243,8 +247,8 @@ class Backup(RedisInstance):
             ]
         return []
 
-    def _select_families(self):
-        return select_families(self.variables.get("redis_restore_families"), self["cache_families"])
+    def _select_key_families_to_restore(self):
+        return build_partial_restore_key_filters(self.variables.get("redis_restore_families"), self["cache_families"])
 
     @property
     def restore_source(self):
@@ -252,9 +256,9 @@ class Backup(RedisInstance):
         options, name = self.variables.get("redis_restore_backup"), self.variables.get("redis_restore_source")
         if not options and name and name != self.deployment_name:
             options = self.inventory[self.check["members"][name]["instances"][0]]["redis_backup"]
-        return describe_source(options) if options else None
+        return build_restore_source_option(options) if options else None
 
-    def describe_restore(self):
+    def build_restore_task_options(self):
         """Return the redis_restore module's options for this host, and the conditions of the restore tasks."""
         if self.mode.linked:
             deployment = {**self.deployment, "me": self.node["endpoint"]}
@@ -265,8 +269,8 @@ class Backup(RedisInstance):
             deployment = {"name": self.deployment_name, "mode": self["redis_mode"], "nodes": [node], "sentinels": []}
             deployment |= {"me": endpoint, "initial": endpoint}
         members = [node["host"] for node in self.deployment["nodes"] if node["host"] in self["ansible_play_hosts_all"]]
-        results = {host: self.get_result("__redis_restored", host) for host in members}
-        source, families = self.restore_source, self._select_families()
+        results = {host: self.get_registered_result("__redis_restored", host) for host in members}
+        source, families = self.restore_source, self._select_key_families_to_restore()
         # A local directory contains only the backups that its own host took.
         is_per_member = self.is_local and self.mode.replicated and len(self.nodes) > 1 and source is None
         listings = {host: result["snapshots"] for host, result in results.items() if "snapshots" in result}
@@ -284,10 +288,10 @@ class Backup(RedisInstance):
             "is_per_member": is_per_member,
             "listings": listings if is_per_member else None,
             "prints_listing": not self.mode.linked or self.is_leader,
-            "error": "" if is_restored or has_failed else self._explain_no_restore(results.values()),
+            "error": "" if is_restored or has_failed else self._explain_why_no_host_restored(results.values()),
         }
 
-    def _explain_no_restore(self, results):
+    def _explain_why_no_host_restored(self, results):
         if not self.mode.has_slots:
             return (
                 f"[RESTORE_NO_PRIMARY] {self.deployment_name} has no reachable primary, so nothing was restored. "
@@ -301,22 +305,24 @@ class Backup(RedisInstance):
             f"{'; '.join(dict.fromkeys(reasons))}. Fix this, then retry."
         )
 
-    def describe_listing(self):
+    def format_backup_list(self):
         """Return one output line for each Redis backup that is available to restore."""
         listings = self.variables.get("__redis_restore_listings")
         return format_backups(
-            listing.merge_backup_listings(listings) if listings else self.get_result("__redis_restored")["snapshots"]
+            listing.merge_backup_listings(listings)
+            if listings
+            else self.get_registered_result("__redis_restored")["snapshots"]
         )
 
 
-def select_families(names, declared):
+def build_partial_restore_key_filters(names, declared):
     """Convert a comma-separated list of cache key families to key filters for a partial restore.
 
     Return {only, without, errors}. In the list, "-name" excludes a family.
 
     `only` and `without` are regular expressions that match keys. `declared` is cache_families.
     """
-    known = cache_policy.resolve_families(declared)
+    known = cache_policy.merge_key_families_with_defaults(declared)
     selection: dict = {"include_patterns": [], "exclude_patterns": [], "errors": []}
     for word in filter(None, map(str.strip, str(names or "").split(","))):
         name = word.removeprefix("-")
@@ -332,7 +338,7 @@ def select_families(names, declared):
     return selection
 
 
-def describe_source(options):
+def build_restore_source_option(options):
     """Convert another deployment's redis_backup settings to the `source` option of the redis_restore module."""
     key = options.get("ssh_key", "").strip()
     return {

@@ -7,11 +7,11 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules as cache_rights
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_authority
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_ca_settings
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     Model,
     build_file_spec,
-    build_program_file_specs,
+    build_python_package_file_specs,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
     certificates,
@@ -50,7 +50,7 @@ class RedisHost(Model):
     @functools.cached_property
     def check(self):
         """The result of the inventory validation (redis_check) that ran before any host was contacted."""
-        return self.require_result("__redis_check")
+        return self.require_registered_result("__redis_check")
 
     @functools.cached_property
     def plan(self):
@@ -58,7 +58,7 @@ class RedisHost(Model):
 
         It is {} until that validation has run.
         """
-        result = self.get_result("__redis_plan")
+        result = self.get_registered_result("__redis_plan")
         return result if result.get("id") == self.check.get("id") else {}
 
     @property
@@ -75,7 +75,7 @@ class RedisHost(Model):
 
     @property
     def observed(self):
-        return self.get_result("__redis_observed")
+        return self.get_registered_result("__redis_observed")
 
     @property
     def has_instance(self):
@@ -89,7 +89,7 @@ class RedisHost(Model):
     def machine(self):
         """The settings shared by all inventory hosts on this host's machine, such as the highest tcp_backlog.
 
-        inventory.describe_machines() explains the keys.
+        inventory.describe_machine_wide_settings() explains the keys.
         """
         return self.check["machines"][self.host]
 
@@ -112,9 +112,9 @@ class RedisHost(Model):
         sentinels = deployment.get("sentinels")
         return self.inventory[sentinels[0]["host"] if sentinels else self.host]["redis_sentinel_password"]
 
-    def list_pending(self, register):
+    def list_hosts_pending_restart(self, register):
         """Return the hosts that need a restart according to their registered result `register`."""
-        return [host for host, result in self.collect_results(register).items() if result.get("pending")]
+        return [host for host, result in self.collect_registered_results(register).items() if result.get("pending")]
 
     @property
     def is_rolling(self):
@@ -123,7 +123,7 @@ class RedisHost(Model):
     @property
     def changed_deployments(self):
         """The deployments in which this run has changed an instance or will restart one."""
-        results = self.collect_results("__redis_configured").items()
+        results = self.collect_registered_results("__redis_configured").items()
         return self.select_deployments(
             host for host, result in results if result.get("changed") or (self.is_rolling and result.get("pending"))
         )
@@ -136,10 +136,10 @@ class RedisHost(Model):
             names.setdefault(str(name).lower(), name)
         return list(names.values())
 
-    def describe_authority(self, deployment, host):
+    def describe_certificate_authority(self, deployment, host):
         """Return a deployment's certificate authority (CA) settings, from the variables of one of its instances."""
         return {
-            **read_authority(self.inventory[host], "redis"),
+            **read_ca_settings(self.inventory[host], "redis"),
             "host": self.host,
             "name": f"CA of the Redis deployment {deployment}",
         }
@@ -149,11 +149,11 @@ class RedisHost(Model):
 
         `reason` is why the run issues a new certificate, or "".
         """
-        signed = self.get_result("__certificates_signed").get("certificate", "") if reason else ""
+        signed = self.get_registered_result("__certificates_signed").get("certificate", "") if reason else ""
         names = self.list_certificate_names(bind)
         return certificates.describe_server_certificate(authority, deployment, server, names, rotate, signed, clients)
 
-    def describe_issuing(self, report, deployments, authority, server, issues_client=True):
+    def plan_certificate_issuance(self, report, deployments, authority, server, issues_client=True):
         """Return which certificates must be issued, and the options for issuing them in tasks/certificates.yml.
 
         `report` is the observed state of the instance or the Sentinel.
@@ -168,7 +168,11 @@ class RedisHost(Model):
             "reason": reason,
             "client_reason": client_reason,
             "authority": authority,
-            "trust_files": [file for each in deployments for file in certificates.list_trust_files(each, authority)],
+            "trust_files": [
+                file
+                for each in deployments
+                for file in certificates.list_ca_bundle_and_tls_endpoint_files(each, authority)
+            ],
             "server": {**server, "owner": "redis", "common_name": self.host[:64], "days": days},
             "client": {**(server["client"] or {}), **client},
         }
@@ -219,18 +223,18 @@ class RedisHost(Model):
             for path in ("etc/apt/apt.conf.d/60cistern-redis", "etc/needrestart/conf.d/cistern-redis.conf")
         ]
 
-    def describe_requirements(self, names):
+    def describe_required_packages(self, names):
         """Return the required packages, version and hold state, for packages.needs_package_changes()."""
         return {
             "packages": names,
             "apt": {"version": self["redis_version"], "hold": self.is_enabled("redis_package_hold")},
         }
 
-    def describe_installation(self, names, facts):
+    def plan_package_installation(self, names, facts):
         """Return the packages to install or hold and the APT files to write, for tasks/packages*.yml."""
         installed, hold = facts["packages"], self.is_enabled("redis_package_hold")
         missing = packages.list_packages_to_install(names, installed, self["redis_version"])
-        wrongly_held = packages.find_hold_mismatches(installed, hold)
+        wrongly_held = packages.find_apt_hold_mismatches(installed, hold)
         is_pinned = self["redis_version"] != "" or hold
         return {
             "missing": missing,
@@ -249,7 +253,7 @@ class RedisHost(Model):
         }
 
 
-def describe_local_user(name, rules):
+def describe_local_service_acl_user(name, rules):
     """Return the ACL user of a local service. The module generates its password in a file owned by root."""
     return {"name": name, "rules": rules, "path": f"/etc/cistern/{name}.password"}
 
@@ -291,7 +295,7 @@ class RedisInstance(RedisHost):
     @property
     def port(self):
         """The Redis port that Ansible modules and services on this host connect to."""
-        return int(self["redis_tls_port" if tls.has_tls_links(self.deployment["tls"]) else "redis_port"])
+        return int(self["redis_tls_port" if tls.has_tls_between_servers(self.deployment["tls"]) else "redis_port"])
 
     @property
     def is_backed_up(self):
@@ -305,7 +309,9 @@ class RedisInstance(RedisHost):
     def replication_password(self):
         password = self["redis_password"]
         return (
-            password if self.is_enabled("redis_default_user") else users.derive_link_password(password, users.REPLICA)
+            password
+            if self.is_enabled("redis_default_user")
+            else users.derive_replication_or_sentinel_password(password, users.REPLICA)
         )
 
     # Settings
@@ -313,18 +319,18 @@ class RedisInstance(RedisHost):
     @functools.cached_property
     def validated(self):
         """This host's Redis variables as an Instance object, as used by the inventory validation."""
-        return instance.read_instance(self.inventory, self.host)
+        return instance.read_instance_from_inventory(self.inventory, self.host)
 
     @functools.cached_property
     def settings(self):
         """All directives for redis.conf: the defaults and inventory settings, plus those that the role computes."""
-        return {**self._build_tls_baseline(), **self.validated.directives(), **self.managed_settings}
+        return {**self._build_default_tls_settings(), **self.validated.get_merged_directives(), **self.managed_settings}
 
     @property
     def baseline(self):
         """The default redis.conf directives that the inventory does not set. An include or template may change them."""
-        configured = {name for layer in self.validated.get_config_layers().values() for name in layer}
-        return {name: value for name, value in self.validated.directives().items() if name not in configured}
+        configured = {name for layer in self.validated.get_directives_by_config_variable().values() for name in layer}
+        return {name: value for name, value in self.validated.get_merged_directives().items() if name not in configured}
 
     @property
     def managed_settings(self):
@@ -350,14 +356,14 @@ class RedisInstance(RedisHost):
             settings |= {"cluster-announce-port": announced_port} if announced_port else {}
         return settings
 
-    def _build_tls_baseline(self):
+    def _build_default_tls_settings(self):
         bus = {"cluster-port": int(self["redis_port"]) + instance.BUS_PORT_OFFSET} if self.mode.has_slots else {}
         return {"tls-protocols": TLS_PROTOCOLS, **bus} if self.has_tls else {}
 
     def _build_tls_settings(self):
         if not self.has_tls:
             return {}
-        is_linked_by_tls = tls.has_tls_links(self.deployment["tls"])
+        is_linked_by_tls = tls.has_tls_between_servers(self.deployment["tls"])
         optional = {
             "tls-auth-clients-user": self["redis_tls_clients"] == "certificate" and "CN",
             "tls-replication": is_linked_by_tls and self.mode.linked,
@@ -374,7 +380,9 @@ class RedisInstance(RedisHost):
     def restart_seconds(self):
         """The systemd restart delay after a crash: twice the failure detection time, so that a failover comes first."""
         if self.mode.has_sentinels:
-            milliseconds = schema.merge_monitor_settings(self["redis_sentinel_config"])["down-after-milliseconds"]
+            milliseconds = schema.merge_sentinel_settings_with_defaults(self["redis_sentinel_config"])[
+                "down-after-milliseconds"
+            ]
         else:
             milliseconds = (self.settings.get("cluster-node-timeout") or 15000) if self.mode.has_slots else 500
         return (int(milliseconds or 0) + 499) // 500
@@ -383,7 +391,7 @@ class RedisInstance(RedisHost):
 
     @property
     def authority(self):
-        return self.describe_authority(self.deployment_name, self.host)
+        return self.describe_certificate_authority(self.deployment_name, self.host)
 
     @functools.cached_property
     def certificate(self):
@@ -408,15 +416,17 @@ class RedisInstance(RedisHost):
     @property
     def tls_files(self):
         if self.has_tls:
-            return certificates.list_trust_files(self.deployment, self.authority)
+            return certificates.list_ca_bundle_and_tls_endpoint_files(self.deployment, self.authority)
         return [build_file_spec(f"{trust.DIRECTORY}/{self.deployment_name}/{trust.ENDPOINTS}", absent=True)]
 
-    def describe_certificates(self):
+    def plan_instance_certificates(self):
         if not self.has_tls:
             return {"is_needed": False}
         # The instances of a deployment on one machine share the client certificate.
         report, issues_client = self.observed.get("instance", {}), self.machine["is_first"]
-        issuing = self.describe_issuing(report, [self.deployment], self.authority, self.certificate, issues_client)
+        issuing = self.plan_certificate_issuance(
+            report, [self.deployment], self.authority, self.certificate, issues_client
+        )
         # The tasks read this again after another member has failed in one of them.
         return {**issuing, "is_needed": issuing["is_needed"] and not self.is_halted}
 
@@ -453,11 +463,11 @@ class RedisInstance(RedisHost):
                 "+ping +info +select +sync +replconf +randomkey +pttl +memory|usage +type +get +lrange +smembers "
                 "+zrange +hgetall +xrange ~*"
             ) + (f" +cluster|nodes +readonly #{compute_sha256(self.backup_cluster_password)}" if is_cluster else "")
-        rules["cistern-warm"] = cache_rights.build_warming_rules(families, is_cluster)
-        uses_cache = any(map(users.has_cache, users.select_present_users(self["redis_users"])))
+        rules["cistern-warm"] = cache_rights.build_cache_warming_acl_rules(families, is_cluster)
+        uses_cache = any(map(users.has_access_to_cache_keys, users.select_present_users(self["redis_users"])))
         has_default_user = self.is_enabled("redis_default_user")
         return [
-            *(describe_local_user(name, text) for name, text in rules.items() if text),
+            *(describe_local_service_acl_user(name, text) for name, text in rules.items() if text),
             *users.build_user_args(self["redis_users"], self.application_rules if uses_cache else ""),
             *([] if has_default_user else users.build_internal_users(self["redis_password"], self["redis_mode"])),
         ]
@@ -483,7 +493,7 @@ class RedisInstance(RedisHost):
         path = self["redis_log_file"]
         return path != "" and not re.match(r"/var/log/redis/redis-server[^/]*\.log$", path)
 
-    def _describe_drop_in(self, name, **options):
+    def _build_systemd_drop_in_spec(self, name, **options):
         path = f"/etc/systemd/system/{self.unit}.d/{name}"
         return build_file_spec(path, template=f"{DROP_IN_TEMPLATES}/{name}.j2", **options)
 
@@ -504,13 +514,13 @@ class RedisInstance(RedisHost):
         A change to a `unit` file requires a restart. A `manager` file takes effect at the next start or failure.
         """
         return [
-            self._describe_drop_in("cistern.conf", unit=True, vars={"max_clients": max_clients}),
-            self._describe_drop_in("cistern-restart.conf", manager=True, vars={"seconds": restart_seconds}),
-            self._describe_drop_in("cistern-sandbox.conf", manager=True),
+            self._build_systemd_drop_in_spec("cistern.conf", unit=True, vars={"max_clients": max_clients}),
+            self._build_systemd_drop_in_spec("cistern-restart.conf", manager=True, vars={"seconds": restart_seconds}),
+            self._build_systemd_drop_in_spec("cistern-sandbox.conf", manager=True),
             # In a container, systemd may be unable to lower the score, and the unit would not start.
-            self._describe_drop_in("cistern-oom.conf", unit=True, unless_container=True),
+            self._build_systemd_drop_in_spec("cistern-oom.conf", unit=True, unless_container=True),
             self.start_guard_file,
-            self._describe_drop_in("cistern-start-guard.conf", manager=True, absent=not self.mode.linked),
+            self._build_systemd_drop_in_spec("cistern-start-guard.conf", manager=True, absent=not self.mode.linked),
             build_file_spec(
                 f"/etc/logrotate.d/{self.name}-cistern",
                 template="etc/logrotate.d/redis.j2",
@@ -524,7 +534,7 @@ class RedisInstance(RedisHost):
         if self.mode.linked:
             # The guard has its own copy of the shared modules, so another role cannot prevent Redis from starting.
             files += [build_file_spec("/var/lib/cistern-start-guard", "0750", "redis")]
-            files += build_program_file_specs("/usr/local/lib/cistern_start_guard", "redis/start_guard")
+            files += build_python_package_file_specs("/usr/local/lib/cistern_start_guard", "redis/start_guard")
         files += [CONFIG_DIRECTORY, build_file_spec(self["redis_data_dir"], "0750", "redis")]
         files += self.list_service_files(int(self.settings.get("maxclients") or 10000), self.restart_seconds)
         files += self.tls_files
@@ -549,11 +559,11 @@ class RedisInstance(RedisHost):
         optional = {"redis-sentinel": self.has_sentinel, "python3-cryptography": self.has_tls}
         return ["redis-server", "redis-tools", "python3-redis", *filter(optional.get, optional)]
 
-    def describe_packages(self):
+    def plan_instance_packages(self):
         is_needed = self.machine["is_owner"] and self.observed["needs_changes"]["packages"] and not self.is_halted
-        return {**self.describe_installation(self.package_names, self.observed["facts"]), "is_needed": is_needed}
+        return {**self.plan_package_installation(self.package_names, self.observed["facts"]), "is_needed": is_needed}
 
-    def describe_instance(self):
+    def describe_desired_instance_state(self):
         """Return this instance's desired state, as the `instance` option of the redis_config and observe actions.
 
         Its files are not rendered yet.
@@ -580,7 +590,7 @@ class RedisInstance(RedisHost):
             "sentinel_password": self.sentinel_password,
         }
 
-    def describe_server(self):
+    def build_connection_args(self):
         """Return the port, passwords and topology that modules need to connect to this instance and its deployment."""
         return {
             "conf": self.conf_path,
@@ -613,10 +623,10 @@ class RedisInstance(RedisHost):
             host
             for host in self.failed_hosts
             for register in ("__redis_configured", "__redis_restarted")
-            if self.get_result(register, host).get("start_failed")
+            if self.get_registered_result(register, host).get("start_failed")
         )
 
-    def describe_rollout(self):
+    def plan_reconfiguration_and_restart(self):
         """Return the flags that decide whether this run reconfigures, restarts and verifies this instance.
 
         tasks/converge.yml and tasks/settle.yml read them.
@@ -627,7 +637,10 @@ class RedisInstance(RedisHost):
             self.package_names, self.observed["facts"]["packages"], self["redis_version"]
         )
         differs = self.observed["instance"]["differs"] or missing or self.deployment_name in moved
-        configured, pending = self.get_result("__redis_configured"), self.list_pending("__redis_configured")
+        configured, pending = (
+            self.get_registered_result("__redis_configured"),
+            self.list_hosts_pending_restart("__redis_configured"),
+        )
         has_changes = self.deployment_name in {*self.changed_deployments, *self.selected["clusters"]}
         has_restarts = (self.is_rolling or self.has_failed_start) and bool(pending)
         return {
@@ -644,7 +657,7 @@ class RedisInstance(RedisHost):
             ],
         }
 
-    def describe_restart(self):
+    def plan_rolling_restart(self):
         """Return the batches of the rolling restart (replicas first), and this host's batch number.
 
         The result is {batches, batch, reverts, balances_cluster}. `batch` is -1 if this host does not restart.
@@ -653,7 +666,7 @@ class RedisInstance(RedisHost):
             nodes = self.deployments[self["cistern_target"]]["nodes"]
             hosts = pending = [node["host"] for node in nodes if node["host"] in self["ansible_play_hosts_all"]]
         else:
-            pending = self.list_pending("__redis_configured")
+            pending = self.list_hosts_pending_restart("__redis_configured")
             hosts = pending if self.is_rolling else []
         queues = {
             name: sorted({*members["instances"]} & {*hosts}, key=lambda host: (self._is_primary(host), host))
@@ -670,7 +683,7 @@ class RedisInstance(RedisHost):
     def _is_primary(self, host):
         """Whether a host's instance is a primary. An unknown role counts as primary, so that the host restarts last."""
         results = (
-            self.get_result("__redis_configured", host),
-            self.get_result("__redis_observed", host).get("instance"),
+            self.get_registered_result("__redis_configured", host),
+            self.get_registered_result("__redis_observed", host).get("instance"),
         )
         return next((result["role"] for result in results if "role" in (result or {})), "primary") == "primary"

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance 
     DROP_IN_TEMPLATES,
     TLS_PROTOCOLS,
     RedisHost,
-    describe_local_user,
+    describe_local_service_acl_user,
     is_ip_address,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, packages, schema, tls, users
@@ -41,14 +41,14 @@ class Sentinel(RedisHost):
 
         The role inspects a Sentinel again after changing the Redis instances that it monitors.
         """
-        result = self.get_result("__redis_sentinel_observed")
+        result = self.get_registered_result("__redis_sentinel_observed")
         return result if "sentinel" in result else self.observed
 
     # TLS. A Sentinel uses it for all of its deployments or for none, and they share one CA.
 
     @property
     def uses_tls(self):
-        return tls.has_tls_links(self.monitored[0]["tls"])
+        return tls.has_tls_between_servers(self.monitored[0]["tls"])
 
     @property
     def tls_deployments(self):
@@ -67,7 +67,7 @@ class Sentinel(RedisHost):
     @property
     def authority(self):
         first = self.tls_deployments[0]
-        return self.describe_authority(first["name"], first["nodes"][0]["host"])
+        return self.describe_certificate_authority(first["name"], first["nodes"][0]["host"])
 
     @functools.cached_property
     def certificate(self):
@@ -83,10 +83,12 @@ class Sentinel(RedisHost):
             self.variables.get(tls.ROTATE) in self.monitored_names,
         )
 
-    def describe_certificates(self):
+    def plan_sentinel_certificates(self):
         if not self.tls_deployments:
             return {"is_needed": False, "reason": "", "client_reason": ""}
-        return self.describe_issuing(self.report["sentinel"], self.tls_deployments, self.authority, self.certificate)
+        return self.plan_certificate_issuance(
+            self.report["sentinel"], self.tls_deployments, self.authority, self.certificate
+        )
 
     # sentinel.conf
 
@@ -128,13 +130,13 @@ class Sentinel(RedisHost):
             "announce-hostnames": uses_names,
         }
 
-    def _describe_monitor(self, deployment):
+    def _build_monitor_config(self, deployment):
         """Return the Sentinel monitor configuration for one deployment: name, quorum, members, passwords and settings.
 
         A Sentinel-only host lacks the variables of the deployment, so they come from its first instance.
         """
         variables = self.inventory[deployment["nodes"][0]["host"]]
-        settings = schema.merge_monitor_settings(variables["redis_sentinel_config"])
+        settings = schema.merge_sentinel_settings_with_defaults(variables["redis_sentinel_config"])
         password, has_default_user = variables["redis_password"], boolean(variables["redis_default_user"], strict=False)
         if not has_default_user:
             settings["auth-user"] = users.SENTINEL
@@ -142,12 +144,14 @@ class Sentinel(RedisHost):
             "name": deployment["monitor"],
             "deployment": deployment["name"],
             **{key: deployment[key] for key in ("mode", "quorum", "initial", "nodes", "sentinels")},
-            "auth_pass": password if has_default_user else users.derive_link_password(password, users.SENTINEL),
+            "auth_pass": password
+            if has_default_user
+            else users.derive_replication_or_sentinel_password(password, users.SENTINEL),
             "password": password,
             "settings": {name: str(value) for name, value in settings.items() if value is not None},
         }
 
-    def _list_retired_monitors(self):
+    def _list_monitors_to_remove(self):
         """Return [{name: Sentinel master name, endpoint}] for the instances that this Sentinel must not monitor."""
         nodes = [{**node, "monitor": each["monitor"]} for each in self.deployments.values() for node in each["nodes"]]
         wanted = {deployment["monitor"] for deployment in self.monitored}
@@ -190,7 +194,7 @@ class Sentinel(RedisHost):
             build_file_spec(path, "0755", source=self[name], absent=not self[name]) for name, path in HOOKS.values()
         ]
         for deployment in self.tls_deployments:
-            files += certificates.list_trust_files(deployment, self.authority, self.uses_tls)
+            files += certificates.list_ca_bundle_and_tls_endpoint_files(deployment, self.authority, self.uses_tls)
         return files + ([] if self.has_instance else [CONFIG_DIRECTORY])
 
     # Module arguments
@@ -200,10 +204,10 @@ class Sentinel(RedisHost):
         optional = ["python3-cryptography"] if self.tls_deployments else []
         return ["redis-sentinel", "redis-tools", "python3-redis", *optional]
 
-    def describe_packages(self):
-        return self.describe_installation(self.package_names, self.report["facts"])
+    def plan_sentinel_packages(self):
+        return self.plan_package_installation(self.package_names, self.report["facts"])
 
-    def describe_sentinel(self):
+    def describe_desired_sentinel_state(self):
         """Return this Sentinel's desired state, as the `sentinel` option of the redis_sentinel and observe actions.
 
         Its files are not rendered yet.
@@ -215,15 +219,15 @@ class Sentinel(RedisHost):
             "conf": build_file_spec(SENTINEL_CONF, "0640", "redis", template="etc/redis/sentinel.conf.j2", vars=values),
             "files": self.files,
             "password": self["redis_sentinel_password"],
-            "users": [describe_local_user("cistern-exporter", EXPORTER_RULES)] if has_exporter else [],
+            "users": [describe_local_service_acl_user("cistern-exporter", EXPORTER_RULES)] if has_exporter else [],
             "certificate": self.certificate,
             "hooks": {directive: path if self[variable] else "" for directive, (variable, path) in HOOKS.items()},
-            "deployments": [self._describe_monitor(deployment) for deployment in self.monitored],
+            "deployments": [self._build_monitor_config(deployment) for deployment in self.monitored],
             "me": "{address} {port}".format(**self.check["sentinels"][self.host]),
-            "retired": self._list_retired_monitors(),
+            "retired": self._list_monitors_to_remove(),
         }
 
-    def describe_rollout(self):
+    def plan_reconfiguration_and_restart(self):
         """Return the flags and host order for reconfiguring, restarting and verifying the Sentinels.
 
         tasks/sentinel*.yml read them.
@@ -231,8 +235,8 @@ class Sentinel(RedisHost):
         missing = packages.list_packages_to_install(
             self.package_names, self.report["facts"]["packages"], self["redis_version"]
         )
-        results = self.collect_results("__redis_sentinel_changed")
-        pending = [] if self.is_rolling else self.list_pending("__redis_sentinel_changed")
+        results = self.collect_registered_results("__redis_sentinel_changed")
+        pending = [] if self.is_rolling else self.list_hosts_pending_restart("__redis_sentinel_changed")
         return {
             "is_halted": {*self.monitored_names} <= self.select_deployments(self.failed_hosts),
             "differs": self.report["sentinel"]["differs"] or bool(missing),

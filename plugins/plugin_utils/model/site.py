@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Mod
 MODELS = {"firewall": firewall, "redis": redis, "citus": citus, "cache": cache, "monitoring": monitoring}
 
 
-def list_hosts(groups):
+def list_hosts_by_role(groups):
     """Return {Ansible role: the hosts that the role manages}."""
     of_redis = [*groups["redis"], *groups["redis_sentinel"]]
     machines = [*of_redis, *groups["citus"], *groups["monitoring"]]
@@ -20,9 +20,9 @@ def list_hosts(groups):
     }
 
 
-def list_observations(variables):
+def build_inspection_options_by_role(variables):
     """Return each role's options for inspecting this host, as the `requests` option of the observe action."""
-    hosts = list_hosts(variables["groups"])
+    hosts = list_hosts_by_role(variables["groups"])
     return [
         model.SPECS["observation"](variables)
         for role, model in MODELS.items()
@@ -30,16 +30,16 @@ def list_observations(variables):
     ]
 
 
-def select_changing_hosts(variables):
+def select_hosts_needing_changes(variables):
     """Return {Ansible role: hosts} for the roles that may have changes to make.
 
     If a host needs changes, the other hosts of its machine, Redis deployment and Citus cluster are included. A host
     that could not be inspected is assumed to need changes.
     """
-    site, managed = Model(variables), list_hosts(variables["groups"])
-    observed, cluster = site.collect_results("__observed"), managed["citus"]
-    shared = {host: {("machine", site.inventory.machine(host))} for host in observed}
-    members = site.get_result("__redis_check").get("members", {})
+    site, managed = Model(variables), list_hosts_by_role(variables["groups"])
+    observed, cluster = site.collect_registered_results("__observed"), managed["citus"]
+    shared = {host: {("machine", site.inventory.get_ssh_address_and_port(host))} for host in observed}
+    members = site.get_registered_result("__redis_check").get("members", {})
     groups = {("redis", name): [*each["instances"], *each["sentinels"]] for name, each in members.items()}
     for key, hosts in {**groups, ("citus", ""): cluster}.items():
         for host in shared.keys() & hosts:
@@ -62,4 +62,4 @@ def select_changing_hosts(variables):
     return {role: hosts for role, hosts in selected.items() if hosts}
 
 
-SPECS = {"observations": list_observations, "changing_hosts": select_changing_hosts}
+SPECS = {"observations": build_inspection_options_by_role, "changing_hosts": select_hosts_needing_changes}

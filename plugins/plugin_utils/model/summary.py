@@ -13,12 +13,12 @@ def format_run_summary(inventory, problems):
     check = current.get("__redis_check", {})
     plan = current.get("__redis_plan", {})
     deployments = (plan if plan and plan.get("id") == check.get("id") else check).get("deployments", {})
-    lines = [line for each in deployments.values() for line in _describe_redis(inventory, each, problems)]
-    return lines + _describe_citus(inventory, current.get("__citus_check", {}), problems)
+    lines = [line for each in deployments.values() for line in _format_redis_summary(inventory, each, problems)]
+    return lines + _format_citus_summary(inventory, current.get("__citus_check", {}), problems)
 
 
-def _find_observation(inventory, host, register, part):
-    results = (inventory.get_result(host, name) for name in (register, "__observed"))
+def _find_observed_host_state(inventory, host, register, part):
+    results = (inventory.get_registered_result(host, name) for name in (register, "__observed"))
     return next((result for result in results if part in result), {})
 
 
@@ -37,17 +37,20 @@ def _format_version(facts, package):
     return match[1] if match else ""
 
 
-def _describe_redis(inventory, deployment, problems):
+def _format_redis_summary(inventory, deployment, problems):
     mode, hosts = modes.get_deployment_mode(deployment), [node["host"] for node in deployment["nodes"]]
-    members, results = {}, [_find_observation(inventory, host, "__redis_observed", "instance") for host in hosts]
+    members, results = (
+        {},
+        [_find_observed_host_state(inventory, host, "__redis_observed", "instance") for host in hosts],
+    )
     for host, result in zip(hosts, results):
         if version := _format_version(result.get("facts", {}), "redis-server"):
             members[host] = {"role": result["instance"].get("role") if mode.linked else "primary", "version": version}
     # The final health check has seen the deployment after the changes.
     for host in hosts:
-        if (configured := inventory.get_result(host, "__redis_configured")).get("available"):
+        if (configured := inventory.get_registered_result(host, "__redis_configured")).get("available"):
             members[host] = {"role": "primary", "version": configured["version"]}
-        members |= inventory.get_result(host, "__redis_verified").get("members", {})
+        members |= inventory.get_registered_result(host, "__redis_verified").get("members", {})
     if not members:
         return []
     roles = {
@@ -83,18 +86,18 @@ def _format_redis_cli(inventory, deployment, host):
     ]
     if mode.has_slots:
         words += ["-c"]
-    if tls.has_tls_links(deployment["tls"]):
+    if tls.has_tls_between_servers(deployment["tls"]):
         words += ["--tls", "--cacert", f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"]
-        client = certificates.get_client_paths(deployment["name"])
+        client = certificates.get_client_certificate_paths(deployment["name"])
         words += [] if deployment["clients"] == "no" else ["--cert", client["certificate"], "--key", client["key"]]
     if str(variables["redis_default_user"]).lower() in ("false", "no"):
         words += ["--user", users.ADMIN]
     return f"{' '.join(words)} --askpass (on {host})"
 
 
-def _describe_citus(inventory, cluster, problems):
+def _format_citus_summary(inventory, cluster, problems):
     nodes = [node for node in cluster.get("nodes", []) if node["state"] == "present"]
-    results = [_find_observation(inventory, node["host"], "__citus_observed", "node") for node in nodes]
+    results = [_find_observed_host_state(inventory, node["host"], "__citus_observed", "node") for node in nodes]
     packages = [result["node"]["facts"] for result in results if result]
     versions = {_format_version(facts, name) for facts in packages for name in facts["packages"] if "citus" in name}
     if not any(versions):

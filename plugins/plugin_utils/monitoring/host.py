@@ -37,12 +37,12 @@ class Host(typing.NamedTuple):
         value = self.values.get(variable)
         return options[variable].get("default") if value is None else value
 
-    def address(self):
+    def get_address(self):
         """Return the address at which Prometheus scrapes the machine's exporters."""
         return str(self.values.get("monitoring_address") or self.fallback)
 
 
-def format_connect_host(addresses):
+def format_url_host_from_bind_addresses(addresses):
     """Return the host part of a URL for a server's first bind address."""
     first = convert_to_connect_address((addresses or ["127.0.0.1"])[0])
     return f"[{first}]" if ":" in first else first

@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import LOOPBACK, Endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import MACHINE_VARIABLES
@@ -36,7 +36,7 @@ def validate_monitoring_variables(hosts, options, thresholds):
             *_validate_host(host, options, thresholds),
         ):
             found.setdefault(text, []).append(host.name)
-    for members in group_by_machine(hosts).values():
+    for members in group_hosts_by_machine(hosts).values():
         for variable in MACHINE_VARIABLES:
             if len({str(host.get(variable, options)) for host in members}) > 1:
                 text = (
@@ -44,7 +44,7 @@ def validate_monitoring_variables(hosts, options, thresholds):
                     "set the same value for all of them"
                 )
                 found.setdefault(text, []).extend(host.name for host in members)
-        addresses = dict.fromkeys(host.address() for host in members)
+        addresses = dict.fromkeys(host.get_address() for host in members)
         if len(addresses) > 1:
             text = (
                 f"[MONITORING_ADDRESS_MISMATCH] monitoring_address: the inventory hosts on one machine "
@@ -82,29 +82,32 @@ def _find_port_conflicts(members, options):
         port = parse_integer_or_default(host.get(variable, options), 0)
         if port in used:
             yield (
-                f"[MONITORING_PORT_CONFLICT] {format_label(host, variable)}: "
+                f"[MONITORING_PORT_CONFLICT] {format_variable_with_location(host, variable)}: "
                 f"port {port} is already used by {used[port]} on this machine; choose another port"
             )
         used.setdefault(port, variable)
 
 
 def _validate_host(host, options, thresholds):
-    if not _is_address(host.address()):
+    if not _is_ip_address(host.get_address()):
         yield (
-            f"[VAR_INVALID_ADDRESS] {format_label(host, 'monitoring_address')}: {host.address()!r} is not an IP "
-            "address; "
+            f"[VAR_INVALID_ADDRESS] {format_variable_with_location(host, 'monitoring_address')}: "
+            f"{host.get_address()!r} is not an IP address; "
             "set the address at which Prometheus reaches this machine"
         )
-    elif ipaddress.ip_address(host.address()).is_loopback:
-        label = format_label(host, "monitoring_address")
+    elif ipaddress.ip_address(host.get_address()).is_loopback:
+        label = format_variable_with_location(host, "monitoring_address")
         yield (
-            f"[MONITORING_ADDRESS_LOOPBACK] {label}: {host.address()} is a loopback address; "
+            f"[MONITORING_ADDRESS_LOOPBACK] {label}: {host.get_address()} is a loopback address; "
             "set an address that other machines can reach"
         )
     for variable in PORTS:
         number = parse_integer_or_default(host.get(variable, options), 1)
         if not 1 <= number <= 65535:
-            yield f"[VAR_OUT_OF_RANGE] {format_label(host, variable)}: must be from 1 to 65535, not {number}"
+            yield (
+                f"[VAR_OUT_OF_RANGE] {format_variable_with_location(host, variable)}: must be from 1 to 65535, "
+                f"not {number}"
+            )
     for variable, pattern, example in (
         ("monitoring_scrape_interval", TIME, "15s"),
         ("monitoring_retention", TIME, "30d"),
@@ -113,23 +116,27 @@ def _validate_host(host, options, thresholds):
         value = host.get(variable, options)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
             yield (
-                f"[VAR_INVALID_FORMAT] {format_label(host, variable)}: must be a value such as {example}, not {value!r}"
+                f"[VAR_INVALID_FORMAT] {format_variable_with_location(host, variable)}: "
+                f"must be a value such as {example}, not {value!r}"
             )
     bind = host.get("monitoring_bind", options)
-    if isinstance(bind, str) and not _is_address(bind):
-        yield f"[VAR_INVALID_ADDRESS] {format_label(host, 'monitoring_bind')}: must be an IP address, not {bind!r}"
+    if isinstance(bind, str) and not _is_ip_address(bind):
+        yield (
+            f"[VAR_INVALID_ADDRESS] {format_variable_with_location(host, 'monitoring_bind')}: must be an IP address, "
+            f"not {bind!r}"
+        )
     yield from variables.validate_thresholds(host, "monitoring_thresholds", thresholds)
-    yield from _validate_receivers(host, options)
+    yield from _validate_alertmanager_receivers(host, options)
 
 
-def _is_address(text):
+def _is_ip_address(text):
     try:
         return bool(ipaddress.ip_address(text))
     except ValueError:
         return False
 
 
-def _validate_receivers(host, options):
+def _validate_alertmanager_receivers(host, options):
     """Yield the errors in the Alertmanager receivers and route.
 
     Only names are shown, because receivers can contain secrets.
@@ -141,18 +148,19 @@ def _validate_receivers(host, options):
     for number, name in enumerate(names, 1):
         if not isinstance(name, str) or not name:
             yield (
-                f"[MONITORING_RECEIVER_UNNAMED] {format_label(host, 'monitoring_receivers')}: "
+                f"[MONITORING_RECEIVER_UNNAMED] {format_variable_with_location(host, 'monitoring_receivers')}: "
                 f"entry {number} has no name; use Alertmanager's receiver format"
             )
         elif names.index(name) < number - 1:
             yield (
-                f"[MONITORING_RECEIVER_DUPLICATE] {format_label(host, 'monitoring_receivers')}: {name!r} appears twice"
+                f"[MONITORING_RECEIVER_DUPLICATE] {format_variable_with_location(host, 'monitoring_receivers')}: "
+                f"{name!r} appears twice"
             )
     route = host.get("monitoring_route", options)
     wanted = route.get("receiver") if isinstance(route, dict) else None
     if wanted is not None and wanted not in names:
         yield (
-            f"[MONITORING_RECEIVER_UNKNOWN] {format_label(host, 'monitoring_route')}: "
+            f"[MONITORING_RECEIVER_UNKNOWN] {format_variable_with_location(host, 'monitoring_route')}: "
             f"receiver {wanted!r} is not defined in monitoring_receivers"
         )
 
@@ -160,7 +168,7 @@ def _validate_receivers(host, options):
 def list_warnings(hosts, playing):
     """Return warnings about unmonitored servers and skipped machines. `playing` lists the hosts in the play."""
     found = []
-    for members in group_by_machine(hosts).values():
+    for members in group_hosts_by_machine(hosts).values():
         prometheus_hosts = [host.name for host in members if host.watches]
         for host in members:
             if prometheus_hosts and host.name in playing and not set(prometheus_hosts) & set(playing):
@@ -177,7 +185,7 @@ def list_warnings(hosts, playing):
     return found
 
 
-def group_by_machine(hosts):
+def group_hosts_by_machine(hosts):
     """Return {machine: its inventory hosts}, in the order of the inventory."""
     found: dict = {}
     for host in hosts:
@@ -185,14 +193,14 @@ def group_by_machine(hosts):
     return found
 
 
-def assign_services(hosts, options, playing):
+def assign_monitoring_services_to_hosts(hosts, options, playing):
     """Return {host: the monitoring services on its machine}.
 
     If inventory hosts share a machine, only one (`is_owner`) configures it. If the machine runs Prometheus, that host
     must be in the monitoring group.
     """
     found = {}
-    for members in group_by_machine(hosts).values():
+    for members in group_hosts_by_machine(hosts).values():
         candidates = [host.name for host in members if host.watches] or [host.name for host in members]
         owner = next((name for name in candidates if name in playing), None)
         uris = [host.instance["uri"] for host in members if host.instance]
@@ -200,7 +208,7 @@ def assign_services(hosts, options, playing):
         for host in members:
             found[host.name] = {
                 "is_owner": host.name == owner,
-                "address": host.address(),
+                "address": host.get_address(),
                 "watches": any(each.watches for each in members),
                 "redis": list(dict.fromkeys(uris)),
                 "shown": next((each.shown for each in members if each.shown), ""),
@@ -217,27 +225,29 @@ def assign_services(hosts, options, playing):
 def build_scrape_targets(hosts, options):
     """Return {job: [{targets, labels}]} in Prometheus's file_sd format."""
     found: dict = {"node": [], "redis": [], "sentinel": [], "postgresql": []}
-    for members in group_by_machine(hosts).values():
+    for members in group_hosts_by_machine(hosts).values():
         # A machine is labelled with the name of its first inventory host.
-        found["node"].append(_build_target(members[0], "node", options))
+        found["node"].append(_build_scrape_target(members[0], "node", options))
         found["redis"] += [
-            _build_target(host, "redis", options, host.instance["uri"], deployment=host.instance["deployment"])
+            _build_scrape_target(host, "redis", options, host.instance["uri"], deployment=host.instance["deployment"])
             for host in members
             if host.instance
         ]
         found["sentinel"] += [
-            _build_target(host, "redis", options, host.sentinel, deployment=(host.instance or {}).get("deployment", ""))
+            _build_scrape_target(
+                host, "redis", options, host.sentinel, deployment=(host.instance or {}).get("deployment", "")
+            )
             for host in members
             if host.sentinel
         ]
         # The exporter scrapes only one server per machine.
         found["postgresql"] += [
-            _build_target(host, "postgresql", options, deployment="citus") for host in members if host.node
+            _build_scrape_target(host, "postgresql", options, deployment="citus") for host in members if host.node
         ][:1]
     return {job: entries for job, entries in found.items() if entries}
 
 
-def _build_target(host, exporter, options, uri=None, **labels):
+def _build_scrape_target(host, exporter, options, uri=None, **labels):
     target = {"__param_target": uri} if uri else {}
     labels = {name: value for name, value in labels.items() if value}
     return {
@@ -247,4 +257,4 @@ def _build_target(host, exporter, options, uri=None, **labels):
 
 
 def _format_endpoint(host, exporter, options):
-    return str(Endpoint(host.address(), host.get(f"monitoring_{exporter}_exporter_port", options)))
+    return str(Endpoint(host.get_address(), host.get(f"monitoring_{exporter}_exporter_port", options)))

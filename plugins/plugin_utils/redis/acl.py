@@ -86,7 +86,7 @@ def list_commands(series: Series, modules: bool = False) -> set[str]:
     return {name for table in tables for since, names in table.items() if since <= series for name in names.split()}
 
 
-def validate_renames(lines: list[list[str]], series: Series) -> str | None:
+def validate_rename_command_lines(lines: list[list[str]], series: Series) -> str | None:
     """Return the first error in the rename-command lines, or None. Errors omit the new names, which are secrets."""
     names = list_commands(series)
     for line in lines:

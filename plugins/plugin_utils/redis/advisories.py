@@ -5,7 +5,7 @@ import pathlib
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, vulnerabilities
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 
 DATA = pathlib.Path(__file__).parent / "data/advisories.yml"
@@ -34,10 +34,10 @@ def find_unfixed_vulnerabilities(version, closed, bus=True):
     return vulnerabilities.find_unfixed_vulnerabilities(known, version, closed)
 
 
-def list_exposed_bus_hosts(deployments):
+def list_hosts_with_exposed_cluster_bus(deployments):
     """Return the hosts whose cluster bus is protected by neither the firewall role nor TLS."""
     clusters = [each for each in deployments.values() if modes.get_deployment_mode(each).has_slots]
-    plain = [each for each in clusters if not redis_tls.has_tls_links(each.get("tls"))]
+    plain = [each for each in clusters if not redis_tls.has_tls_between_servers(each.get("tls"))]
     return sorted(node["host"] for each in plain for node in each["nodes"] if not node["guarded"])
 
 
@@ -47,17 +47,17 @@ def find_vulnerabilities(host, buses=()):
     It is an error if enabling TLS would expose a vulnerability, and otherwise a warning.
 
     If Redis is not installed, the TLS check uses the apt candidate. `host` is an Instance, possibly with only a
-    Sentinel. `buses` is the result of list_exposed_bus_hosts().
+    Sentinel. `buses` is the result of list_hosts_with_exposed_cluster_bus().
     """
     facts = host.facts or {}
     name, version = get_installed_package(facts)
     upgrade = f"upgrade it ({UPGRADE_COMMAND.format(name)})"
     tls_vulnerability = describe_tls_vulnerability(facts)
-    if tls_vulnerability and host.tls() != "off" and (not version or host.observed_tls in ("off", "")):
+    if tls_vulnerability and host.get_tls_setting() != "off" and (not version or host.observed_tls in ("off", "")):
         remedy = f"{upgrade} first" if version else CANDIDATE_REMEDY
         yield (
             True,
-            f"[TLS_VULNERABLE_REDIS] {format_label(host, 'redis_tls')}: {tls_vulnerability}; {remedy}",
+            f"[TLS_VULNERABLE_REDIS] {format_variable_with_location(host, 'redis_tls')}: {tls_vulnerability}; {remedy}",
             [host.name],
         )
     elif found := find_unfixed_vulnerabilities(version, facts.get("closed"), host.name in buses):
@@ -70,17 +70,17 @@ def find_vulnerabilities(host, buses=()):
         yield False, text, [host.name]
 
 
-def needs_post_install_check(host):
+def needs_vulnerability_check_after_install(host):
     """Whether the TLS vulnerability check must wait until Redis is installed, for lack of package details."""
     facts = host.facts
-    if facts is None or host.tls() == "off" or get_installed_package(facts)[1]:
+    if facts is None or host.get_tls_setting() == "off" or get_installed_package(facts)[1]:
         return False
-    return not _select_package(facts)[0] or facts.get("closed") is None
+    return not _get_installed_or_candidate_version(facts)[0] or facts.get("closed") is None
 
 
 def describe_tls_vulnerability(facts):
     """Describe the vulnerability that TLS would expose in the installed or candidate package, or return ""."""
-    package, template = _select_package(facts)
+    package, template = _get_installed_or_candidate_version(facts)
     by_tls = [each for each in find_unfixed_vulnerabilities(package, facts.get("closed")) if each.get("tls")]
     return f"with {template.format(package)}, {by_tls[0]['what']} ({by_tls[0]['id']})" if by_tls else ""
 
@@ -92,7 +92,7 @@ def get_installed_package(facts):
     return name, packages.get(name, {}).get("version", "")
 
 
-def _select_package(facts):
+def _get_installed_or_candidate_version(facts):
     """Return (Redis version, message template), for the installed package or else the one that APT would install."""
     name, version = get_installed_package(facts)
     if version:

@@ -50,19 +50,25 @@ def combine_audits(deployments, audited):
             "inconsistent_users": sorted(
                 each for each, by_host in rules.items() if len(set(by_host.values())) > 1 or len(by_host) < len(results)
             ),
-            "denied": [each for each in _merge_denials(results) if not _is_expected_certificate_failure(each, servers)],
+            "denied": [
+                each
+                for each in _merge_acl_denials(results)
+                if not _is_harmless_certificate_login_failure(each, servers)
+            ],
             **{part: _sum_counts(result[part] for result in results.values()) for part in ("calls", "would_deny")},
             "latency": {host: result["latency"] for host, result in results.items() if result["latency"]},
         }
-        audit["shared_commands"] = _find_shared_commands({**audit["calls"], **audit["would_deny"]}, deployment["mode"])
+        audit["shared_commands"] = _find_commands_also_sent_internally(
+            {**audit["calls"], **audit["would_deny"]}, deployment["mode"]
+        )
         audit["suggested_rules"] = {
-            **_suggest_default_replacement(audit, deployment["mode"]),
+            **_suggest_acl_rules_to_replace_default_user(audit, deployment["mode"]),
             **_suggest_rules_for_denials(audit),
         }
     return found
 
 
-def _is_expected_certificate_failure(refusal, servers):
+def _is_harmless_certificate_login_failure(refusal, servers):
     """Whether an ACL LOG entry is a failed certificate login by a Redis server, Sentinel or local service.
 
     Such failures are harmless, because these clients then log in with a password.
@@ -71,7 +77,7 @@ def _is_expected_certificate_failure(refusal, servers):
     return refusal["reason"] == "tls-cert" and (user in servers or user.startswith("programs of "))
 
 
-def _merge_denials(results):
+def _merge_acl_denials(results):
     counts: dict = {}
     for host, result in results.items():
         for each in result["denied"]:
@@ -86,7 +92,7 @@ def _merge_denials(results):
     ]
 
 
-def _find_shared_commands(calls, mode):
+def _find_commands_also_sent_internally(calls, mode):
     """Return {command: sender} for the commands in `calls` that Redis, Sentinel or Cistern itself may have sent."""
     others = {**redis_commands.list_required_commands(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
     # The only SCRIPT subcommand that Sentinel sends is KILL.
@@ -102,7 +108,7 @@ def _sum_counts(parts):
     return dict(sorted(found.items(), key=lambda each: -each[1]))
 
 
-def update_last_seen(found, before, today):
+def update_user_last_seen_dates(found, before, today):
     """Record in each deployment's audit the date on which each ACL user was last seen connected.
 
     Adds `last_seen`, {user: date}, and `since`, the date of the first audit.
@@ -126,13 +132,13 @@ def format_report(found):
         text += _format_section("Denied requests", [_format_denial(one) for one in each["denied"]])
         text += _format_section(
             "Commands in use that the cache permissions (cache: true) would deny",
-            [*_format_commands_to_be_denied(each)],
+            [*_format_commands_denied_by_cache_acl(each)],
         )
         text += _format_section(
             "Latency spikes",
             [f"{host}: {event} {ms} ms" for host, events in each["latency"].items() for event, ms in events.items()],
         )
-        text += _format_suggestions(each)
+        text += _format_suggested_acl_rules(each)
         text.append("")
     return text
 
@@ -164,7 +170,7 @@ def _format_denial(one):
     return f"{one['count']} x {one['object']} by {one['user']} from {one['from'] or 'localhost'} ({one['reason']})"
 
 
-def _format_commands_to_be_denied(each):
+def _format_commands_denied_by_cache_acl(each):
     """Yield a report line for each command in use that an ACL user with `cache: true` would not be allowed to run.
 
     Commands that only applications send come first.
@@ -179,7 +185,7 @@ def _format_section(title, entries):
     return ["", f"  {title}:", *(f"    {entry}" for entry in entries[:MAX_LISTED]), *more] if entries else []
 
 
-def _suggest_default_replacement(each, mode):
+def _suggest_acl_rules_to_replace_default_user(each, mode):
     """Suggest ACL rules for a new user to replace `default`, covering the commands in use.
 
     Return {"default": rules} with placeholders for the keys, or {} if no client connects as default.
@@ -203,12 +209,12 @@ def _suggest_rules_for_denials(each):
     names = {user["name"] for user in each["users"] if not user["name"].startswith(redis_users.PREFIX)}
     for one in each["denied"]:
         if one["reason"] in RULE_PREFIXES and one["user"] in names - {redis_users.DEFAULT}:
-            what = one["object"] if one["reason"] == "command" else _generalize_name(one["object"])
+            what = one["object"] if one["reason"] == "command" else _convert_name_to_acl_pattern(one["object"])
             found.setdefault(one["user"], set()).add(RULE_PREFIXES[one["reason"]] + what)
     return {user: " ".join(sorted(rules)) for user, rules in sorted(found.items())}
 
 
-def _generalize_name(name):
+def _convert_name_to_acl_pattern(name):
     """Convert a key or channel name to an ACL glob pattern, such as user:* for user:42.
 
     Characters that are invalid in a rule become "?".
@@ -219,7 +225,7 @@ def _generalize_name(name):
     return found if found.strip("*:") else safe
 
 
-def _format_suggestions(each):
+def _format_suggested_acl_rules(each):
     """Return the report lines that suggest ACL rules, as YAML for the inventory.
 
     They are only suggestions, because a denial may have been intended.

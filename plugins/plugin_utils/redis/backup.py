@@ -5,11 +5,11 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import is_within, validate_backup_path
+from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_systemd_calendar_expression
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import is_within_directory, validate_backup_path
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     MIN_PASSWORD_LENGTH,
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import group_by_deployment
@@ -33,7 +33,7 @@ _SFTP = re.compile(
 )
 
 
-def redact_repository(repository):
+def redact_repository_credentials(repository):
     """Return a repository address without its credentials, for logs and world-readable files."""
     return _ADDRESS.sub(_strip_credentials, repository, count=1)
 
@@ -48,7 +48,7 @@ def validate_backup(instance):
     declared = instance.values.get(NAME)
     if not isinstance(declared, dict) or not declared:
         return
-    where = format_label(instance, NAME)
+    where = format_variable_with_location(instance, NAME)
     for key in ("repository", "password"):
         if not declared.get(key):
             yield f"[VAR_MISSING_KEY] {where}: has no `{key}`, which is required"
@@ -64,7 +64,11 @@ def validate_backup(instance):
         yield f"[VAR_LINE_BREAK] {where}: password contains a line break. Remove it"
     yield from (
         add_context_to_message(where, text)
-        for text in [*_validate_environment(declared), *_validate_schedules(declared), *_validate_retention(declared)]
+        for text in [
+            *_validate_environment_variables(declared),
+            *_validate_schedules(declared),
+            *_validate_retention(declared),
+        ]
     )
 
 
@@ -72,12 +76,13 @@ def _validate_repository(declared, instance):
     repository = declared["repository"]
     if repository.startswith("/"):
         yield from (
-            add_context_to_message("repository", text) for text in validate_backup_path(repository, instance.data_dir())
+            add_context_to_message("repository", text)
+            for text in validate_backup_path(repository, instance.get_data_dir())
         )
     elif not repository.startswith(BACKEND_PREFIXES):
         yield (
             "[BACKUP_REPOSITORY_UNSUPPORTED] repository: must be an absolute path or begin with "
-            f"{', '.join(BACKEND_PREFIXES)}, not '{redact_repository(repository)}'"
+            f"{', '.join(BACKEND_PREFIXES)}, not '{redact_repository_credentials(repository)}'"
         )
     elif re.search(r"[\s'\"]", repository):
         yield "[BACKUP_PATH_INVALID_CHARACTER] repository: must not contain spaces or quotes"
@@ -85,7 +90,7 @@ def _validate_repository(declared, instance):
         if not _SFTP.fullmatch(repository):
             yield (
                 "[BACKUP_SFTP_ADDRESS_INVALID] repository: must be sftp:user@host:/path or "
-                f"sftp://user@host:port//path, not '{redact_repository(repository)}'"
+                f"sftp://user@host:port//path, not '{redact_repository_credentials(repository)}'"
             )
         for key in ("ssh_key", "known_hosts"):
             if not declared.get(key):
@@ -95,7 +100,7 @@ def _validate_repository(declared, instance):
                 )
 
 
-def _validate_environment(declared):
+def _validate_environment_variables(declared):
     values = declared.get("environment")
     for name, value in values.items() if isinstance(values, dict) else ():
         if name in RESERVED_ENVIRONMENT:
@@ -114,7 +119,7 @@ def _validate_schedules(declared):
         value = declared.get(key)
         if key == "verify" and value == "":
             continue
-        if isinstance(value, str) and not is_calendar(value):
+        if isinstance(value, str) and not is_systemd_calendar_expression(value):
             yield (
                 f"[VAR_INVALID_SCHEDULE] {key}: must be a systemd OnCalendar expression, such as hourly, "
                 f"daily or '*-*-* 03:15', not '{value}'"
@@ -151,15 +156,18 @@ def check_repositories(instances):
             )
         if isinstance(written[0], dict) and isinstance(written[0].get("repository"), str):
             declared[name] = (written[0]["repository"], hosts)
-        if modes.get_mode_by_name(members[0].mode()).has_slots and len({each.machine for each in members}) > 1:
+        if (
+            modes.get_mode_by_name(members[0].get_redis_mode()).has_slots
+            and len({each.machine for each in members}) > 1
+        ):
             spread_clusters.add(name)
     paths = {name: _normalize_repository(repository) for name, (repository, _hosts) in declared.items()}
     for name, (repository, hosts) in declared.items():
         for other in list(declared)[: list(declared).index(name)]:
-            if is_within(paths[name], paths[other]) or is_within(paths[other], paths[name]):
+            if is_within_directory(paths[name], paths[other]) or is_within_directory(paths[other], paths[name]):
                 text = (
                     f"[BACKUP_REPOSITORY_SHARED] deployments {other} and {name}: share the repository "
-                    f"{redact_repository(repository)}. Use a separate repository for each"
+                    f"{redact_repository_credentials(repository)}. Use a separate repository for each"
                 )
                 yield True, text, [*declared[other][1], *hosts]
         if repository.startswith("/") and name in spread_clusters:
@@ -181,4 +189,4 @@ def _normalize_repository(repository):
     # An absolute path does not depend on the user.
     text = re.sub(r"^sftp://([^/]*?)(?::22)?/", r"sftp:\1:", repository)
     text = re.sub(r"^sftp:[^/]*@(?=[^/]*:/)", "sftp:", text)
-    return posixpath.normpath(re.sub(r"^(\w+:)https?://", r"\1", redact_repository(text)))
+    return posixpath.normpath(re.sub(r"^(\w+:)https?://", r"\1", redact_repository_credentials(text)))

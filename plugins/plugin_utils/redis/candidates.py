@@ -8,17 +8,21 @@ summarize_primary_candidate() in instance/replication_risks.py.
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 
 
-def find_refusals(deployments, observed) -> list[str]:
+def find_split_brain_errors(deployments, observed) -> list[str]:
     """Return one error for each deployment whose members would elect different primaries."""
-    return [error for deployment in deployments.values() if (error := _check(deployment, observed))]
+    return [
+        error
+        for deployment in deployments.values()
+        if (error := _check_members_would_elect_same_primary(deployment, observed))
+    ]
 
 
-def select_primary(deployment, observed) -> str:
+def select_primary_to_start_first(deployment, observed) -> str:
     """Return the host that should become the primary of a deployment that has data but no primary yet.
 
     The other members must be able to reach it before they are configured. Return "" if none must go first.
     """
-    candidates = _list_candidates(deployment, observed)
+    candidates = _list_primary_candidates(deployment, observed)
     if len(candidates) > 1:
         initial = _get_initial_primary(deployment)
         return initial if initial in candidates else ""
@@ -27,7 +31,7 @@ def select_primary(deployment, observed) -> str:
     return next((host for host, each in candidates.items() if each["is_hidden"] or not each["running"]), "")
 
 
-def _list_candidates(deployment, observed):
+def _list_primary_candidates(deployment, observed):
     reports = {node["host"]: (observed.get(node["host"]) or {}).get("instance", {}) for node in deployment["nodes"]}
     return {host: report["candidate"] for host, report in reports.items() if "candidate" in report}
 
@@ -36,8 +40,8 @@ def _get_initial_primary(deployment):
     return topology.map_endpoints_to_hosts(deployment).get(deployment["initial"])
 
 
-def _check(deployment, observed) -> str:
-    candidates = _list_candidates(deployment, observed)
+def _check_members_would_elect_same_primary(deployment, observed) -> str:
+    candidates = _list_primary_candidates(deployment, observed)
     if not candidates:
         return ""
     name, initial = deployment["name"], _get_initial_primary(deployment)

@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     validate_certificate_names,
 )
 
@@ -15,7 +15,7 @@ HEADER = "# Written by Cistern (redis_tls, redis_tls_port): the TLS endpoints of
 def describe_server_certificate(authority, deployment, server, names, rotate=False, signed="", clients="no"):
     """Return a server's certificate paths, names and trusted CAs, as options for module_utils/host/certificate.py.
 
-    `authority` is a result of read_authority(), plus the `host` whose certificate may be in issued/. `signed` is a
+    `authority` is a result of read_ca_settings(), plus the `host` whose certificate may be in issued/. `signed` is a
     newly signed PEM certificate. `clients` is the value of tls-auth-clients.
     """
     directory = f"{trust.DIRECTORY}/{deployment}"
@@ -32,7 +32,7 @@ def describe_server_certificate(authority, deployment, server, names, rotate=Fal
         "rotate": rotate,
         "certificate_content": external or signed,
         "issued": bool(external),
-        "client": None if clients == "no" else get_client_paths(deployment),
+        "client": None if clients == "no" else get_client_certificate_paths(deployment),
     }
 
 
@@ -44,14 +44,14 @@ def build_tls_file_directives(certificate):
 
 def find_certificate_errors(instance):
     """Yield the errors in an instance's certificate names and in its externally issued certificate."""
-    if instance.tls() == "off":
+    if instance.get_tls_setting() == "off":
         return
     yield from validate_certificate_names(instance, "redis_certificate_names")
     # The cluster bus always requires a client certificate (clusterAcceptHandler in src/cluster.c).
-    is_client = modes.get_mode_by_name(instance.mode()).has_slots or (
-        instance.is_linked() and instance.get_client_authentication() != "password"
+    is_client = modes.get_mode_by_name(instance.get_redis_mode()).has_slots or (
+        instance.is_in_replicated_or_cluster_mode() and instance.get_client_authentication() != "password"
     )
-    address = str(instance.address())
+    address = str(instance.get_address())
     yield from external_certificates.find_certificate_errors(
         instance.authority, instance.name, address, "redis", instance.values, is_client
     )
@@ -61,14 +61,14 @@ def find_certificate_warnings(hosts):
     """Yield (is_error, message, hosts) about expiring CAs, unused certificates and mTLS without TLS."""
     by_authority: dict = {}
     for host in hosts:
-        if host.tls() != "off":
-            by_authority.setdefault(host.locate_authority(), []).append(host.name)
+        if host.get_tls_setting() != "off":
+            by_authority.setdefault(host.get_ca_directory_and_certificate(), []).append(host.name)
         elif host.get_client_authentication() != "password":
             problem = "has no effect while redis_tls is off. Set redis_tls: required"
             yield (
                 False,
-                f"[TLS_CLIENT_AUTH_INACTIVE] {format_label(host, 'redis_tls_clients')}: {problem}, or remove "
-                "this variable",
+                f"[TLS_CLIENT_AUTH_INACTIVE] {format_variable_with_location(host, 'redis_tls_clients')}: {problem}, "
+                "or remove this variable",
                 [host.name],
             )
     explicit = {host.authority for host in hosts if "redis_ca_dir" in host.values}
@@ -80,7 +80,7 @@ def find_certificate_warnings(hosts):
             yield False, text, names
 
 
-def check_partial_ca_change(declared, observed, left_out):
+def check_ca_change_includes_all_hosts(declared, observed, left_out):
     """Yield an error for each deployment that would switch to a new CA while --limit excludes some of its hosts.
 
     `observed` is {host: result of the observe module}.
@@ -89,12 +89,12 @@ def check_partial_ca_change(declared, observed, left_out):
         hosts = dict.fromkeys(each["host"] for each in [*deployment["nodes"], *deployment["sentinels"]])
         reasons = [reason for host in hosts for reason in _list_renewal_reasons(observed.get(host) or {})]
         if deployment["tls"] != "off":
-            yield from certificates.check_partial_ca_change(
+            yield from certificates.check_ca_change_includes_all_hosts(
                 "redis_ca_dir", reasons, [host for host in hosts if host in left_out]
             )
 
 
-def get_client_paths(deployment, name=trust.CLIENT):
+def get_client_certificate_paths(deployment, name=trust.CLIENT):
     """Return the paths {certificate, key} of the client certificate that local services use for a deployment."""
     return {
         kind: f"{trust.DIRECTORY}/{deployment}/{name}.{end}" for kind, end in (("certificate", "crt"), ("key", "key"))
@@ -115,7 +115,7 @@ def find_client_certificate(host, declared):
     return ""
 
 
-def list_trust_files(deployment, authority, at_start=False):
+def list_ca_bundle_and_tls_endpoint_files(deployment, authority, at_start=False):
     """Return the file specifications of a deployment's CA bundle and TLS endpoint list, both world-readable.
 
     `at_start` is true if the service reads the CAs only at startup, so that a change requires a restart.
@@ -129,12 +129,13 @@ def list_trust_files(deployment, authority, at_start=False):
     return [{**found[0], "unit": True}, *found[1:]] if at_start else found
 
 
-def check_presence(declared, authorities, observed):
+def check_controller_has_cas(declared, authorities, observed):
     """Check that the controller has each TLS deployment's CA, and return (errors, warnings).
 
     A lost CA is an error. A CA that the run would create is a warning.
 
-    `authorities` is {instance: Instance.locate_authority()}. `observed` is {host: its report}, for reachable hosts.
+    `authorities` is {instance: Instance.get_ca_directory_and_certificate()}.
+    `observed` is {host: its report}, for reachable hosts.
     """
     reports: dict = {}
     host_copies = {}
@@ -149,7 +150,9 @@ def check_presence(declared, authorities, observed):
     errors, warnings = [], []
     for (directory, certificate), host_copy in host_copies.items():
         reasons = reports[directory, certificate]
-        refusals, risks = certificates.check_presence(directory, "redis_ca_dir", reasons, host_copy, certificate)
+        refusals, risks = certificates.check_controller_has_ca(
+            directory, "redis_ca_dir", reasons, host_copy, certificate
+        )
         errors += refusals
         warnings += risks
     return errors, warnings

@@ -17,29 +17,29 @@ SUITES = (*DEFAULT_SUITES, "TLS_AES_128_CCM_SHA256", "TLS_AES_128_CCM_8_SHA256")
 
 def validate_ciphers(instance):
     """Yield the errors in an instance's TLS protocols and ciphers."""
-    settings = instance.directives()
+    settings = instance.get_merged_directives()
     # The directive check reports values that are not strings.
     protocols, ciphers, suites = (settings[name] if isinstance(settings.get(name), str) else "" for name in DIRECTIVES)
     # Protocol names are case-insensitive.
     enabled = [name for name in PROTOCOLS if name.lower() in (protocols or " ".join(PROTOCOLS)).lower().split()]
     if not enabled:
         yield (
-            f"[TLS_PROTOCOLS_UNUSABLE] {instance.locate_definition(DIRECTIVES[0])[0]}: "
+            f"[TLS_PROTOCOLS_UNUSABLE] {instance.locate_setting_in_inventory(DIRECTIVES[0])[0]}: "
             "Cistern supports none of these protocols. Add TLSv1.2 or TLSv1.3"
         )
     named = suites.split(":") if suites else []
     unknown = [name for name in named if name not in SUITES]
     if unknown:
         yield (
-            f"[TLS_CIPHERSUITE_UNKNOWN] {instance.locate_definition(DIRECTIVES[2])[0]}: {unknown[0]} is not a TLS 1.3 "
-            "cipher suite. "
+            f"[TLS_CIPHERSUITE_UNKNOWN] {instance.locate_setting_in_inventory(DIRECTIVES[2])[0]}: "
+            f"{unknown[0]} is not a TLS 1.3 cipher suite. "
             f"Use a colon-separated list from {', '.join(SUITES)}"
         )
     elif named and "TLSv1.3" in enabled and not {*named} & {*DEFAULT_SUITES}:
         # Allowing TLS 1.2 as well does not help, because the version is negotiated first.
         yield (
-            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.locate_definition(DIRECTIVES[2])[0]}: clients offer none of these "
-            f"cipher suites by default. Add {DEFAULT_SUITES[0]}"
+            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.locate_setting_in_inventory(DIRECTIVES[2])[0]}: "
+            f"clients offer none of these cipher suites by default. Add {DEFAULT_SUITES[0]}"
         )
     if ciphers:
         error = _validate_tls12_ciphers(
@@ -48,12 +48,12 @@ def validate_ciphers(instance):
             bool(external_certificates.read_certificate(instance.authority, instance.name)),
         )
         if error:
-            yield add_context_to_message(instance.locate_definition(DIRECTIVES[1])[0], error)
+            yield add_context_to_message(instance.locate_setting_in_inventory(DIRECTIVES[1])[0], error)
 
 
 def get_cipher_settings(instance):
     """Return the protocol and cipher directives that are set for an instance."""
-    settings = instance.directives()
+    settings = instance.get_merged_directives()
     return {name: settings[name] for name in DIRECTIVES if settings.get(name)}
 
 

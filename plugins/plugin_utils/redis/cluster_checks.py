@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
@@ -29,7 +29,7 @@ def validate_cluster(deployment, members, options):
     `members` are the cluster's Instances.
     """
     nodes, replicas = deployment["nodes"], deployment["replicas"]
-    where = format_label(members[0], "redis_cluster_replicas")
+    where = format_variable_with_location(members[0], "redis_cluster_replicas")
     if replicas < 0:
         yield True, f"[VAR_OUT_OF_RANGE] {where}: must be 0 or more, not {replicas}"
         return
@@ -45,8 +45,8 @@ def validate_cluster(deployment, members, options):
             f"Use at least {need} instances, or fewer replicas",
         )
         return
-    yield from _validate_placement(nodes, wanted, replicas)
-    settings = members[0].directives()
+    yield from _validate_replica_placement(nodes, wanted, replicas)
+    settings = members[0].get_merged_directives()
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
         yield (
             False,
@@ -57,10 +57,10 @@ def validate_cluster(deployment, members, options):
     for text in check_failure_timeout(
         parse_integer_or_default(settings.get("cluster-node-timeout"), MIN_FAILURE_TIMEOUT_MS)
     ):
-        yield False, add_context_to_message(members[0].locate_definition("cluster-node-timeout")[0], text)
+        yield False, add_context_to_message(members[0].locate_setting_in_inventory("cluster-node-timeout")[0], text)
     ports = sorted({str(node["bus_port"]) for node in nodes if not node["guarded"]})
     # With TLS, joining requires a certificate from the CA (clusterAcceptHandler in src/cluster.c).
-    if ports and not redis_tls.has_tls_links(deployment["tls"]):
+    if ports and not redis_tls.has_tls_between_servers(deployment["tls"]):
         yield (
             False,
             "[CLUSTER_BUS_UNPROTECTED] the cluster bus has no authentication, "
@@ -92,18 +92,18 @@ def _format_replica_count(count):
 def _validate_instances(deployment, members, options):
     """Yield (is_error, message) for each node whose address, bus port or settings are invalid in a cluster."""
     for each, node in zip(members, deployment["nodes"]):
-        settings, replaced = each.directives(), each.values.get("redis_cluster_replaces")
+        settings, replaced = each.get_merged_directives(), each.values.get("redis_cluster_replaces")
         if normalize_host_name(node["address"]) != "localhost" and normalize_ip(node["address"]) is None:
             yield (
                 True,
-                f"[CLUSTER_ADDRESS_NOT_IP] {each.locate_definition('redis_address')[0]}: "
+                f"[CLUSTER_ADDRESS_NOT_IP] {each.locate_setting_in_inventory('redis_address')[0]}: "
                 f"{each.name} has the host name {node['address']}, but cluster nodes "
                 "identify each other by IP address. Use the IP address",
             )
         if node["bus_port"] > MAX_PORT:
             yield (
                 True,
-                f"[CLUSTER_BUS_PORT_INVALID] {each.locate_definition('redis_port')[0]}: "
+                f"[CLUSTER_BUS_PORT_INVALID] {each.locate_setting_in_inventory('redis_port')[0]}: "
                 f"the cluster bus port of {each.name} would be {node['bus_port']}, "
                 f"its port plus 10000. Use a port up to {MAX_PORT - BUS_PORT_OFFSET}, or set cluster-port "
                 "(Redis 7.0 or later)",
@@ -111,7 +111,7 @@ def _validate_instances(deployment, members, options):
         if parse_integer_or_default(settings.get("databases"), 1) != 1:
             yield (
                 True,
-                f"[CLUSTER_MULTIPLE_DATABASES] {each.locate_definition('databases')[0]}: "
+                f"[CLUSTER_MULTIPLE_DATABASES] {each.locate_setting_in_inventory('databases')[0]}: "
                 "Redis Cluster supports only database 0. Remove this setting, "
                 "and separate applications by key prefix or by deployment",
             )
@@ -119,20 +119,20 @@ def _validate_instances(deployment, members, options):
         if min_replicas > deployment["replicas"]:
             yield (
                 True,
-                f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] {each.locate_definition('min-replicas-to-write')[0]}: "
+                f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] {each.locate_setting_in_inventory('min-replicas-to-write')[0]}: "
                 f"is {min_replicas}, but each primary has {_format_replica_count(deployment['replicas'])} "
                 "(redis_cluster_replicas), so all writes would be rejected",
             )
         if replaced and replaced not in deployment["gone"]:
             yield (
                 True,
-                f"[CLUSTER_REPLACED_HOST_UNKNOWN] {each.locate_definition('redis_cluster_replaces')[0]}: "
+                f"[CLUSTER_REPLACED_HOST_UNKNOWN] {each.locate_setting_in_inventory('redis_cluster_replaces')[0]}: "
                 f"{replaced} is not another host of this deployment. Set it to the host that "
                 f"{each.name} replaces, or remove it if the replacement is complete",
             )
 
 
-def _validate_placement(nodes, wanted, replicas):
+def _validate_replica_placement(nodes, wanted, replicas):
     primaries = placement.select_primaries(nodes, wanted)
     machines = collections.Counter(node["machine"] for node in nodes if node["endpoint"] in primaries)
     machine, most = machines.most_common(1)[0]
@@ -169,13 +169,13 @@ def _validate_placement(nodes, wanted, replicas):
             return
 
 
-def find_misplaced_variables(instances):
+def find_cluster_variables_on_non_cluster_hosts(instances):
     """Yield (is_error, message, hosts) for each host that sets redis_cluster_replaces but is not in a cluster."""
     for each in instances:
-        if each.values.get("redis_cluster_replaces") and not modes.get_mode_by_name(each.mode()).has_slots:
+        if each.values.get("redis_cluster_replaces") and not modes.get_mode_by_name(each.get_redis_mode()).has_slots:
             yield (
                 True,
-                f"[REDIS_REPLACE_NEEDS_CLUSTER] {each.locate_definition('redis_cluster_replaces')[0]}: "
+                f"[REDIS_REPLACE_NEEDS_CLUSTER] {each.locate_setting_in_inventory('redis_cluster_replaces')[0]}: "
                 "requires redis_mode: cluster. "
                 "In other modes, add the new host and remove the old one with playbooks/redis_remove.yml",
                 [each.name],

@@ -38,7 +38,7 @@ def describe_cluster(members, nodes, options):
                 "bus_port": _get_announced_bus_port(each, options),
                 "machine": " ".join(map(str, each.machine)),
                 "zone": str(each.get("redis_zone", options) or ""),
-                "maxmemory": each.maxmemory(),
+                "maxmemory": each.get_maxmemory_bytes(),
                 "guarded": each.guarded,
             }
             for each, node in zip(members, nodes)
@@ -60,7 +60,7 @@ def find_replaced_hosts(instances):
         old.name
         for each, old in pairs
         if old
-        and modes.get_mode_by_name(each.mode()).has_slots
+        and modes.get_mode_by_name(each.get_redis_mode()).has_slots
         and each.values.get("redis_deployment") == old.values.get("redis_deployment")
         # A host cannot replace itself, or a host that is itself a replacement.
         and not old.values.get("redis_cluster_replaces")
@@ -69,12 +69,12 @@ def find_replaced_hosts(instances):
 
 def _get_announced_bus_port(instance, options):
     """Return the cluster bus port that other nodes connect to."""
-    return parse_integer_or_default(instance.directives().get("cluster-announce-bus-port"), 0) or instance.bus_port(
-        options
-    )
+    return parse_integer_or_default(
+        instance.get_merged_directives().get("cluster-announce-bus-port"), 0
+    ) or instance.get_cluster_bus_port(options)
 
 
-def compare_clusters(deployments, observed):
+def compare_clusters_with_inventory(deployments, observed):
     """Return (names of the clusters that differ from the inventory, errors, warnings).
 
     `observed` is {host: result of the observe module}. A cluster with an unobserved node is skipped.
@@ -85,7 +85,7 @@ def compare_clusters(deployments, observed):
             continue
         views = {
             node["endpoint"]: redis_tls.use_inventory_endpoints_in_cluster_state(
-                _get_node_view(node, observed[node["host"]]), deployment["nodes"]
+                _get_cluster_state_reported_by_node(node, observed[node["host"]]), deployment["nodes"]
             )
             for node in deployment["nodes"]
             if observed.get(node["host"])
@@ -120,7 +120,7 @@ def compare_clusters(deployments, observed):
     return changing, errors, warnings
 
 
-def check_partial_removal(deployments, playing):
+def check_node_removal_includes_remaining_node(deployments, playing):
     """Return an error for each cluster from which nodes are removed while --limit excludes all remaining nodes."""
     return [
         f"[CLUSTER_REMOVAL_PARTIAL] deployment {name}: the remaining cluster nodes must run CLUSTER FORGET for the "
@@ -146,6 +146,6 @@ def _describe_unknown_node(node):
     return insert_after_error_code(f"the cluster node {where} is not in the inventory and", detail)
 
 
-def _get_node_view(node, result):
+def _get_cluster_state_reported_by_node(node, result):
     stopped = {"answers": False, "why": "the server is not running"}
     return (result.get("instance") or {}).get("node") or stopped

@@ -68,7 +68,7 @@ def _parse_arguments(item: object) -> list[str]:
     return split_arguments(text) if text.strip(SPACES) else [text]
 
 
-def split_into_lines(value: object, spec: dict) -> list[list[str]]:
+def convert_value_to_conf_lines(value: object, spec: dict) -> list[list[str]]:
     """Convert a directive's inventory value to redis.conf lines, each a list of arguments.
 
     Raises ValueError if the structure of the value is invalid.

@@ -31,7 +31,7 @@ def build_validated_conf(action, name: str, template_vars: dict, baseline) -> tu
     except AnsibleError as error:
         return "", [f"[REDIS_TEMPLATE_FAILED] redis_conf_template: Cannot render {name}: {error}"]
     text = ("" if redis_conf.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
-    return text, find_errors(text, template_vars["settings"], baseline)
+    return text, find_rendered_conf_errors(text, template_vars["settings"], baseline)
 
 
 def render_template(action, name: str, template_vars: dict) -> str:
@@ -48,7 +48,7 @@ def render_template(action, name: str, template_vars: dict) -> str:
     return str(templar.evaluate_expression(expression) or "")
 
 
-def find_errors(text: str, settings: dict, baseline) -> list[str]:
+def find_rendered_conf_errors(text: str, settings: dict, baseline) -> list[str]:
     """Return an error for each directive in a rendered redis.conf that is missing or conflicts with `settings`.
 
     The template may change or omit the directives named in `baseline`, and add any that are not RESERVED.
@@ -62,7 +62,7 @@ def find_errors(text: str, settings: dict, baseline) -> list[str]:
     names = {directives.get_canonical_name(name, known) for name in required}
     errors = []
     for name in sorted(names):
-        if not _is_equal(name, expected.get(name, []), actual.get(name, [])):
+        if not _is_directive_value_equal(name, expected.get(name, []), actual.get(name, [])):
             errors.append(
                 f"[REDIS_TEMPLATE_MISMATCH] redis_conf_template: {name} is {_format_directive(name, actual)} in the "
                 f"rendered file, but must be {_format_directive(name, expected)}. Render it from the template "
@@ -75,7 +75,7 @@ def find_errors(text: str, settings: dict, baseline) -> list[str]:
                 f"[REDIS_TEMPLATE_RESERVED_DIRECTIVE] redis_conf_template: The template must not add {name}. "
                 "Remove the line, and set it with the role's variables."
             )
-    return errors + _find_order_errors(text, expected.keys() - {"include", "save"})
+    return errors + _find_directive_order_errors(text, expected.keys() - {"include", "save"})
 
 
 def _group_lines_by_directive(text):
@@ -86,7 +86,7 @@ def _group_lines_by_directive(text):
     return found
 
 
-def _is_equal(name, expected, actual):
+def _is_directive_value_equal(name, expected, actual):
     is_repeatable = schema.load_directives().get(name, {"many": True}).get("many")
     return actual == expected if is_repeatable else {*map(tuple, actual)} == {*map(tuple, expected)}
 
@@ -97,7 +97,7 @@ def _format_directive(name, parsed):
     return secrets.mask_setting(name, ", ".join(f"'{' '.join(row)}'" for row in parsed[name]))
 
 
-def _find_order_errors(text, protected):
+def _find_directive_order_errors(text, protected):
     names = [
         directives.get_canonical_name(name, schema.load_directives())
         for name, _arguments, _line in redis_conf.parse_directives(text)

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import add
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address, is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import cluster_checks as redis_cluster_checks
@@ -41,11 +41,13 @@ def validate_deployments(instances, sentinel_hosts, deployments, options):
         mode = modes.get_deployment_mode(deployment)
         if not mode.linked:
             # An invalid redis_mode is reported separately.
-            if any(each.is_linked() for each in members) and not any("redis_mode" in each.broken for each in members):
+            if any(each.is_in_replicated_or_cluster_mode() for each in members) and not any(
+                "redis_mode" in each.broken for each in members
+            ):
                 yield True, add_context_to_message(f"deployment {name}", MISMATCH_MESSAGE.format("redis_mode")), hosts
             continue
         for text in [
-            *_find_mismatched_variables(members, options),
+            *_find_variables_differing_between_members(members, options),
             *_validate_members(deployment, members, options),
             *redis_links.validate_replication(members, deployment["mode"]),
         ]:
@@ -55,21 +57,21 @@ def validate_deployments(instances, sentinel_hosts, deployments, options):
                 yield is_error, add_context_to_message(f"deployment {name}", text), hosts
             continue
         for text in [
-            *_find_risks(deployment, members),
+            *_find_availability_and_data_loss_risks(deployment, members),
             *redis_links.find_replication_risks(members, deployment["mode"]),
         ]:
             yield False, add_context_to_message(f"deployment {name}", text), hosts
         if mode.has_sentinels:
             for is_error, text in _validate_sentinels(deployment, members, by_name):
                 yield is_error, add_context_to_message(f"deployment {name}", text), hosts
-    yield from redis_tls.validate_across_deployments(group_by_deployment(instances), deployments)
-    yield from redis_cluster_checks.find_misplaced_variables(instances)
+    yield from redis_tls.validate_tls_across_deployments(group_by_deployment(instances), deployments)
+    yield from redis_cluster_checks.find_cluster_variables_on_non_cluster_hosts(instances)
     yield from _find_duplicate_endpoints(deployments)
-    yield from _find_duplicate_monitors(deployments)
+    yield from _find_duplicate_sentinel_monitor_names(deployments)
     for each in sentinel_hosts:
         for name in each.values.get("redis_sentinel_deployments") or []:
             if name not in deployments or not modes.get_deployment_mode(deployments[name]).has_sentinels:
-                where = format_label(each, "redis_sentinel_deployments")
+                where = format_variable_with_location(each, "redis_sentinel_deployments")
                 yield (
                     True,
                     f"[SENTINEL_DEPLOYMENT_UNKNOWN] {where}: {name} is not a deployment with redis_mode: sentinel",
@@ -77,44 +79,44 @@ def validate_deployments(instances, sentinel_hosts, deployments, options):
                 )
 
 
-def _find_mismatched_variables(members, options):
+def _find_variables_differing_between_members(members, options):
     for variable in DEPLOYMENT_VARIABLES:
         values = {str(each.get(variable, options)) for each in members if variable not in each.broken}
         if variable == "redis_ca_dir" and len(values) == 1:
             # The default depends on the inventory source of the host.
-            values = {each.authority for each in members if each.tls() != redis_tls.OFF}
+            values = {each.authority for each in members if each.get_tls_setting() != redis_tls.OFF}
         if len(values) > 1:
             yield MISMATCH_MESSAGE.format(variable)
 
 
 def _validate_members(deployment, members, options):
     if deployment["initial"] is None:
-        where = format_label(members[0], "redis_initial_primary")
+        where = format_variable_with_location(members[0], "redis_initial_primary")
         yield (
             f"[REDIS_INITIAL_PRIMARY_UNKNOWN] {where}: {deployment['initial_primary']} is not a host of this "
             "deployment. Use the inventory name of one of its hosts"
         )
     for each in members:
-        if is_loopback(convert_to_connect_address(each.address())):
+        if is_loopback(convert_to_connect_address(each.get_address())):
             yield (
-                f"[REDIS_ADDRESS_LOOPBACK] {each.name} has the address {each.address()}, which other hosts cannot "
+                f"[REDIS_ADDRESS_LOOPBACK] {each.name} has the address {each.get_address()}, which other hosts cannot "
                 "reach. Set its redis_address"
             )
-        elif all(is_loopback(address.lstrip("-")) for address in each.bind()):
+        elif all(is_loopback(address.lstrip("-")) for address in each.list_bind_addresses()):
             yield (
-                f"[REDIS_BIND_LOOPBACK_ONLY] {format_label(each, 'redis_bind')}: "
-                f"{each.name} listens only on loopback. Add {each.address()}"
+                f"[REDIS_BIND_LOOPBACK_ONLY] {format_variable_with_location(each, 'redis_bind')}: "
+                f"{each.name} listens only on loopback. Add {each.get_address()}"
             )
         elif (
             "redis_bind" not in each.values
-            and not _is_ip(each.address())
-            and not modes.get_mode_by_name(each.mode()).has_slots
+            and not _is_ip(each.get_address())
+            and not modes.get_mode_by_name(each.get_redis_mode()).has_slots
         ):
             yield (
-                f"[REDIS_BIND_REQUIRED] {each.name} uses the host name {each.address()}. Set redis_bind to "
+                f"[REDIS_BIND_REQUIRED] {each.name} uses the host name {each.get_address()}. Set redis_bind to "
                 "the IP addresses to listen on"
             )
-    limits = {each.name: each.maxmemory() for each in members}
+    limits = {each.name: each.get_maxmemory_bytes() for each in members}
     biggest = max(limits, key=lambda host: limits[host] or float("inf"))
     for host, limit in limits.items():
         if limit and (limits[biggest] == 0 or limit < limits[biggest]):
@@ -123,7 +125,9 @@ def _validate_members(deployment, members, options):
                 f"{limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold all data. "
                 "Use the same value for both"
             )
-    min_replicas = max(parse_integer_or_default(each.directives().get("min-replicas-to-write"), 0) for each in members)
+    min_replicas = max(
+        parse_integer_or_default(each.get_merged_directives().get("min-replicas-to-write"), 0) for each in members
+    )
     if min_replicas > len(members) - 1 and not modes.get_deployment_mode(deployment).has_slots:
         yield (
             f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] min-replicas-to-write is {min_replicas}, "
@@ -131,16 +135,19 @@ def _validate_members(deployment, members, options):
         )
 
 
-def _find_risks(deployment, members):
+def _find_availability_and_data_loss_risks(deployment, members):
     if len(members) == 1:
         yield "[REDIS_SINGLE_INSTANCE] has only one instance, so no failover is possible. Add a host to its group"
-    if len(members) == 2 and parse_integer_or_default(members[0].directives().get("min-replicas-to-write"), 0) == 1:
+    if (
+        len(members) == 2
+        and parse_integer_or_default(members[0].get_merged_directives().get("min-replicas-to-write"), 0) == 1
+    ):
         yield (
             "[REDIS_MIN_REPLICAS_NO_SPARE] has one replica and min-replicas-to-write is 1, "
             "so writes are rejected whenever that replica is down. "
             "Add a third host, or set min-replicas-to-write: 0 in redis_group_config"
         )
-    settings = members[0].directives()
+    settings = members[0].get_merged_directives()
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
         yield (
             "[REDIS_PERSISTENCE_DISABLED] persistence is disabled (no save, no appendonly). A primary that restarts "
@@ -153,7 +160,7 @@ def _validate_sentinels(deployment, members, by_name):
     """Yield (is_error, message) for problems with a deployment's Sentinels: quorum, placement, passwords, settings."""
     hosts = [by_name[each["host"]] for each in deployment["sentinels"]]
     count, quorum = len(hosts), deployment["quorum"]
-    where = format_label(members[0], "redis_sentinel_quorum")
+    where = format_variable_with_location(members[0], "redis_sentinel_quorum")
     if not 1 <= quorum <= count:
         yield (
             True,
@@ -194,21 +201,21 @@ def _validate_sentinels(deployment, members, by_name):
             f"[SENTINEL_COUNT_EVEN] has {count} Sentinels, which tolerate no more failures than {count - 1}. "
             "Use an odd number",
         )
-    if len({str(each.sentinel_password()) for each in hosts}) > 1:
+    if len({str(each.get_sentinel_auth_password()) for each in hosts}) > 1:
         yield (
             True,
             "[VAR_DIFFERS_BETWEEN_HOSTS] redis_sentinel_password differs between its Sentinels. Set it once, "
             "in group_vars/all",
         )
     secrets = {"redis_password": members[0].values.get("redis_password")}
-    secrets["redis_sentinel_password"] = hosts[0].sentinel_password() if hosts else None
+    secrets["redis_sentinel_password"] = hosts[0].get_sentinel_auth_password() if hosts else None
     for variable, secret in secrets.items():
         if re.search(r"[\s\"']", str(secret)):
             yield (
                 True,
                 (
-                    f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {format_label(members[0], variable)}: contains a "
-                    "space or a "
+                    f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {format_variable_with_location(members[0], variable)}: "
+                    "contains a space or a "
                     "quote. Sentinel saves passwords unquoted and could not read its configuration file again. "
                     "Use a password without these characters"
                 ),
@@ -228,16 +235,16 @@ def _validate_sentinels(deployment, members, by_name):
             ),
         )
     for each in hosts:
-        if "redis_sentinel_bind" not in each.values and not _is_ip(each.address()):
+        if "redis_sentinel_bind" not in each.values and not _is_ip(each.get_address()):
             yield (
                 True,
-                f"[SENTINEL_BIND_REQUIRED] {each.name} uses the host name {each.address()}. Set redis_sentinel_bind "
-                "to the IP addresses to listen on",
+                f"[SENTINEL_BIND_REQUIRED] {each.name} uses the host name {each.get_address()}. "
+                "Set redis_sentinel_bind to the IP addresses to listen on",
             )
-    if any(each.sentinel_password() is None for each in hosts):
+    if any(each.get_sentinel_auth_password() is None for each in hosts):
         yield True, "[VAR_MISSING] one of its Sentinels has no redis_sentinel_password. Set it in group_vars/all"
     for key, value in (members[0].values.get("redis_sentinel_config") or {}).items():
-        origin = format_label(members[0], "redis_sentinel_config")
+        origin = format_variable_with_location(members[0], "redis_sentinel_config")
         if key not in SENTINEL_SETTINGS:
             yield (
                 True,
@@ -251,7 +258,7 @@ def _validate_sentinels(deployment, members, by_name):
                 yield False, add_context_to_message(f"{origin}: {key}", text)
 
 
-def _find_duplicate_monitors(deployments):
+def _find_duplicate_sentinel_monitor_names(deployments):
     by_name: dict = {}
     for deployment in deployments.values():
         for name in dict.fromkeys([deployment["name"], deployment["monitor"]]):

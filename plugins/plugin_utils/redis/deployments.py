@@ -28,8 +28,8 @@ def build_deployments(instances, sentinel_hosts, options):
     Sentinel on each of its own machines.
     """
     declared, members_of = {}, group_by_deployment(instances)
-    sentinels_of = _assign_sentinels(instances, sentinel_hosts, members_of, options)
-    levels = redis_tls.plan_levels(members_of, sentinels_of)
+    sentinels_of = _assign_sentinels_to_deployments(instances, sentinel_hosts, members_of, options)
+    levels = redis_tls.plan_tls_migration_steps(members_of, sentinels_of)
     for name, members in members_of.items():
         first, level = members[0], levels[name]
         primary = first.values.get("redis_initial_primary") or first.name
@@ -38,7 +38,7 @@ def build_deployments(instances, sentinel_hosts, options):
                 each,
                 level,
                 _get_announced_port(each, "redis_announce_port", "redis_port", options),
-                each.tls_port(options),
+                each.get_tls_port(options),
             )
             for each in members
         ]
@@ -61,7 +61,7 @@ def build_deployments(instances, sentinel_hosts, options):
                 each,
                 levels[name],
                 _get_announced_port(each, "redis_sentinel_announce_port", "redis_sentinel_port", options),
-                each.sentinel_tls_port(options),
+                each.get_sentinel_tls_port(options),
             )
             for each in hosts
         ]
@@ -76,17 +76,19 @@ def build_deployments(instances, sentinel_hosts, options):
 
 def _list_tls_endpoints(members, sentinel_hosts, options):
     """Return every address and TLS port on which a deployment's instances and Sentinels accept connections."""
-    listeners = [(each, each.tls_port(options), each.bind()) for each in members]
-    listeners += [(each, each.sentinel_tls_port(options), each.sentinel_bind()) for each in sentinel_hosts]
+    listeners = [(each, each.get_tls_port(options), each.list_bind_addresses()) for each in members]
+    listeners += [
+        (each, each.get_sentinel_tls_port(options), each.list_sentinel_bind_addresses()) for each in sentinel_hosts
+    ]
     found = set()
     for each, port, addresses in listeners:
-        for address in {*map(convert_to_connect_address, [each.address(), *addresses]), *LOOPBACK}:
-            own = [str(each.address())] if address in LOOPBACK else []
+        for address in {*map(convert_to_connect_address, [each.get_address(), *addresses]), *LOOPBACK}:
+            own = [str(each.get_address())] if address in LOOPBACK else []
             found.add(" ".join([normalize_endpoint(address, port), *own]))
     return sorted(found)
 
 
-def _assign_sentinels(instances, sentinel_hosts, members_of, options):
+def _assign_sentinels_to_deployments(instances, sentinel_hosts, members_of, options):
     """Return {deployment: hosts whose Sentinels monitor it}.
 
     A host in the group redis_sentinel monitors the deployments that it names. If it names none, it monitors those on
@@ -117,7 +119,7 @@ def _assign_sentinels(instances, sentinel_hosts, members_of, options):
     }
 
 
-def list_members(instances, declared):
+def list_hosts_by_deployment(instances, declared):
     """Return the host names of each deployment's instances and Sentinels, including instances being removed.
 
     The result is {deployment: {instances, sentinels}}.
@@ -146,7 +148,7 @@ def list_sentinels(declared):
     return found
 
 
-def split_removed(instances, sentinel_hosts, names, options):
+def split_remaining_and_removed_servers(instances, sentinel_hosts, names, options):
     """Work out which servers remain and which are stopped when the hosts or deployments in `names` are removed.
 
     Return (remaining, leaving): {instances, sentinel_hosts, deployments} and {instances, sentinels}. A Sentinel leaves
@@ -186,7 +188,7 @@ def split_removed(instances, sentinel_hosts, names, options):
     }
 
 
-def validate_target(value, declared, hosts=False, modes=None):
+def validate_target_deployment(value, declared, hosts=False, modes=None):
     """Yield an error unless an operation's target, `value`, names a known deployment.
 
     `modes` restricts the deployment's mode. With `hosts`, one of the deployment's hosts is also a valid target.
@@ -207,7 +209,7 @@ def validate_target(value, declared, hosts=False, modes=None):
         )
 
 
-def check_partial_rotation(value, declared, applications, playing):
+def check_password_rotation_includes_all_hosts(value, declared, applications, playing):
     """Yield an error if a password rotation includes only some of the hosts that share a password.
 
     `applications` is {host: its deployment, or None if there is only one}. Deployments that share a Sentinel must be
@@ -228,7 +230,7 @@ def check_partial_rotation(value, declared, applications, playing):
         )
 
 
-def find_split_by_serial(declared, batch, playing):
+def find_deployments_split_across_serial_batches(declared, batch, playing):
     """Yield an error for each non-standalone deployment whose members `serial` splits into different batches."""
     batch, playing = set(batch), set(playing)
     for name, deployment in select_replicated_deployments(declared).items():
@@ -260,9 +262,9 @@ def _describe_endpoint(instance, level, plain, with_tls):
     """
     # Normalize the name: Sentinel would treat two variants of it as two replicas.
     address, ports = (
-        normalize_host_name(instance.address()),
+        normalize_host_name(instance.get_address()),
         [parse_integer_or_default(plain, 0), parse_integer_or_default(with_tls, 0)],
     )
-    port, other = reversed(ports) if redis_tls.has_tls_links(level) else ports
+    port, other = reversed(ports) if redis_tls.has_tls_between_servers(level) else ports
     found = {"host": instance.name, "address": address, "port": port, "endpoint": normalize_endpoint(address, port)}
     return found if level == redis_tls.OFF else {**found, "other": normalize_endpoint(address, other)}

@@ -12,19 +12,19 @@ from ansible_collections.cistern.core.plugins.module_utils.host import secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
-from .acl import validate_renames, validate_user_lines
-from .conf_syntax import format_scalar, parse_size, quote_argument, split_into_lines
-from .rules import find_conflicts
-from .values import validate_arguments, validate_yaml_type
+from .acl import validate_rename_command_lines, validate_user_lines
+from .conf_syntax import convert_value_to_conf_lines, format_scalar, parse_size, quote_argument
+from .rules import find_conflicting_directives
+from .values import validate_directive_arguments, validate_yaml_type
 
 __all__ = [
     "Problem",
     "get_canonical_name",
     "get_default",
-    "get_entry",
-    "is_live",
+    "get_schema_entry",
+    "is_changeable_at_runtime",
     "is_secret",
-    "find_problems",
+    "find_invalid_settings",
     "quote_argument",
     "parse_size",
     "format_config_lines",
@@ -69,22 +69,22 @@ class Version(NamedTuple):
         return "Valkey" if self.valkey else f"{self.series[0]}.{self.series[1]}"
 
 
-def _parse_series(text: str) -> tuple[int, int]:
+def _parse_major_minor_version(text: str) -> tuple[int, int]:
     major, minor = text.split(".")
     return int(major), int(minor)
 
 
-def _resolve_for_version(value: object, version: Version) -> object:
+def _resolve_schema_value_for_version(value: object, version: Version) -> object:
     """Return the value of a directive's schema field for a Redis version. The field may be {version: value}."""
     if not isinstance(value, dict):
         return value
     if version.valkey and "valkey" in value:
         return value["valkey"]
-    fits = [series for series in value if series != "valkey" and _parse_series(series) <= version.series]
-    return value[max(fits, key=_parse_series)] if fits else None
+    fits = [series for series in value if series != "valkey" and _parse_major_minor_version(series) <= version.series]
+    return value[max(fits, key=_parse_major_minor_version)] if fits else None
 
 
-def _parse_or_newest(version: str | None) -> Version:
+def _parse_version_or_use_newest(version: str | None) -> Version:
     return Version.parse(version or SUPPORTED_VERSIONS[-1])
 
 
@@ -93,27 +93,29 @@ def get_canonical_name(name: str, schema: dict) -> str:
     return schema.get(name, {}).get("alias", name)
 
 
-def get_entry(name: str, schema: dict, version: str | None) -> dict:
+def get_schema_entry(name: str, schema: dict, version: str | None) -> dict:
     """Return a directive's schema entry for one version, following an alias. Raises KeyError if it is unknown."""
     line, target = schema[name], schema[get_canonical_name(name, schema)]
     own = {key: line[key] for key in ("since", "until", "valkey") if key in line}
     facts = {key: value for key, value in target.items() if line is target or key not in ("since", "until", "valkey")}
-    known = {**facts, "live": _get_live_flag(target), **own}
-    newest = _parse_or_newest(version)
-    return {key: _resolve_for_version(value, newest) for key, value in known.items()}
+    known = {**facts, "live": _get_config_set_support(target), **own}
+    newest = _parse_version_or_use_newest(version)
+    return {key: _resolve_schema_value_for_version(value, newest) for key, value in known.items()}
 
 
-def _get_live_flag(line: dict) -> object:
+def _get_config_set_support(line: dict) -> object:
     """Return whether CONFIG SET can change a directive: a boolean, or {series: boolean} if it varies by version."""
     live = line["live"]
     return {"6.0": False, live: True} if isinstance(live, str) else live
 
 
-def is_live(name: str, schema: dict, version: str | None) -> bool:
+def is_changeable_at_runtime(name: str, schema: dict, version: str | None) -> bool:
     """Whether CONFIG SET can change the directive while the server runs."""
     return (
         name in schema
-        and _resolve_for_version(_get_live_flag(schema[get_canonical_name(name, schema)]), _parse_or_newest(version))
+        and _resolve_schema_value_for_version(
+            _get_config_set_support(schema[get_canonical_name(name, schema)]), _parse_version_or_use_newest(version)
+        )
         is True
     )
 
@@ -125,12 +127,12 @@ def is_secret(name: str, schema: dict) -> bool:
 
 def get_default(name: str, schema: dict, version: str | None) -> str | None:
     """Return the server's default as CONFIG GET reports it, or None if there is none."""
-    return get_entry(name, schema, version).get("default")
+    return get_schema_entry(name, schema, version).get("default")
 
 
-def is_known(name: str, schema: dict, version: str | None) -> bool:
+def is_supported_by_version(name: str, schema: dict, version: str | None) -> bool:
     """Whether this version supports the directive."""
-    return name in schema and _check_version_support(name, schema, _parse_or_newest(version)) is None
+    return name in schema and _check_version_support(name, schema, _parse_version_or_use_newest(version)) is None
 
 
 def _check_version_support(name: str, schema: dict, version: Version) -> str | None:
@@ -141,7 +143,7 @@ def _check_version_support(name: str, schema: dict, version: Version) -> str | N
     if version.valkey and line.get("valkey"):
         return None
     has = "but the host has " + str(version)
-    if "since" in line and version.series < _parse_series(line["since"]):
+    if "since" in line and version.series < _parse_major_minor_version(line["since"]):
         old = [
             other
             for other, facts in schema.items()
@@ -150,12 +152,12 @@ def _check_version_support(name: str, schema: dict, version: Version) -> str | N
         return f"[REDIS_DIRECTIVE_TOO_NEW] needs Redis {line['since']} or later, {has}" + (
             f". Use {old[0]} in that version" if old else ""
         )
-    if "until" in line and version.series > _parse_series(line["until"]):
+    if "until" in line and version.series > _parse_major_minor_version(line["until"]):
         return f"[REDIS_DIRECTIVE_REMOVED] is supported only up to Redis {line['until']}, {has}"
     return None
 
 
-def _check_unknown_name(name: str, config: dict, schema: dict) -> str | None:
+def _check_unknown_directive(name: str, config: dict, schema: dict) -> str | None:
     """Return the error for a directive that is not in the schema, or None if it may belong to a module."""
     if name == "sentinel":
         return "[REDIS_DIRECTIVE_SENTINEL_ONLY] is valid only in sentinel.conf"
@@ -170,26 +172,30 @@ def _validate_directive(name: str, value: object, spec: dict) -> str | None:
     """Return the error in one directive's value, ignoring other directives, or None."""
     items = value if isinstance(value, (list, tuple)) else [value]
     try:
-        lines = split_into_lines(value, spec)
+        lines = convert_value_to_conf_lines(value, spec)
     except ValueError as error:
         return add_default_error_code("[VAR_INVALID_FORMAT]", error)
-    found = [validate_yaml_type(item, spec) for item in items] + [validate_arguments(line, spec) for line in lines]
+    found = [validate_yaml_type(item, spec) for item in items] + [
+        validate_directive_arguments(line, spec) for line in lines
+    ]
     return next((message for message in found if message), None)
 
 
-def _find_version_problems(config: dict, schema: dict, text: str, vendor: bool, together: bool) -> list[Problem]:
+def _find_invalid_settings_for_version(
+    config: dict, schema: dict, text: str, vendor: bool, together: bool
+) -> list[Problem]:
     """Return the invalid settings in `config` for the Redis version given by the string `text`."""
     version = Version.parse(text)
     found: list[tuple[str, str]] = []
     valid: dict[str, list[list[str]]] = {}
     for name, value in config.items():
         if not isinstance(name, str) or name not in schema:
-            message = _check_unknown_name(str(name), config, schema)
+            message = _check_unknown_directive(str(name), config, schema)
             found += [(name, message)] if message else []
             continue
         if value is None:
             continue
-        spec = get_entry(name, schema, text)
+        spec = get_schema_entry(name, schema, text)
         message = _check_version_support(name, schema, version) or _validate_directive(name, value, spec)
         if not message and spec.get("package") == "vendor" and not vendor and format_scalar(value).lower() == "yes":
             message = (
@@ -205,13 +211,13 @@ def _find_version_problems(config: dict, schema: dict, text: str, vendor: bool, 
         if message:
             found.append((name, message))
         else:
-            valid[same] = split_into_lines(value, spec)
+            valid[same] = convert_value_to_conf_lines(value, spec)
     if "rename-command" in valid:
-        message = validate_renames(valid["rename-command"], version.series)
+        message = validate_rename_command_lines(valid["rename-command"], version.series)
         found += [("rename-command", message)] if message else []
     if "user" in valid:
         pubsub = valid.get("acl-pubsub-default") or [
-            [str(get_entry("acl-pubsub-default", schema, text).get("default"))]
+            [str(get_schema_entry("acl-pubsub-default", schema, text).get("default"))]
         ]
         message = validate_user_lines(
             valid["user"],
@@ -220,14 +226,14 @@ def _find_version_problems(config: dict, schema: dict, text: str, vendor: bool, 
             bool(config.get("loadmodule") or config.get("include")),
         )
         found += [("user", message)] if message else []
-    found += find_conflicts(valid, version.series) if together else []
+    found += find_conflicting_directives(valid, version.series) if together else []
     return [
         Problem(name, secrets.HIDDEN if is_secret(name, schema) else config.get(name), message)
         for name, message in found
     ]
 
 
-def find_problems(
+def find_invalid_settings(
     config: dict, schema: dict, version: str | None, vendor: bool = False, together: bool = True
 ) -> list[Problem]:
     """Return the settings that the server would reject or silently misinterpret.
@@ -236,8 +242,8 @@ def find_problems(
     skips the rules between directives, for a partial configuration.
     """
     if version is not None and Version.is_parsable(version):
-        return _find_version_problems(config, schema, version, vendor, together)
-    each = [_find_version_problems(config, schema, text, True, together) for text in SUPPORTED_VERSIONS]
+        return _find_invalid_settings_for_version(config, schema, version, vendor, together)
+    each = [_find_invalid_settings_for_version(config, schema, text, True, together) for text in SUPPORTED_VERSIONS]
     always = set.intersection(*({problem.key for problem in one} for one in each))
     return [problem for problem in each[-1] if problem.key in always]
 
@@ -253,6 +259,8 @@ def format_config_lines(config: dict, schema: dict) -> list[str]:
         if config[name] is None:
             continue
         # A module's directive is not in the schema, so its value is split into arguments without validation.
-        spec = get_entry(name, schema, None) if name in schema else {"type": "module", "many": True}
-        out += [" ".join([name, *map(quote_argument, line)]) for line in split_into_lines(config[name], spec)]
+        spec = get_schema_entry(name, schema, None) if name in schema else {"type": "module", "many": True}
+        out += [
+            " ".join([name, *map(quote_argument, line)]) for line in convert_value_to_conf_lines(config[name], spec)
+        ]
     return out

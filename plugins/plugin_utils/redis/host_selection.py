@@ -22,7 +22,7 @@ def select_hosts_to_change(instances, deployments, observed, clusters=()):
     """
     differ = {each.name for each in instances if _needs_changes(observed.get(each.name), "instance")}
     differ |= {each.name for each in instances if each.values.get("redis_deployment") in clusters}
-    differ = _add_related_hosts(instances, differ)
+    differ = _add_hosts_sharing_deployment_or_machine(instances, differ)
     changing = {each.values.get("redis_deployment") for each in instances if each.name in differ}
     sentinels_of = {
         name: {each["host"] for each in one["sentinels"]} & set(observed) for name, one in deployments.items()
@@ -40,7 +40,7 @@ def select_hosts_to_change(instances, deployments, observed, clusters=()):
     }
 
 
-def select_verifiers(deployments, observed, changing, applies):
+def select_health_check_hosts(deployments, observed, changing, applies):
     """Choose the hosts that run the final health check, and return {host: timeout in seconds}.
 
     `changing` is the result of select_hosts_to_change(). `applies` is false if check mode or tags prevent changes. In
@@ -76,7 +76,7 @@ def _needs_changes(found, part):
     return (found or {}).get("needs_changes", {}).get(part, True)
 
 
-def _add_related_hosts(instances, differ):
+def _add_hosts_sharing_deployment_or_machine(instances, differ):
     """Return the hosts in `differ`, plus all hosts linked to them through shared deployments or machines."""
     found = set(differ)
     while True:

@@ -5,7 +5,7 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import get_default_ca_dir
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
@@ -28,7 +28,7 @@ def format_unit_name(instance):
     return f"redis-server@{instance}.service" if instance else "redis-server.service"
 
 
-def read_instance(inventory, name, facts=None, observed=None):
+def read_instance_from_inventory(inventory, name, facts=None, observed=None):
     """Return the Instance of an inventory host. `inventory` is a common.hostvars.Inventory.
 
     `observed` is the host's result of the observe module.
@@ -40,16 +40,16 @@ def read_instance(inventory, name, facts=None, observed=None):
     default = get_default_ca_dir(inventory_dir, "redis", own["values"].get("redis_deployment"))
     return Instance(
         name=name,
-        machine=inventory.machine(name),
+        machine=inventory.get_ssh_address_and_port(name),
         **own,
-        **redis_schema.load_baselines(),
+        **redis_schema.load_default_redis_settings(),
         facts=facts,
         observed_tls=instance.get("tls"),
         follows=instance.get("follows", True),
         plain=instance.get("plain", []),
         sentinel=sentinel if "watches" in sentinel else {},
         cached=families.get("cache_families", {}) is not None,
-        guarded=bool(inventory[name].get_opt_in("cistern_firewall")),
+        guarded=bool(inventory[name].get_optional_boolean("cistern_firewall")),
         authority=str(own["values"].get("redis_ca_dir") or default),
         shows=None if "demands" not in instance else instance["demands"] or not instance["client_certificate"],
         demands=instance.get("demands", False),
@@ -102,27 +102,27 @@ class Instance(typing.NamedTuple):
         value = self.values.get(variable)
         return options[variable].get("default") if value is None else value
 
-    def address(self):
+    def get_address(self):
         """Return the address that other hosts connect to."""
         return self.values.get("redis_address") or self.machine[0]
 
-    def bind(self):
+    def list_bind_addresses(self):
         """Return the addresses that the instance listens on."""
         bind = self.values.get("redis_bind")
         if isinstance(bind, list):
             return [str(address) for address in bind]
-        return ["127.0.0.1"] + ([self.address()] if self.is_linked() else [])
+        return ["127.0.0.1"] + ([self.get_address()] if self.is_in_replicated_or_cluster_mode() else [])
 
-    def sentinel_bind(self):
+    def list_sentinel_bind_addresses(self):
         """Return the addresses that the Sentinel of the host listens on."""
         bind = self.values.get("redis_sentinel_bind")
-        return [str(address) for address in bind] if isinstance(bind, list) else ["127.0.0.1", str(self.address())]
+        return [str(address) for address in bind] if isinstance(bind, list) else ["127.0.0.1", str(self.get_address())]
 
-    def data_dir(self):
+    def get_data_dir(self):
         """Return redis_data_dir, or its default."""
         return self.values.get("redis_data_dir") or "/".join(["/var/lib/redis", *self._list_instance_names()])
 
-    def log_file(self):
+    def get_log_file_path(self):
         """Return the path of the log file, or "" for the journal."""
         default = "-".join(["/var/log/redis/redis-server", *self._list_instance_names()]) + ".log"
         return self.values.get("redis_log_file", default)
@@ -130,18 +130,18 @@ class Instance(typing.NamedTuple):
     def _list_instance_names(self):
         return [str(self.values["redis_instance"])] if self.values.get("redis_instance") else []
 
-    def mode(self):
+    def get_redis_mode(self):
         """Return redis_mode, or its default."""
         return self.values.get("redis_mode", modes.STANDALONE.name)
 
-    def is_linked(self):
-        return modes.get_mode_by_name(self.mode()).linked
+    def is_in_replicated_or_cluster_mode(self):
+        return modes.get_mode_by_name(self.get_redis_mode()).linked
 
-    def tls(self):
+    def get_tls_setting(self):
         """Return redis_tls as a string. YAML reads an unquoted `off` as false."""
         return str(self.values.get("redis_tls") or "off")
 
-    def locate_authority(self):
+    def get_ca_directory_and_certificate(self):
         """Return where this instance's CA is defined, as (CA directory, redis_ca_certificate or "")."""
         return self.authority, self.values.get("redis_ca_certificate") or ""
 
@@ -149,66 +149,66 @@ class Instance(typing.NamedTuple):
         """Return redis_tls_clients, which selects how TLS clients authenticate."""
         return str(self.values.get("redis_tls_clients") or "password")
 
-    def has_certificate_login(self):
+    def has_certificate_authentication(self):
         """Whether a client certificate authenticates the ACL user in its common name."""
-        return self.get_client_authentication() == "certificate" and self.tls() != "off"
+        return self.get_client_authentication() == "certificate" and self.get_tls_setting() != "off"
 
-    def tls_port(self, options):
+    def get_tls_port(self, options):
         """Return the TLS port, which applies only if TLS is enabled."""
         return parse_integer_or_default(
             self.values.get("redis_tls_port"),
             parse_integer_or_default(self.get("redis_port", options), 0) + TLS_PORT_OFFSET,
         )
 
-    def local_port(self, options):
+    def get_port_for_local_services(self, options):
         """Return the port that local services connect to."""
         return (
-            self.tls_port(options)
-            if self.tls() == "required"
+            self.get_tls_port(options)
+            if self.get_tls_setting() == "required"
             else parse_integer_or_default(self.get("redis_port", options), 6379)
         )
 
-    def sentinel_tls_port(self, options):
+    def get_sentinel_tls_port(self, options):
         return parse_integer_or_default(
             self.values.get("redis_sentinel_tls_port"),
             parse_integer_or_default(self.get("redis_sentinel_port", options), 0) + TLS_PORT_OFFSET,
         )
 
-    def bus_port(self, options):
+    def get_cluster_bus_port(self, options):
         """Return the cluster bus port, or 0 outside cluster mode."""
-        if not modes.get_mode_by_name(self.mode()).has_slots:
+        if not modes.get_mode_by_name(self.get_redis_mode()).has_slots:
             return 0
         return (
-            parse_integer_or_default(self.directives().get("cluster-port"), 0)
+            parse_integer_or_default(self.get_merged_directives().get("cluster-port"), 0)
             or parse_integer_or_default(self.get("redis_port", options), 0) + BUS_PORT_OFFSET
         )
 
-    def maxmemory(self):
+    def get_maxmemory_bytes(self):
         """Return maxmemory in bytes, or 0 if the value is invalid. Other validation reports the invalid value."""
         try:
-            return parse_size(self.directives().get("maxmemory") or 0)
+            return parse_size(self.get_merged_directives().get("maxmemory") or 0)
         except ValueError:
             return 0
 
-    def sentinel_password(self):
+    def get_sentinel_auth_password(self):
         return self.values.get("redis_sentinel_password", self.values.get("redis_password"))
 
-    def get_config_layers(self):
+    def get_directives_by_config_variable(self):
         """Return {variable: directives} for redis_config, redis_group_config and redis_host_config, if set."""
         return {name: self.values[name] for name in LAYERS if isinstance(self.values.get(name), dict)}
 
-    def locate_definition(self, name):
+    def locate_setting_in_inventory(self, name):
         """Return where a variable or directive is defined, as (label with file and line, whether it is set)."""
         if name in self.values:
-            return format_label(self, name), True
+            return format_variable_with_location(self, name), True
         for layer in reversed(LAYERS):
-            if name in self.get_config_layers().get(layer, {}):
-                return format_label(self, (layer, name), f"{name} in {layer}"), True
+            if name in self.get_directives_by_config_variable().get(layer, {}):
+                return format_variable_with_location(self, (layer, name), f"{name} in {layer}"), True
         return name, False
 
-    def directives(self):
+    def get_merged_directives(self):
         """Return the default directives merged with the inventory's, excluding those that the role computes."""
-        merged = {**self.baseline, **self.mode_baseline.get(self.mode(), {}), **self.baseline_overrides}
-        for values in self.get_config_layers().values():
+        merged = {**self.baseline, **self.mode_baseline.get(self.get_redis_mode(), {}), **self.baseline_overrides}
+        for values in self.get_directives_by_config_variable().values():
             merged.update(values)
         return merged

@@ -13,14 +13,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as r
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import (
-    check_downgrade,
-    get_version,
-    validate_instance,
-    validate_paths,
-    validate_settings,
+    get_redis_version,
+    reject_redis_downgrade,
+    validate_data_and_log_paths,
+    validate_instance_variables,
+    validate_redis_conf_settings,
 )
 
-__all__ = ["Instance", "validate_inventory", "describe_machines"]
+__all__ = ["Instance", "validate_inventory", "describe_machine_wide_settings"]
 
 
 def validate_inventory(instances, options, schema, sentinel_hosts=(), deployments=None):
@@ -37,18 +37,18 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
     instance_names = {instance.name for instance in instances}
     for sentinel_host in sentinel_hosts:
         if sentinel_host.name not in instance_names:
-            for text in validate_instance(sentinel_host, optional):
+            for text in validate_instance_variables(sentinel_host, optional):
                 errors.setdefault(text, []).append(sentinel_host.name)
     for instance in instances:
         for text in [
-            *validate_instance(instance, options),
-            *validate_settings(instance, schema),
-            *validate_paths(instance, options),
+            *validate_instance_variables(instance, options),
+            *validate_redis_conf_settings(instance, schema),
+            *validate_data_and_log_paths(instance, options),
             *redis_backup.validate_backup(instance),
             *redis_users.validate_users(instance, schema),
-            *redis_tls.validate_tls(instance, options, get_version(instance)),
+            *redis_tls.validate_tls(instance, options, get_redis_version(instance)),
             *redis_certificates.find_certificate_errors(instance),
-            *check_downgrade(instance),
+            *reject_redis_downgrade(instance),
             *(instance.facts or {}).get("wrong", []),
         ]:
             errors.setdefault(text, []).append(instance.name)
@@ -57,12 +57,14 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
     for sentinel_host in sentinel_only:
         for text in redis_certificates.find_certificate_errors(sentinel_host):
             errors.setdefault(text, []).append(sentinel_host.name)
-    for text, names in _find_duplicates(instances, sentinel_hosts, redis_deployments.list_sentinels(declared), options):
+    for text, names in _find_name_path_and_port_conflicts(
+        instances, sentinel_hosts, redis_deployments.list_sentinels(declared), options
+    ):
         errors.setdefault(text, []).extend(names)
-    for is_error, text, names in _check_memory(instances, options):
+    for is_error, text, names in _check_instances_fit_in_memory(instances, options):
         (errors if is_error else warnings).setdefault(text, []).extend(names)
     deployment_problems = redis_deployment_checks.validate_deployments(instances, sentinel_hosts, declared, options)
-    buses = redis_advisories.list_exposed_bus_hosts(declared)
+    buses = redis_advisories.list_hosts_with_exposed_cluster_bus(declared)
     vulnerabilities = [
         found for host in [*instances, *sentinel_only] for found in redis_advisories.find_vulnerabilities(host, buses)
     ]
@@ -74,7 +76,7 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
         *redis_backup.check_repositories(instances),
     ]:
         (errors if is_error else warnings).setdefault(text, []).extend(names)
-    return _append_host_names(errors, instances), _append_host_names(warnings, instances)
+    return _append_host_names_to_messages(errors, instances), _append_host_names_to_messages(warnings, instances)
 
 
 def list_sentinel_only_hosts(instances, sentinel_hosts, declared):
@@ -90,16 +92,18 @@ def list_sentinel_only_hosts(instances, sentinel_hosts, declared):
             if first := with_tls.get(host.name):
                 # The Sentinel presents its certificate to servers that require mTLS.
                 values.update(
-                    redis_tls=first.tls(), redis_mode=first.mode(), redis_tls_clients=first.get_client_authentication()
+                    redis_tls=first.get_tls_setting(),
+                    redis_mode=first.get_redis_mode(),
+                    redis_tls_clients=first.get_client_authentication(),
                 )
                 # The key is validated on the instances.
-                authority, certificate = first.locate_authority()
+                authority, certificate = first.get_ca_directory_and_certificate()
                 values.update(redis_ca_certificate=certificate, redis_ca_key="")
             found = None if not host.sentinel else redis_tls.REQUIRED if host.sentinel["tls"] else redis_tls.OFF
             yield host._replace(authority=authority, values=values, observed_tls=found)
 
 
-def describe_machines(instances, playing):
+def describe_machine_wide_settings(instances, playing):
     """Return each host's machine-wide settings, and whether that host applies them for its machine.
 
     The result is {host: {is_owner, is_first, unnamed, tcp_backlog}}. `playing` contains the hosts of this run.
@@ -109,8 +113,10 @@ def describe_machines(instances, playing):
     two cover all instances, regardless of --limit.
     """
     declared, playing = {}, set(playing)
-    for group in _group_by_machine(instances).values():
-        backlog = max(parse_integer_or_default(instance.directives().get("tcp-backlog"), 511) for instance in group)
+    for group in _group_instances_by_machine(instances).values():
+        backlog = max(
+            parse_integer_or_default(instance.get_merged_directives().get("tcp-backlog"), 511) for instance in group
+        )
         unnamed = any("redis_deployment" in each.values and not each.values.get("redis_instance") for each in group)
         owner = next((instance.name for instance in group if instance.name in playing), None)
         firsts = {each.values.get("redis_deployment"): each.name for each in reversed(group) if each.name in playing}
@@ -120,7 +126,7 @@ def describe_machines(instances, playing):
     return declared
 
 
-def _append_host_names(found, instances):
+def _append_host_names_to_messages(found, instances):
     all_hosts = {instance.name for instance in instances}
     return [
         text if len(all_hosts) > 1 and all_hosts <= set(names) else f"{text} [{', '.join(dict.fromkeys(names))}]"
@@ -128,16 +134,16 @@ def _append_host_names(found, instances):
     ]
 
 
-def _group_by_machine(instances):
+def _group_instances_by_machine(instances):
     groups: dict = {}
     for instance in instances:
         groups.setdefault(instance.machine, []).append(instance)
     return groups
 
 
-def _find_duplicates(instances, sentinel_hosts, sentinels, options):
+def _find_name_path_and_port_conflicts(instances, sentinel_hosts, sentinels, options):
     """Yield (error, hosts) for instances of one machine that share a name, a path or a port."""
-    for (machine, _port), group in _group_by_machine(instances).items():
+    for (machine, _port), group in _group_instances_by_machine(instances).items():
         for one, other in itertools.combinations(group, 2):
             name = one.get("redis_instance", options)
             if name == other.get("redis_instance", options):
@@ -147,15 +153,15 @@ def _find_duplicates(instances, sentinel_hosts, sentinels, options):
                 )
                 yield text, [one.name, other.name]
     by_name = {each.name: each for each in [*sentinel_hosts, *instances]}
-    for group in _group_by_machine(by_name.values()).values():
-        yield from redis_sharing.find_conflicts(group, sentinels, options)
+    for group in _group_instances_by_machine(by_name.values()).values():
+        yield from redis_sharing.find_path_and_port_conflicts(group, sentinels, options)
 
 
-def _check_memory(instances, options):
+def _check_instances_fit_in_memory(instances, options):
     """Yield (is_error, message, hosts) for machines whose instances may use more memory than is available."""
-    for group in _group_by_machine(instances).values():
+    for group in _group_instances_by_machine(instances).values():
         total = next((instance.facts["memory_mb"] for instance in group if instance.facts), None)
-        limits = {instance.name: instance.maxmemory() >> 20 for instance in group}
+        limits = {instance.name: instance.get_maxmemory_bytes() >> 20 for instance in group}
         if total is None:
             continue
         for name, limit in limits.items():

@@ -1,6 +1,6 @@
 """Add rendered files and directive metadata to the arguments of the redis_config and redis_sentinel modules."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
 
 
@@ -10,7 +10,7 @@ def build_instance_args(action, task_vars, args):
     `conf` has the default template and `vars: {settings}`. `conf_template` is the operator's template, or "".
     `baseline` contains the baseline settings whose directives the inventory does not set.
     """
-    [conf] = render_files(action, task_vars, [{**args["conf"], "secret": True}], "redis")
+    [conf] = render_file_templates(action, task_vars, [{**args["conf"], "secret": True}], "redis")
     errors: list[str] = []
     if args["conf_template"]:
         text, errors = conf_template.build_validated_conf(
@@ -23,14 +23,14 @@ def build_instance_args(action, task_vars, args):
         "conf": conf,
         "template_errors": errors,
         "baseline": directives.format_config_lines(args["baseline"], schema.load_directives()),
-        "files": render_files(action, task_vars, args["files"], "redis"),
+        "files": render_file_templates(action, task_vars, args["files"], "redis"),
         "immutable": schema.list_immutable_directives(),
-        "aliases": schema.get_aliases(),
-        "since": schema.get_baseline_min_versions(),
+        "aliases": schema.get_directive_aliases(),
+        "since": schema.get_min_versions_of_default_settings(),
     }
 
 
 def build_sentinel_args(action, task_vars, args):
     """Render a Sentinel's sentinel.conf and other templates, and return the complete module arguments."""
-    [conf] = render_files(action, task_vars, [{**args["conf"], "secret": True}], "redis")
-    return {**args, "conf": conf, "files": render_files(action, task_vars, args["files"], "redis")}
+    [conf] = render_file_templates(action, task_vars, [{**args["conf"], "secret": True}], "redis")
+    return {**args, "conf": conf, "files": render_file_templates(action, task_vars, args["files"], "redis")}

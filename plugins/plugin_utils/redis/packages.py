@@ -13,7 +13,7 @@ def list_packages_to_install(names, installed, version):
     ]
 
 
-def find_hold_mismatches(installed, hold):
+def find_apt_hold_mismatches(installed, hold):
     """Return the Redis packages whose apt hold state differs from `hold`."""
     return [name for name, each in installed.items() if name.startswith("redis-") and each["hold"] != hold]
 
@@ -26,7 +26,7 @@ def needs_package_changes(observed, args):
     installed, apt = observed["facts"]["packages"], args["apt"]
     return bool(
         list_packages_to_install(args["packages"], installed, apt["version"])
-        or find_hold_mismatches(installed, apt["hold"])
+        or find_apt_hold_mismatches(installed, apt["hold"])
         or observed["facts"]["differing_files"]
     )
 

@@ -6,7 +6,7 @@ Existing replication links keep working, so a run would otherwise succeed with t
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax as redis_text
@@ -19,7 +19,7 @@ YES = ("yes", "true")
 def check_renamed_commands(value, mode):
     """Return an error if rename-command renames a command that this mode requires, or ""."""
     senders = redis_commands.list_required_commands(mode)
-    for line in redis_text.split_into_lines(value, {"type": "rename", "many": True}):
+    for line in redis_text.convert_value_to_conf_lines(value, {"type": "rename", "many": True}):
         name = line[0].lower() if line else ""
         if name in senders:
             return f"[REDIS_RENAME_REQUIRED_COMMAND] {senders[name]} needs the command {name.upper()}. {ACL_REMEDY}"
@@ -29,11 +29,11 @@ def check_renamed_commands(value, mode):
 def validate_replication(members, mode):
     """Yield the errors in the replication settings of a deployment's instances."""
     for each in members:
-        settings = each.directives()
+        settings = each.get_merged_directives()
         for name in ("tls-replication", "tls-cluster"):
-            if _is_enabled(settings, name):
+            if _is_directive_enabled(settings, name):
                 yield (
-                    f"[TLS_REPLICATION_PLAIN_PORT] {format_directive_label(each, name)}: "
+                    f"[TLS_REPLICATION_PLAIN_PORT] {format_directive_with_location(each, name)}: "
                     "replicas would use TLS on the primary's plain port, and could not reconnect. "
                     "Remove this setting; clients can still use tls-port"
                 )
@@ -43,7 +43,7 @@ def validate_replication(members, mode):
         )
         if limit <= ping:
             yield (
-                f"[REDIS_REPL_TIMEOUT_SHORT] {format_directive_label(each, 'repl-timeout')}: is {limit} s, "
+                f"[REDIS_REPL_TIMEOUT_SHORT] {format_directive_with_location(each, 'repl-timeout')}: is {limit} s, "
                 f"but the primary pings every {ping} s (repl-ping-replica-period), "
                 "so replication would time out repeatedly. Set it higher than the ping period"
             )
@@ -57,8 +57,11 @@ def find_replication_risks(members, mode):
     promotable = [
         each
         for each in members
-        if parse_integer_or_default(_get_first_set(each.directives(), "replica-priority", "slave-priority"), 100) != 0
-        and str(each.directives().get("replica-announced", "yes")).lower() not in ("no", "false")
+        if parse_integer_or_default(
+            _get_first_defined_setting(each.get_merged_directives(), "replica-priority", "slave-priority"), 100
+        )
+        != 0
+        and str(each.get_merged_directives().get("replica-announced", "yes")).lower() not in ("no", "false")
     ]
     if len(promotable) < 2:
         names = ", ".join(each.name for each in members if each not in promotable)
@@ -68,18 +71,18 @@ def find_replication_risks(members, mode):
         )
 
 
-def format_directive_label(instance, name):
+def format_directive_with_location(instance, name):
     """Return a directive's name with the variable, file and line that set it."""
     for layer in reversed(LAYERS):
         values = instance.values.get(layer)
         if isinstance(values, dict) and name in values:
-            return format_label(instance, (layer, name), f"{name} in {layer}")
+            return format_variable_with_location(instance, (layer, name), f"{name} in {layer}")
     return name
 
 
-def _get_first_set(settings, *names):
+def _get_first_defined_setting(settings, *names):
     return next((settings[name] for name in names if settings.get(name) is not None), None)
 
 
-def _is_enabled(settings, name):
+def _is_directive_enabled(settings, name):
     return str(settings.get(name, "no")).lower() in YES

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidates, packages, tls
 
 
-def find_obstacles(instances, deployments, observed, left_out=(), restarted="") -> list[str]:
+def find_unsafe_address_changes_and_restarts(instances, deployments, observed, left_out=(), restarted="") -> list[str]:
     """Return an error for each address change or primary restart that this run could start but not finish.
 
     `left_out` contains the hosts that --limit excludes. `restarted` is the target of a forced restart.
@@ -25,13 +25,16 @@ def find_obstacles(instances, deployments, observed, left_out=(), restarted="") 
     for name, deployment in deployments.items():
         if modes.get_deployment_mode(deployment).replicated:
             rollout = _Rollout(deployment, observed)
-            restart_errors = rollout.check_restarts(variables, restarted)
-            found = [*rollout.check_sentinels()] or [*rollout.check_moves(left_out), *restart_errors]
+            restart_errors = rollout.check_switchover_before_primary_restart(variables, restarted)
+            found = [*rollout.check_sentinel_primary_and_tls_port()] or [
+                *rollout.check_endpoint_changes_reach_all_members(left_out),
+                *restart_errors,
+            ]
             errors += [add_context_to_message(f"deployment {name}", text) for text in found]
     return errors
 
 
-def find_moved_primaries(deployments, observed) -> dict[str, str]:
+def find_primaries_with_changed_endpoint(deployments, observed) -> dict[str, str]:
     """Return {deployment: host} for the primaries that must be reconfigured before their replicas.
 
     These are primaries whose address or port changes in this run, and primaries with data that the other members cannot
@@ -41,7 +44,7 @@ def find_moved_primaries(deployments, observed) -> dict[str, str]:
     for name, deployment in deployments.items():
         rollout = _Rollout(deployment, observed)
         moved = rollout.primary if rollout.primary in rollout.moved else ""
-        if host := candidates.select_primary(deployment, observed) or moved:
+        if host := candidates.select_primary_to_start_first(deployment, observed) or moved:
             found[name] = host
     return found
 
@@ -50,7 +53,7 @@ def _list_endpoints(*members) -> set[str]:
     return {member[key] for member in members for key in ("endpoint", "other") if key in member}
 
 
-def _has_moved(member, state) -> bool:
+def _has_changed_endpoint(member, state) -> bool:
     address, port = state["announced"]
     return bool(address and parse_integer_or_default(port, 0)) and normalize_endpoint(
         address, port
@@ -70,7 +73,7 @@ class _Rollout:
         sentinels = {host: self.results[host].get("sentinel", {}) for host in self.peers}
         self.instances = {host: state for host, state in instances.items() if state}
         self.sentinels = {host: state for host, state in sentinels.items() if "monitors" in state}
-        self.moved = [host for host, state in self.instances.items() if _has_moved(self.nodes[host], state)]
+        self.moved = [host for host, state in self.instances.items() if _has_changed_endpoint(self.nodes[host], state)]
         stopped = [result.get("instance", {}).get("stopped") for result in self.results.values()]
         has_stopped_data = any(each["data"]["has_data"] and not each["confirmed"] for each in stopped if each)
         primaries = {
@@ -83,7 +86,7 @@ class _Rollout:
         }
         self.primary = max(primaries, key=lambda host: primaries[host], default="")
 
-    def check_sentinels(self):
+    def check_sentinel_primary_and_tls_port(self):
         """Yield an error if the Sentinels' primary is not in the inventory, or a running Sentinel changes TLS port."""
         monitoring = [state for state in self.sentinels.values() if self.name in state["monitors"]]
         elected = {state["monitors"][self.name]["primary"] for state in monitoring if state["running"]}
@@ -108,7 +111,7 @@ class _Rollout:
                     "`systemctl stop redis-sentinel` there, then rerun the playbook."
                 )
 
-    def check_moves(self, left_out):
+    def check_endpoint_changes_reach_all_members(self, left_out):
         """Yield an error for each instance whose new address or port this run cannot configure on all other members."""
         for host in self.moved:
             affected = {*self.peers, *(self.nodes if host == self.primary else ())}
@@ -126,7 +129,7 @@ class _Rollout:
                     "primary, first make it a replica with playbooks/redis_failover.yml."
                 )
 
-    def check_restarts(self, variables, restarted):
+    def check_switchover_before_primary_restart(self, variables, restarted):
         """Yield errors if the primary needs a restart but the switchover that must precede it would fail."""
         state = self.instances.get(self.primary)
         if not state or not state["running"] or not self.peers or len(self.nodes) == 1:
@@ -141,12 +144,15 @@ class _Rollout:
         is_rolling = own.get("redis_restart_policy", "rolling") == "rolling" and not restarted
         if is_forced or (is_pending and is_rolling):
             remedy = "" if is_forced else " To apply the other changes first, run with -e redis_restart_policy=report."
-            for reason in [*self._check_replicas(state, is_forced), *self._check_switchover_sentinels()]:
+            for reason in [
+                *self._check_promotable_replica_exists(state, is_forced),
+                *self._check_sentinels_can_switch_over(),
+            ]:
                 yield add_context_to_message(
                     f"restarting the primary {self.primary} requires a switchover", reason + remedy
                 )
 
-    def _check_replicas(self, primary, is_forced):
+    def _check_promotable_replica_exists(self, primary, is_forced):
         priorities = []
         for host, node in self.nodes.items():
             if host == self.primary:
@@ -161,13 +167,13 @@ class _Rollout:
         if all(priority == 0 for priority in priorities):
             yield "[SWITCHOVER_NO_CANDIDATE] every replica has replica-priority 0. Raise it on at least one replica."
 
-    def _check_switchover_sentinels(self):
-        reasons = {host: self._explain_unusable(host) for host in self.peers}
+    def _check_sentinels_can_switch_over(self):
+        reasons = {host: self._explain_why_sentinel_cannot_switch_over(host) for host in self.peers}
         if all(reasons.values()):
             details = "; ".join(f"the Sentinel on {host} {reason}" for host, reason in reasons.items())
             yield f"[SWITCHOVER_NO_USABLE_SENTINEL] {details}."
 
-    def _explain_unusable(self, host) -> str:
+    def _explain_why_sentinel_cannot_switch_over(self, host) -> str:
         """Return why a Sentinel cannot perform the switchover, or '' if it can or its state is unknown."""
         state = self.sentinels.get(host)
         if not state:
@@ -176,11 +182,11 @@ class _Rollout:
         if not state["running"] or not monitor:
             return f"does not monitor {self.deployment['monitor']}" if state["running"] else "is not running"
         unknown = sorted({*monitor["replicas"]} - self.endpoints)
-        changes_tls = state["tls"] != tls.has_tls_links(self.deployment["tls"])
+        changes_tls = state["tls"] != tls.has_tls_between_servers(self.deployment["tls"])
         problems = {
             "has no quorum": not monitor["has_quorum"],
             "has a pending password change": not (state["accepts_login"] and monitor["has_credentials"]),
-            "has a pending address, port or TLS change": changes_tls or _has_moved(self.peers[host], state),
+            "has a pending address, port or TLS change": changes_tls or _has_changed_endpoint(self.peers[host], state),
             f"could promote {', '.join(unknown)}, which is not in the inventory": bool(unknown),
         }
         return next((text for text, applies in problems.items() if applies), "")

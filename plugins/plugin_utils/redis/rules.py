@@ -4,36 +4,36 @@ Series = tuple[int, int]
 Rows = dict[str, list[list[str]]]
 
 
-def find_conflicts(config: Rows, series: Series) -> list[tuple[str, str]]:
+def find_conflicting_directives(config: Rows, series: Series) -> list[tuple[str, str]]:
     """Return (directive, error) for each combination of directives that the server would reject.
 
     `config` contains only individually valid directives.
     """
     return [
-        *_check_user_sources(config),
-        *_check_cluster(config, series),
-        *_check_listeners(config),
+        *_check_aclfile_and_user_conflict(config),
+        *_check_cluster_directives(config, series),
+        *_check_port_and_bind_directives(config),
         *_check_tls_files(config),
         *_check_io_threads(config, series),
     ]
 
 
-def _get_value(config: Rows, name: str, default: str = "") -> str:
+def _get_directive_value(config: Rows, name: str, default: str = "") -> str:
     """Return a directive's effective value: that of its last line."""
     rows = config.get(name)
     return rows[-1][0] if rows and rows[-1] else default
 
 
-def _is_enabled(config: Rows, name: str) -> bool:
-    return _get_value(config, name, "no").lower() == "yes"
+def _is_directive_enabled(config: Rows, name: str) -> bool:
+    return _get_directive_value(config, name, "no").lower() == "yes"
 
 
-def _get_integer(config: Rows, name: str, default: int = 0) -> int:
-    return int(_get_value(config, name, str(default)))
+def _get_directive_as_integer(config: Rows, name: str, default: int = 0) -> int:
+    return int(_get_directive_value(config, name, str(default)))
 
 
-def _check_user_sources(config: Rows) -> list[tuple[str, str]]:
-    both = config.get("user") and _get_value(config, "aclfile")
+def _check_aclfile_and_user_conflict(config: Rows) -> list[tuple[str, str]]:
+    both = config.get("user") and _get_directive_value(config, "aclfile")
     return (
         [
             (
@@ -47,8 +47,8 @@ def _check_user_sources(config: Rows) -> list[tuple[str, str]]:
     )
 
 
-def _check_cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
-    if not _is_enabled(config, "cluster-enabled"):
+def _check_cluster_directives(config: Rows, series: Series) -> list[tuple[str, str]]:
+    if not _is_directive_enabled(config, "cluster-enabled"):
         return []
     out = []
     if "replicaof" in config:
@@ -59,9 +59,9 @@ def _check_cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
                 "the cluster assigns replicas itself",
             )
         )
-    tls = _is_enabled(config, "tls-cluster")
-    port = _get_integer(config, "tls-port") if tls else _get_integer(config, "port", 6379)
-    if not _get_integer(config, "cluster-port") and port > 55535:
+    tls = _is_directive_enabled(config, "tls-cluster")
+    port = _get_directive_as_integer(config, "tls-port") if tls else _get_directive_as_integer(config, "port", 6379)
+    if not _get_directive_as_integer(config, "cluster-port") and port > 55535:
         out.append(
             (
                 "tls-port" if tls else "port",
@@ -74,11 +74,13 @@ def _check_cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
     return out
 
 
-def _check_listeners(config: Rows) -> list[tuple[str, str]]:
-    ports = {name: _get_integer(config, name, 6379 if name == "port" else 0) for name in ("port", "tls-port")}
-    if not any(ports.values()) and not _get_value(config, "unixsocket"):
+def _check_port_and_bind_directives(config: Rows) -> list[tuple[str, str]]:
+    ports = {
+        name: _get_directive_as_integer(config, name, 6379 if name == "port" else 0) for name in ("port", "tls-port")
+    }
+    if not any(ports.values()) and not _get_directive_value(config, "unixsocket"):
         return [("port", "[REDIS_NO_LISTENER] must not be 0 without tls-port or unixsocket: nothing would listen")]
-    if config.get("bind") == [[""]] and not _get_value(config, "unixsocket"):
+    if config.get("bind") == [[""]] and not _get_directive_value(config, "unixsocket"):
         return [("bind", "[REDIS_NO_LISTENER] must not be empty without unixsocket: nothing would listen")]
     if ports["port"] and ports["port"] == ports["tls-port"]:
         return [("tls-port", f"[TLS_PORT_CONFLICT] is {ports['port']}, which is also the plain port")]
@@ -87,20 +89,22 @@ def _check_listeners(config: Rows) -> list[tuple[str, str]]:
 
 def _check_tls_files(config: Rows) -> list[tuple[str, str]]:
     """Return an error for each certificate, key or CA directive that is missing although TLS is enabled."""
-    own = _is_enabled(config, "tls-cluster") or _is_enabled(config, "tls-replication")
+    own = _is_directive_enabled(config, "tls-cluster") or _is_directive_enabled(config, "tls-replication")
     reason = next(
-        (name for name in ("tls-cluster", "tls-replication") if _is_enabled(config, name)),
-        "tls-port" if _get_integer(config, "tls-port") else "",
+        (name for name in ("tls-cluster", "tls-replication") if _is_directive_enabled(config, name)),
+        "tls-port" if _get_directive_as_integer(config, "tls-port") else "",
     )
     if not reason:
         return []
     out = [
         (reason, f"[TLS_DIRECTIVE_MISSING] needs {name} to be set as well")
         for name in ("tls-cert-file", "tls-key-file")
-        if not _get_value(config, name)
+        if not _get_directive_value(config, name)
     ]
-    peers = own or _get_value(config, "tls-auth-clients", "yes").lower() != "no"
-    if peers and not (_get_value(config, "tls-ca-cert-file") or _get_value(config, "tls-ca-cert-dir")):
+    peers = own or _get_directive_value(config, "tls-auth-clients", "yes").lower() != "no"
+    if peers and not (
+        _get_directive_value(config, "tls-ca-cert-file") or _get_directive_value(config, "tls-ca-cert-dir")
+    ):
         out.append((reason, "[TLS_DIRECTIVE_MISSING] needs tls-ca-cert-file or tls-ca-cert-dir"))
     return out
 
@@ -110,7 +114,10 @@ def _check_io_threads(config: Rows, series: Series) -> list[tuple[str, str]]:
 
     Since Redis 8.0, each I/O thread uses three file descriptors, and the server reserves maxclients + 128.
     """
-    threads, clients = _get_integer(config, "io-threads", 1), _get_integer(config, "maxclients", 10000)
+    threads, clients = (
+        _get_directive_as_integer(config, "io-threads", 1),
+        _get_directive_as_integer(config, "maxclients", 10000),
+    )
     if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:
         return []
     return [("maxclients", f"[REDIS_MAXCLIENTS_TOO_LOW] must be at least {3 * threads - 64} with {threads} io-threads")]

@@ -16,18 +16,18 @@ def load_directives():
     return role_files.load_yaml_file(DATA)["__redis_directives"]
 
 
-def load_options():
+def load_role_argument_spec():
     """Return the argument specification of the redis role, {variable: option}."""
-    return role_files.load_options("redis")
+    return role_files.load_role_argument_spec("redis")
 
 
-def load_baselines():
+def load_default_redis_settings():
     """Return the role's default redis.conf settings: `baseline` for all modes, and overrides in `mode_baseline`."""
     derived = role_files.load_vars("redis")
     return {"baseline": derived["__redis_baseline"], "mode_baseline": derived["__redis_mode_baseline"]}
 
 
-def merge_monitor_settings(settings):
+def merge_sentinel_settings_with_defaults(settings):
     """Return the default Sentinel monitor settings, overridden by `settings` (redis_sentinel_config)."""
     return {**role_files.load_vars("redis")["__redis_monitor_baseline"], **settings}
 
@@ -37,22 +37,23 @@ def list_immutable_directives():
     """Return {Redis release series: the directives that CONFIG SET cannot change in that series}."""
     schema = load_directives()
     return {
-        series: [name for name in schema if not redis_directives.is_live(name, schema, series)] for series in SERIES
+        series: [name for name in schema if not redis_directives.is_changeable_at_runtime(name, schema, series)]
+        for series in SERIES
     }
 
 
 @functools.cache
-def get_baseline_min_versions():
+def get_min_versions_of_default_settings():
     """Return {directive: first Redis release series that supports it} for the role's default settings.
 
     Older servers omit these directives.
     """
-    found = load_baselines()
+    found = load_default_redis_settings()
     names = {*found["baseline"], *(name for each in found["mode_baseline"].values() for name in each)}
     return {name: load_directives()[name]["since"] for name in sorted(names) if "since" in load_directives()[name]}
 
 
-def get_aliases():
+def get_directive_aliases():
     """Return {alias: canonical name}."""
     return {name: rule["alias"] for name, rule in load_directives().items() if "alias" in rule}
 
@@ -60,8 +61,8 @@ def get_aliases():
 # Fill the caches on import. Ansible imports an action before it forks, so the workers inherit them.
 (
     list_immutable_directives(),
-    load_options(),
-    get_baseline_min_versions(),
-    load_baselines(),
-    role_files.load_options("cache"),
+    load_role_argument_spec(),
+    get_min_versions_of_default_settings(),
+    load_default_redis_settings(),
+    role_files.load_role_argument_spec("cache"),
 )

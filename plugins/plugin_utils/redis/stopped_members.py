@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import data_set
 from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet, Newest
 
 
-def find_refusals(deployments, observed) -> list[str]:
+def find_data_loss_risks_on_start(deployments, observed) -> list[str]:
     """Return an error for each case in which starting a replicated deployment's stopped members could lose data.
 
     `observed` is {host: result of the observe module}; see replication_risks.summarize_stopped_instance().
@@ -17,13 +17,13 @@ def find_refusals(deployments, observed) -> list[str]:
     for name, deployment in deployments.items():
         reports = {node["host"]: (observed.get(node["host"]) or {}).get("instance", {}) for node in deployment["nodes"]}
         stopped = {host: report["stopped"] for host, report in reports.items() if report.get("stopped")}
-        for risk in _assess_stopped_deployment(name, stopped):
+        for risk in _find_data_loss_risks_in_stopped_deployment(name, stopped):
             if not risk.target or not stopped[risk.target]["confirmed"]:
                 refusals.append(str(risk))
     return refusals
 
 
-def _assess_stopped_deployment(name, stopped):
+def _find_data_loss_risks_in_stopped_deployment(name, stopped):
     data = {host: DataSet(**member["data"]) for host, member in stopped.items()}
     primaries = [host for host, member in stopped.items() if member["primary"] == host]
     if len(primaries) > 1 and any(data[host].has_data for host in primaries):

@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import LEVELS, LINKED
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers
@@ -41,7 +41,7 @@ CLUSTER_TLS_MIN_VERSION = (7, 0)
 CERTIFICATE_LOGIN_MIN_VERSION = (8, 6)
 
 
-def plan_levels(members_of, sentinel_hosts):
+def plan_tls_migration_steps(members_of, sentinel_hosts):
     """Return {deployment: stage of the TLS migration to apply in this run}: off, both, linked or required.
 
     `members_of` is {deployment: instances}, and `sentinel_hosts` is {deployment: hosts whose Sentinels monitor it}. A
@@ -49,36 +49,46 @@ def plan_levels(members_of, sentinel_hosts):
     replication and Sentinel connections to TLS together.
     """
     found = {}
-    for names in _group_by_shared_sentinel(members_of, _get_host_names(sentinel_hosts)):
+    for names in _group_deployments_by_shared_sentinel(
+        members_of, _get_sentinel_host_names_by_deployment(sentinel_hosts)
+    ):
         members = [each for name in names for each in members_of[name]]
-        targets = {each.tls() for each in members}
-        are_independent = REQUIRED not in targets and not any(has_tls_links(each.observed_tls) for each in members)
+        targets = {each.get_tls_setting() for each in members}
+        are_independent = REQUIRED not in targets and not any(
+            has_tls_between_servers(each.observed_tls) for each in members
+        )
         for group in [[name] for name in names] if are_independent else [names]:
-            found.update(dict.fromkeys(group, _plan_group_level(group, members_of, sentinel_hosts)))
+            found.update(
+                dict.fromkeys(group, _plan_tls_step_for_shared_sentinel_group(group, members_of, sentinel_hosts))
+            )
     return found
 
 
-def _plan_group_level(names, members_of, sentinel_hosts):
+def _plan_tls_step_for_shared_sentinel_group(names, members_of, sentinel_hosts):
     """Return the stage of the TLS migration to apply in this run to deployments that share a Sentinel.
 
     They advance together, and only once all of them have completed the previous stage.
     """
     members = [each for name in names for each in members_of[name]]
-    target = max((each.tls() for each in members), key=_get_level_index)
+    target = max((each.get_tls_setting() for each in members), key=_get_tls_migration_step_index)
     # A standalone server has no peers, so it skips the level "linked".
     found = [
-        LINKED if (each.observed_tls, target, each.is_linked()) == (BOTH, REQUIRED, False) else each.observed_tls
+        LINKED
+        if (each.observed_tls, target, each.is_in_replicated_or_cluster_mode()) == (BOTH, REQUIRED, False)
+        else each.observed_tls
         for each in members
     ]
     present = {*filter(None, found)}
-    if len(present) == 1 and not _is_level_change_complete(names, members, sentinel_hosts, has_tls_links(*present)):
+    if len(present) == 1 and not _is_tls_migration_step_complete(
+        names, members, sentinel_hosts, has_tls_between_servers(*present)
+    ):
         return present.pop()
-    reached = get_next_level(target, found)
+    reached = get_next_tls_migration_step(target, found)
     # Keep the plain port open while clients are connected to it.
     return LINKED if reached == REQUIRED and any(each.plain for each in members) else reached
 
 
-def _is_level_change_complete(names, members, sentinel_hosts, by_tls):
+def _is_tls_migration_step_complete(names, members, sentinel_hosts, by_tls):
     """Whether the last step of a TLS migration has taken effect on all replicas and Sentinels.
 
     Replicas must be connected. Sentinels must monitor over TLS if `by_tls` is true, and otherwise in plaintext.
@@ -88,16 +98,16 @@ def _is_level_change_complete(names, members, sentinel_hosts, by_tls):
     return is_monitored and all(each.follows for each in members)
 
 
-def _get_level_index(level):
+def _get_tls_migration_step_index(level):
     return LEVELS.index(level) if level in LEVELS else 0
 
 
-def get_next_level(target, found):
+def get_next_tls_migration_step(target, found):
     """Return the next stage of the TLS migration (off, both, linked, required) on the way to `target`.
 
     `found` has the current stage of each server: "" if it does not run yet, and None if it was not inspected.
     """
-    wanted, known = _get_level_index(target), [LEVELS.index(each) for each in found if each]
+    wanted, known = _get_tls_migration_step_index(target), [LEVELS.index(each) for each in found if each]
     if not known or {*known} == {wanted}:
         return LEVELS[wanted]
     lowest, highest = min(known), max(known)
@@ -107,19 +117,19 @@ def get_next_level(target, found):
     return LEVELS[lowest + 1 if wanted > lowest else highest - 1]
 
 
-def _get_host_names(sentinel_hosts):
+def _get_sentinel_host_names_by_deployment(sentinel_hosts):
     return {name: {each.name for each in hosts} for name, hosts in sentinel_hosts.items()}
 
 
-def _identify_authority(instance, deployment):
+def _build_ca_comparison_key(instance, deployment):
     """Return a comparison key for a deployment's CAs. Keys are equal if the signing CA and the trusted CAs match."""
-    directory, certificate = instance.locate_authority()
+    directory, certificate = instance.get_ca_directory_and_certificate()
     if certificate:
         return certificate.rstrip("\n"), read_trusted_cas(directory)
     return str(instance.values.get("redis_ca_dir", deployment))
 
 
-def _group_by_shared_sentinel(members_of, sentinels_of):
+def _group_deployments_by_shared_sentinel(members_of, sentinels_of):
     """Return lists of deployment names, grouped by shared Sentinels."""
     groups: list = []
     for name in members_of:
@@ -132,10 +142,10 @@ def _group_by_shared_sentinel(members_of, sentinels_of):
     return [names for names, _hosts in groups]
 
 
-def describe_pending_steps(members_of, deployments):
+def describe_unfinished_tls_migrations(members_of, deployments):
     """Yield a warning for each deployment whose migration to or from TLS or mTLS needs another playbook run."""
     for name, members in members_of.items():
-        level, target = deployments[name]["tls"], members[0].tls()
+        level, target = deployments[name]["tls"], members[0].get_tls_setting()
         plain = sorted({address for each in members for address in each.plain}) if level == LINKED else []
         if level != target:
             yield (
@@ -161,7 +171,7 @@ def plan_client_authentication(members):
 
     It is "optional" until every machine of the deployment has a client certificate. The next run sets it to "yes".
     """
-    if members[0].tls() == OFF or members[0].get_client_authentication() == "password":
+    if members[0].get_tls_setting() == OFF or members[0].get_client_authentication() == "password":
         return "no"
     # Before the hosts are observed, assume the final state, so that they are compared with it.
     is_ready = all(each.observed_tls == "" or each.shows for each in members) or all(
@@ -170,70 +180,72 @@ def plan_client_authentication(members):
     return "yes" if is_ready or any(each.demands for each in members) else "optional"
 
 
-def has_tls_links(level):
+def has_tls_between_servers(level):
     """Whether replication, Sentinels and the cluster bus use TLS at this stage of the TLS migration (`level`)."""
     return level in (LINKED, REQUIRED)
 
 
 def validate_tls(instance, options, version=None):
     """Yield the errors in an instance's TLS variables. `version` is None if it is unknown."""
-    if instance.tls() == OFF:
+    if instance.get_tls_setting() == OFF:
         return
-    for layer, values in instance.get_config_layers().items():
+    for layer, values in instance.get_directives_by_config_variable().items():
         for name in MANAGED_DIRECTIVES:
             if name in values:
-                where = format_label(instance, (layer, name), f"{name} in {layer}")
+                where = format_variable_with_location(instance, (layer, name), f"{name} in {layer}")
                 yield (
-                    f"[REDIS_DIRECTIVE_MANAGED] {where}: is managed by Cistern when redis_tls is {instance.tls()}. "
-                    "Remove it, or set redis_tls: off"
+                    f"[REDIS_DIRECTIVE_MANAGED] {where}: is managed by Cistern when redis_tls is "
+                    f"{instance.get_tls_setting()}. Remove it, or set redis_tls: off"
                 )
     yield from ciphers.validate_ciphers(instance)
-    port = instance.tls_port(options)
+    port = instance.get_tls_port(options)
     if port == parse_integer_or_default(instance.get("redis_port", options), 0):
         yield (
-            f"[TLS_PORT_CONFLICT] {instance.locate_definition('redis_tls_port')[0]}: is {port}, "
+            f"[TLS_PORT_CONFLICT] {instance.locate_setting_in_inventory('redis_tls_port')[0]}: is {port}, "
             "which is also the plain port. Use a different port"
         )
-    yield from _check_default_ports(instance, options)
-    if instance.tls() == REQUIRED and parse_integer_or_default(instance.values.get("redis_announce_port"), 0):
+    yield from _check_default_tls_ports(instance, options)
+    if instance.get_tls_setting() == REQUIRED and parse_integer_or_default(
+        instance.values.get("redis_announce_port"), 0
+    ):
         yield (
-            f"[TLS_ANNOUNCE_PORT_CONFLICT] {format_label(instance, 'redis_announce_port')}: applies to the plaintext "
-            "port, which is closed when redis_tls is `required`. Remove it, and set redis_tls_port to the port that "
-            "other hosts use"
+            f"[TLS_ANNOUNCE_PORT_CONFLICT] {format_variable_with_location(instance, 'redis_announce_port')}: "
+            "applies to the plaintext port, which is closed when redis_tls is `required`. Remove it, "
+            "and set redis_tls_port to the port that other hosts use"
         )
     series = tuple(int(part) for part in version.split(".")[:2]) if version else CERTIFICATE_LOGIN_MIN_VERSION
-    if instance.has_certificate_login() and series < CERTIFICATE_LOGIN_MIN_VERSION:
-        where = format_label(instance, "redis_tls_clients")
+    if instance.has_certificate_authentication() and series < CERTIFICATE_LOGIN_MIN_VERSION:
+        where = format_variable_with_location(instance, "redis_tls_clients")
         yield (
             f"[TLS_CERT_LOGIN_UNSUPPORTED] {where}: certificate authentication requires Redis 8.6 or later, but the "
             f"server is {version}. Set `redis_tls_clients: both`"
         )
-    if modes.get_mode_by_name(instance.mode()).has_slots and series < CLUSTER_TLS_MIN_VERSION:
-        where = format_label(instance, "redis_tls")
+    if modes.get_mode_by_name(instance.get_redis_mode()).has_slots and series < CLUSTER_TLS_MIN_VERSION:
+        where = format_variable_with_location(instance, "redis_tls")
         yield (
             f"[TLS_CLUSTER_UNSUPPORTED] {where}: TLS in a cluster requires Redis 7.0 or later, which has cluster-port, "
             f"but the server is {version}"
         )
 
 
-def _check_default_ports(instance, options):
+def _check_default_tls_ports(instance, options):
     """Yield an error if a default TLS port exceeds 65535. Explicit ports are validated with the other variables."""
-    ports = {"redis_tls_port": instance.tls_port(options)}
-    if instance.tls() == REQUIRED and modes.get_mode_by_name(instance.mode()).has_sentinels:
-        ports["redis_sentinel_tls_port"] = instance.sentinel_tls_port(options)
+    ports = {"redis_tls_port": instance.get_tls_port(options)}
+    if instance.get_tls_setting() == REQUIRED and modes.get_mode_by_name(instance.get_redis_mode()).has_sentinels:
+        ports["redis_sentinel_tls_port"] = instance.get_sentinel_tls_port(options)
     for name, port in ports.items():
         if port > HIGHEST_PORT and name not in instance.values:
             reason = f"{name.replace('_tls', '')} plus {TLS_PORT_OFFSET}, but the highest port is {HIGHEST_PORT}"
             yield f"[TLS_DEFAULT_PORT_INVALID] {name}: defaults to {port}, {reason}. Set it to a free port"
 
 
-def validate_across_deployments(members_of, deployments):
+def validate_tls_across_deployments(members_of, deployments):
     """Yield (is_error, message, hosts) for TLS settings that conflict between deployments.
 
     Deployments that share a Sentinel must agree on TLS and on the CA, and redis_rotate_certificates must name a
     deployment with TLS.
     """
-    with_tls = [name for name, members in members_of.items() if members[0].tls() != OFF]
+    with_tls = [name for name, members in members_of.items() if members[0].get_tls_setting() != OFF]
     wanted = {each.name: each.values.get(ROTATE) for members in members_of.values() for each in members}
     for unknown in sorted({str(name) for name in wanted.values() if name} - {*with_tls}):
         remedy = f"Use one of {', '.join(with_tls)}" if with_tls else "Remove the variable"
@@ -243,11 +255,11 @@ def validate_across_deployments(members_of, deployments):
             [*wanted],
         )
     sentinels_of = {name: {each["host"] for each in deployments[name]["sentinels"]} for name in members_of}
-    for names in _group_by_shared_sentinel(members_of, sentinels_of):
-        declared = {name: members_of[name][0].tls() for name in names}
+    for names in _group_deployments_by_shared_sentinel(members_of, sentinels_of):
+        declared = {name: members_of[name][0].get_tls_setting() for name in names}
         hosts = [each.name for name in names for each in members_of[name]]
         group_with_tls = [name for name in names if declared[name] != OFF]
-        authorities = {_identify_authority(members_of[name][0], name) for name in group_with_tls}
+        authorities = {_build_ca_comparison_key(members_of[name][0], name) for name in group_with_tls}
         if len({level == REQUIRED for level in declared.values()}) > 1:
             levels_text = ", ".join(f"{name} {level}" for name, level in declared.items())
             yield (

@@ -8,9 +8,9 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import ext
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_label
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import get_version
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import get_redis_version
 
 VARIABLE = "redis_users"
 # ub-common-name of RFC 5280.
@@ -33,7 +33,7 @@ INTERNAL_USER_RULES = {
 }
 
 
-def derive_link_password(password, user):
+def derive_replication_or_sentinel_password(password, user):
     """Derive the password of the replication or Sentinel ACL user from redis_password with a one-way hash."""
     return hashlib.sha256(f"{user} {password}".encode()).hexdigest()
 
@@ -43,7 +43,9 @@ def build_internal_users(password, mode):
     kind = modes.get_mode_by_name(mode)
     needed = [*([REPLICA] if kind.linked else []), *([SENTINEL] if kind.has_sentinels else [])]
     found = [(redis_users.ADMIN, "~* &* +@all", password)]
-    found += [(name, INTERNAL_USER_RULES[name], derive_link_password(password, name)) for name in needed]
+    found += [
+        (name, INTERNAL_USER_RULES[name], derive_replication_or_sentinel_password(password, name)) for name in needed
+    ]
     return [
         {"name": name, "rules": rules, "digests": [hashlib.sha256(secret.encode()).hexdigest()]}
         for name, rules, secret in found
@@ -55,7 +57,7 @@ def select_present_users(declared):
     return [user for user in declared or [] if user.get("state", "present") == "present"]
 
 
-def has_cache(user):
+def has_access_to_cache_keys(user):
     """Whether an ACL user has `cache: true`, which grants access to the cache keys. Accepts strings such as "yes"."""
     return boolean(user.get("cache"), strict=False)
 
@@ -74,7 +76,9 @@ def build_user_args(declared, of_cache=""):
     return [
         {
             "name": user["name"],
-            "rules": " ".join(filter(None, [of_cache if has_cache(user) else "", user.get("rules", "")])),
+            "rules": " ".join(
+                filter(None, [of_cache if has_access_to_cache_keys(user) else "", user.get("rules", "")])
+            ),
             "digests": [
                 hashlib.sha256(user[key].encode()).hexdigest()
                 for key in ("password", "previous_password")
@@ -89,23 +93,23 @@ def validate_users(instance, schema):
     """Yield the errors in an instance's users that the argument specification does not detect."""
     is_default_disabled = not boolean(instance.values.get("redis_default_user", True), strict=False)
     for name in ("aclfile", "masteruser") if is_default_disabled else ():
-        if instance.directives().get(name):
+        if instance.get_merged_directives().get(name):
             yield (
-                f"[REDIS_DIRECTIVE_CONFLICT] {instance.locate_definition(name)[0]}: cannot be combined with "
+                f"[REDIS_DIRECTIVE_CONFLICT] {instance.locate_setting_in_inventory(name)[0]}: cannot be combined with "
                 "redis_default_user: false. Remove one of them"
             )
     declared = instance.values.get(VARIABLE)
     # Variable validation reports a value that is not a list of mappings.
     if not isinstance(declared, list) or not all(map(_has_name, declared)):
         return
-    where, names = format_label(instance, VARIABLE), [each["name"] for each in declared]
+    where, names = format_variable_with_location(instance, VARIABLE), [each["name"] for each in declared]
     for user, name in zip(declared, names):
         text = _validate_name(name, names)
         if not text and select_present_users([user]):
-            text = _validate_user(instance, user) or _validate_rules(instance, user, schema)
+            text = _validate_user(instance, user) or _validate_acl_rules(instance, user, schema)
         if text:
             yield insert_after_error_code(f"{where}: {name!r}", text)
-    yield from _find_removed_server_users(instance, select_present_users(declared), where)
+    yield from _find_removed_replication_or_sentinel_users(instance, select_present_users(declared), where)
 
 
 def _has_name(user):
@@ -128,8 +132,8 @@ def find_removed_application_users(members_of, applications):
             is_here = uses.get("app_env_deployment") in (None, "", deployment)
             if is_here and name and name not in stay and {name, redis_users.ALL} & {*gone}:
                 yield (
-                    f"[ACL_USER_NEEDED_BY_APP] {format_label(members[0], VARIABLE)}: {name!r} would be removed, "
-                    f"but {host} connects as this user. "
+                    f"[ACL_USER_NEEDED_BY_APP] {format_variable_with_location(members[0], VARIABLE)}: "
+                    f"{name!r} would be removed, but {host} connects as this user. "
                     "Change its app_env_redis_user and run playbooks/app_env.yml first"
                 )
 
@@ -151,7 +155,7 @@ def _validate_name(name, names):
 
 def _validate_user(instance, user):
     password = user.get("password")
-    if not password and not instance.has_certificate_login():
+    if not password and not instance.has_certificate_authentication():
         return "[ACL_PASSWORD_MISSING] has no password. Set one from the vault, or set `state: absent`"
     if not password and len(user["name"]) > LONGEST_COMMON_NAME:
         limit = f"at most {LONGEST_COMMON_NAME} characters"
@@ -173,9 +177,9 @@ def _validate_user(instance, user):
             "[ACL_ADMIN_PASSWORD_REUSED] has the same password as redis_password, which grants all permissions. "
             "Use a separate password"
         )
-    if not has_cache(user) and user.get("rules", "") == "":
+    if not has_access_to_cache_keys(user) and user.get("rules", "") == "":
         return "[ACL_RULES_MISSING] has no permissions. Set `rules`, or set `cache: true`"
-    if has_cache(user) and not instance.cached:
+    if has_access_to_cache_keys(user) and not instance.cached:
         return (
             "[ACL_CACHE_DISABLED] has `cache: true`, but the deployment has `cache_families: null`. Set `rules` instead"
         )
@@ -189,7 +193,7 @@ def _validate_user(instance, user):
     )
 
 
-def _validate_rules(instance, user, schema):
+def _validate_acl_rules(instance, user, schema):
     if not isinstance(user.get("rules", ""), str):
         return ""
     rules = " ".join(user.get("rules", "").split())
@@ -199,10 +203,10 @@ def _validate_rules(instance, user, schema):
             "[ACL_RULE_HAS_QUOTE] has a quote in its rules. "
             "The server would save it unescaped and could not read its configuration again. Remove the quote"
         )
-    depends_on = {name: value for name, value in instance.directives().items() if name in _DEPENDS_ON}
+    depends_on = {name: value for name, value in instance.get_merged_directives().items() if name in _DEPENDS_ON}
     line = f"{user['name']} {rules}".strip()
-    found = redis_directives.find_problems(
-        {**depends_on, "user": [line]}, schema, get_version(instance), vendor=True, together=False
+    found = redis_directives.find_invalid_settings(
+        {**depends_on, "user": [line]}, schema, get_redis_version(instance), vendor=True, together=False
     )
     message = next((each.message for each in found if each.key == "user"), "")
     # The caller adds the user name, so keep only the text after it.
@@ -210,13 +214,13 @@ def _validate_rules(instance, user, schema):
     return f"[{extract_error_code(message)}] {detail}" if detail else message
 
 
-def _find_removed_server_users(instance, users, where):
+def _find_removed_replication_or_sentinel_users(instance, users, where):
     """Yield an error if redis_users_policy: exact would remove a user that replicas or Sentinels connect as."""
     if instance.values.get("redis_users_policy") != "exact":
         return
     sentinel = instance.values.get("redis_sentinel_config")
     for name, user in (
-        ("masteruser", instance.directives().get("masteruser")),
+        ("masteruser", instance.get_merged_directives().get("masteruser")),
         ("auth-user", sentinel.get("auth-user") if isinstance(sentinel, dict) else None),
     ):
         if user and user != redis_users.DEFAULT and user not in [each["name"] for each in users]:

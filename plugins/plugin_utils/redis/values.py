@@ -12,14 +12,14 @@ TITLE = re.compile(r"\{\{|\{(" + "|".join(TITLE_WORDS) + r")\}")
 Check = Callable[[str, dict], "str | None"]
 
 
-def validate_arguments(arguments: list[str], spec: dict) -> str | None:
+def validate_directive_arguments(arguments: list[str], spec: dict) -> str | None:
     """Return the error in the arguments of one redis.conf line, or None if Redis would accept them."""
     kind = spec["type"]
     if kind in LINE_CHECKS:
         return LINE_CHECKS[kind](arguments, spec)
     if kind in MULTI_ARGUMENT_TYPES:
         return None
-    return ARGUMENT_CHECKS.get(kind, _check_string)(arguments[0], spec)
+    return ARGUMENT_CHECKS.get(kind, _validate_string_argument)(arguments[0], spec)
 
 
 def validate_yaml_type(value: object, spec: dict) -> str | None:
@@ -36,7 +36,7 @@ def validate_yaml_type(value: object, spec: dict) -> str | None:
     return None
 
 
-def _check_integer(text: str, spec: dict) -> str | None:
+def _validate_integer_argument(text: str, spec: dict) -> str | None:
     low = spec.get("min", 0)
     high = spec.get("max") or (2**31 - 1 if spec["type"] in ("int", "numbers") else 2**63 - 1)
     if not re.fullmatch(r"0|-?[1-9][0-9]{0,20}", text, re.ASCII):
@@ -44,7 +44,7 @@ def _check_integer(text: str, spec: dict) -> str | None:
     return None if low <= int(text) <= high else f"[VAR_OUT_OF_RANGE] must be from {low} to {high}, not {text}"
 
 
-def _check_size(text: str, spec: dict) -> str | None:
+def _validate_byte_size_argument(text: str, spec: dict) -> str | None:
     low, high = spec.get("min", 0), spec.get("max") or 2**63 - 1
     try:
         size = parse_size(text)
@@ -53,14 +53,17 @@ def _check_size(text: str, spec: dict) -> str | None:
     return None if low <= size <= high else f"[VAR_OUT_OF_RANGE] must be from {low} to {high} bytes, not {text!r}"
 
 
-def _check_size_or_percent(text: str, spec: dict) -> str | None:
+def _validate_size_or_percent_argument(text: str, spec: dict) -> str | None:
     if text.endswith("%"):
         fits = re.fullmatch(r"0|[1-9][0-9]?|100", text[:-1], re.ASCII)
         return None if fits else f"[VAR_OUT_OF_RANGE] must be from 0% to 100%, not {text!r}"
-    return _check_size(text, spec) and f"[VAR_INVALID_SIZE] must be a size (256mb) or a percentage (5%), not {text!r}"
+    return (
+        _validate_byte_size_argument(text, spec)
+        and f"[VAR_INVALID_SIZE] must be a size (256mb) or a percentage (5%), not {text!r}"
+    )
 
 
-def _check_enum(text: str, spec: dict) -> str | None:
+def _validate_enum_argument(text: str, spec: dict) -> str | None:
     return (
         None
         if text.lower() in spec["values"]
@@ -68,7 +71,7 @@ def _check_enum(text: str, spec: dict) -> str | None:
     )
 
 
-def _check_word_list(text: str, spec: dict) -> str | None:
+def _validate_keyword_list_argument(text: str, spec: dict) -> str | None:
     known = [word.lower() for word in spec["values"]]
     fits = not text or all(word in known for word in text.lower().split(" "))
     return (
@@ -78,12 +81,12 @@ def _check_word_list(text: str, spec: dict) -> str | None:
     )
 
 
-def _check_event_flags(text: str, spec: dict) -> str | None:
+def _validate_keyspace_event_flags(text: str, spec: dict) -> str | None:
     wrong = sorted(set(text) - set(spec["values"]))
     return f"[VAR_INVALID_CHOICE] must use only the letters {spec['values']}, not {''.join(wrong)!r}" if wrong else None
 
 
-def _check_title_template(text: str, spec: dict) -> str | None:
+def _validate_process_title_template(text: str, spec: dict) -> str | None:
     # The server reads {{ as one brace and requires a non-blank result. The title and the paths may expand to nothing.
     rest = TITLE.sub(lambda found: "x" if found[1] in (None, "listen-addr", "port", "tls-port") else "", text)
     if "{" in TITLE.sub("", text):
@@ -91,40 +94,40 @@ def _check_title_template(text: str, spec: dict) -> str | None:
     return None if rest.strip(" ") else "[VAR_EMPTY] must not produce a blank process title"
 
 
-def _check_string(text: str, spec: dict) -> str | None:
+def _validate_string_argument(text: str, spec: dict) -> str | None:
     size, high = len(text.encode("utf-8", "surrogateescape")), spec.get("max")
     if size < spec.get("min", 0):
         return "[VAR_EMPTY] must not be empty"
     return f"[VAR_TOO_LONG] must be at most {high} bytes long, not {size}" if high and size > high else None
 
 
-def _make_pattern_check(pattern: str, what: str) -> Check:
+def _make_regex_validator(pattern: str, what: str) -> Check:
     fits = re.compile(pattern, re.ASCII)
     return lambda text, spec: (
-        _check_string(text, spec)
+        _validate_string_argument(text, spec)
         or (None if fits.fullmatch(text) else f"[VAR_INVALID_FORMAT] must be {what}, not {text!r}")
     )
 
 
-def _make_address_check(version: int) -> Check:
-    def check(text: str, spec: dict) -> str | None:
+def _make_ip_address_validator(version: int) -> Check:
+    def validate_ip_address(text: str, spec: dict) -> str | None:
         try:
             fits = not text or ipaddress.ip_address(text).version == version
         except ValueError:
             fits = False
         return None if fits else f"[VAR_INVALID_ADDRESS] must be an IPv{version} address, not {text!r}"
 
-    return check
+    return validate_ip_address
 
 
-def _check_flags(line: list[str], spec: dict) -> str | None:
+def _validate_flag_arguments(line: list[str], spec: dict) -> str | None:
     words = [word.lower() for word in line]
-    wrong = next((found for found in (_check_enum(word, spec) for word in words or [""]) if found), None)
+    wrong = next((found for found in (_validate_enum_argument(word, spec) for word in words or [""]) if found), None)
     both = {"save", "nosave"} <= set(words)
     return wrong or ("[REDIS_DIRECTIVE_CONFLICT] must not contain both `save` and `nosave`" if both else None)
 
 
-def _check_addresses(line: list[str], spec: dict) -> str | None:
+def _validate_bind_addresses(line: list[str], spec: dict) -> str | None:
     if line == [""]:
         return None if spec.get("default") else "[VAR_EMPTY] must name an address"
     wrong = [one for one in line if not re.fullmatch(r"-?(\*|::\*|[A-Za-z0-9_.:%-]+)", one, re.ASCII)]
@@ -135,39 +138,41 @@ def _check_addresses(line: list[str], spec: dict) -> str | None:
     )
 
 
-def _check_percentiles(line: list[str], spec: dict) -> str | None:
+def _validate_percentile_arguments(line: list[str], spec: dict) -> str | None:
     if line in ([], [""]):
         return None
     wrong = [one for one in line if not re.fullmatch(r"[0-9]+(\.[0-9]+)?", one, re.ASCII) or float(one) > 100]
     return f"[VAR_OUT_OF_RANGE] must be numbers from 0 to 100, not {' '.join(wrong)!r}" if wrong else None
 
 
-def _check_integers(line: list[str], spec: dict) -> str | None:
+def _validate_integer_arguments(line: list[str], spec: dict) -> str | None:
     if len(line) != spec["count"]:
         return f"[VAR_INVALID_FORMAT] must be {spec['count']} numbers, not {len(line)}"
-    return next((found for found in (_check_integer(one, spec) for one in line) if found), None)
+    return next((found for found in (_validate_integer_argument(one, spec) for one in line) if found), None)
 
 
-def _check_endpoint(line: list[str], spec: dict) -> str | None:
+def _validate_host_and_port_arguments(line: list[str], spec: dict) -> str | None:
     if len(line) != 2 or not line[0] or [word.lower() for word in line] == ["no", "one"]:
         return "[VAR_INVALID_FORMAT] must be a host and a port, or null to unset it"
     return (
-        _check_integer(line[1], {"type": "int", "min": 1, "max": 65535})
+        _validate_integer_argument(line[1], {"type": "int", "min": 1, "max": 65535})
         and f"[VAR_OUT_OF_RANGE] must end in a port, not {line[1]!r}"
     )
 
 
-def _check_save_point(line: list[str], spec: dict) -> str | None:
+def _validate_rdb_save_point(line: list[str], spec: dict) -> str | None:
     if line == [""]:
         return None
     if len(line) != 2:
         return f"[VAR_INVALID_FORMAT] must be pairs of seconds and changes such as '900 1', not {' '.join(line)!r}"
-    seconds, changes = (_check_integer(one, {"type": "int", "min": low}) for one, low in zip(line, (1, 0), strict=True))
+    seconds, changes = (
+        _validate_integer_argument(one, {"type": "int", "min": low}) for one, low in zip(line, (1, 0), strict=True)
+    )
     wrong = f"[VAR_OUT_OF_RANGE] must be seconds (1 or more) and changes (0 or more), not {' '.join(line)!r}"
     return wrong if seconds or changes else None
 
 
-def _check_output_limits(line: list[str], spec: dict) -> str | None:
+def _validate_client_output_buffer_limits(line: list[str], spec: dict) -> str | None:
     if len(line) != 4:
         return (
             "[VAR_INVALID_FORMAT] must be class, hard limit, soft limit and seconds such as 'normal 0 0 0', "
@@ -175,10 +180,14 @@ def _check_output_limits(line: list[str], spec: dict) -> str | None:
         )
     if line[0].lower() not in ("normal", "replica", "slave", "pubsub"):
         return f"[VAR_INVALID_CHOICE] must start with the client class normal, replica or pubsub, not {line[0]!r}"
-    return _check_size(line[1], {}) or _check_size(line[2], {}) or _check_integer(line[3], {"type": "int"})
+    return (
+        _validate_byte_size_argument(line[1], {})
+        or _validate_byte_size_argument(line[2], {})
+        or _validate_integer_argument(line[3], {"type": "int"})
+    )
 
 
-def _check_module_path(line: list[str], spec: dict) -> str | None:
+def _validate_loadmodule_path(line: list[str], spec: dict) -> str | None:
     return (
         None
         if line and line[0].startswith("/")
@@ -187,35 +196,35 @@ def _check_module_path(line: list[str], spec: dict) -> str | None:
 
 
 LINE_CHECKS = {
-    "flags": _check_flags,
-    "addresses": _check_addresses,
-    "percents": _check_percentiles,
-    "numbers": _check_integers,
-    "endpoint": _check_endpoint,
-    "save": _check_save_point,
-    "output_limits": _check_output_limits,
-    "module": _check_module_path,
+    "flags": _validate_flag_arguments,
+    "addresses": _validate_bind_addresses,
+    "percents": _validate_percentile_arguments,
+    "numbers": _validate_integer_arguments,
+    "endpoint": _validate_host_and_port_arguments,
+    "save": _validate_rdb_save_point,
+    "output_limits": _validate_client_output_buffer_limits,
+    "module": _validate_loadmodule_path,
 }
 ARGUMENT_CHECKS: dict[str, Check] = {
-    "int": _check_integer,
-    "long": _check_integer,
-    "memory": _check_size,
-    "memory_or_percent": _check_size_or_percent,
-    "enum": _check_enum,
-    "words": _check_word_list,
-    "events": _check_event_flags,
-    "template": _check_title_template,
-    "ipv4": _make_address_check(4),
-    "ipv6": _make_address_check(6),
+    "int": _validate_integer_argument,
+    "long": _validate_integer_argument,
+    "memory": _validate_byte_size_argument,
+    "memory_or_percent": _validate_size_or_percent_argument,
+    "enum": _validate_enum_argument,
+    "words": _validate_keyword_list_argument,
+    "events": _validate_keyspace_event_flags,
+    "template": _validate_process_title_template,
+    "ipv4": _make_ip_address_validator(4),
+    "ipv6": _make_ip_address_validator(6),
     "bool": lambda text, spec: (
         None if text.lower() in ("yes", "no") else f"[VAR_WRONG_TYPE] must be true or false, not {text!r}"
     ),
-    "octal": _make_pattern_check(r"0?[0-7]{1,3}", "a file mode such as 770"),
-    "path": _make_pattern_check(r"(/.*)?", "an absolute path"),
-    "filename": _make_pattern_check(r"[^/\\]*", "a file name without slashes"),
-    "hostname": _make_pattern_check(r"[A-Za-z0-9.-]{0,255}", "a host name of letters, digits, hyphens and dots"),
-    "nodename": _make_pattern_check(r"[^!#$%&()*+:;<>?@\[\]^{|}~]*", "a name without special characters"),
-    "locale": _make_pattern_check(
+    "octal": _make_regex_validator(r"0?[0-7]{1,3}", "a file mode such as 770"),
+    "path": _make_regex_validator(r"(/.*)?", "an absolute path"),
+    "filename": _make_regex_validator(r"[^/\\]*", "a file name without slashes"),
+    "hostname": _make_regex_validator(r"[A-Za-z0-9.-]{0,255}", "a host name of letters, digits, hyphens and dots"),
+    "nodename": _make_regex_validator(r"[^!#$%&()*+:;<>?@\[\]^{|}~]*", "a name without special characters"),
+    "locale": _make_regex_validator(
         r"(C|POSIX|[a-z]{2,3}_[A-Z]{2})?(\.[A-Za-z0-9-]+)?(@[a-z]+)?", "the name of a locale such as C.UTF-8"
     ),
 }

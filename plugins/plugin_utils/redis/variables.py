@@ -8,7 +8,7 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_label,
+    format_variable_with_location,
     parse_integer_or_default,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
@@ -46,14 +46,14 @@ VERSION = r"\d+\.\d+(\.\d+)?"
 HIDDEN_DIRECTORIES = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
 
 
-def validate_instance(instance, options):
+def validate_instance_variables(instance, options):
     yield from variables.validate_variables(instance, options, home="group_vars/<deployment>")
     for name in ("redis_password", "redis_sentinel_password"):
         yield from variables.validate_password(instance, name)
-    yield from _validate_formats(instance, options)
+    yield from _validate_variable_formats_and_ranges(instance, options)
 
 
-def _validate_formats(instance, options):
+def _validate_variable_formats_and_ranges(instance, options):
     for name, pattern, problem in (
         ("redis_instance", r"([a-z0-9][a-z0-9-]*)?", "lower-case letters, digits and hyphens"),
         ("redis_deployment", r"[a-z0-9][a-z0-9_-]*", "lower-case letters, digits, hyphens and underscores"),
@@ -68,7 +68,10 @@ def _validate_formats(instance, options):
     ):
         value = instance.values.get(name)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
-            yield f"[VAR_INVALID_FORMAT] {format_label(instance, name)}: must be {problem}, not '{value}'"
+            yield (
+                f"[VAR_INVALID_FORMAT] {format_variable_with_location(instance, name)}: must be {problem}, "
+                f"not '{value}'"
+            )
     for name, low, high in (
         *((port, 1, HIGHEST_PORT) for port in PORTS),
         # 0 means the server's own port.
@@ -80,30 +83,36 @@ def _validate_formats(instance, options):
     ):
         number = parse_integer_or_default(instance.values.get(name), low)
         if not low <= number <= high:
-            yield f"[VAR_OUT_OF_RANGE] {format_label(instance, name)}: must be from {low} to {high}, not {number}"
+            yield (
+                f"[VAR_OUT_OF_RANGE] {format_variable_with_location(instance, name)}: must be from {low} to {high}, "
+                f"not {number}"
+            )
     if instance.get("redis_package_source", options) == "repository":
         repository = instance.values.get("redis_apt_repository") or {}
         missing = [key for key in ("uri", "suite", "components", "key") if not repository.get(key)]
         if missing:
-            where = format_label(instance, "redis_apt_repository")
+            where = format_variable_with_location(instance, "redis_apt_repository")
             yield f"[VAR_MISSING_KEY] {where}: needs {', '.join(missing)} when redis_package_source is repository"
     if instance.values.get("redis_bind") == []:
-        yield f"[VAR_EMPTY] {format_label(instance, 'redis_bind')}: is empty. Specify at least one address"
+        yield (
+            f"[VAR_EMPTY] {format_variable_with_location(instance, 'redis_bind')}: is empty. "
+            "Specify at least one address"
+        )
 
 
-def validate_settings(instance, schema):
+def validate_redis_conf_settings(instance, schema):
     """Yield the errors in an instance's directives: first in each redis_*config variable, then in the merged result."""
-    version = get_version(instance)
+    version = get_redis_version(instance)
     # Builds from packages.redis.io support more features than those of the distributions.
     vendor = instance.values.get("redis_package_source", "distribution") != "distribution"
-    written = {name for layer in instance.get_config_layers().values() for name in layer}
+    written = {name for layer in instance.get_directives_by_config_variable().values() for name in layer}
     merged = {
         name: value
-        for name, value in instance.directives().items()
+        for name, value in instance.get_merged_directives().items()
         # Skip baseline directives that an older server does not support.
-        if (name in written or redis_directives.is_known(name, schema, version))
+        if (name in written or redis_directives.is_supported_by_version(name, schema, version))
         # With redis_tls, Cistern sets the directives that these depend on.
-        and not (instance.tls() != "off" and name.startswith("tls-"))
+        and not (instance.get_tls_setting() != "off" and name.startswith("tls-"))
     }
     for layer in LAYERS:
         values = instance.values.get(layer)
@@ -113,24 +122,37 @@ def validate_settings(instance, schema):
                 if key in MANAGED_DIRECTIVES
                 else [
                     problem.message
-                    for problem in redis_directives.find_problems({key: value}, schema, version, vendor, together=False)
+                    for problem in redis_directives.find_invalid_settings(
+                        {key: value}, schema, version, vendor, together=False
+                    )
                 ]
             )
             if key == "rename-command" and not messages and value is not None:
-                messages += filter(None, [redis_links.check_renamed_commands(value, instance.mode())])
+                messages += filter(None, [redis_links.check_renamed_commands(value, instance.get_redis_mode())])
             if messages:
                 merged.pop(key, None)
             for text in messages:
-                yield add_context_to_message(format_label(instance, (layer, key), f"{key} in {layer}"), text)
-    for problem in redis_directives.find_problems(merged, schema, version, vendor):
+                yield add_context_to_message(
+                    format_variable_with_location(instance, (layer, key), f"{key} in {layer}"), text
+                )
+    for problem in redis_directives.find_invalid_settings(merged, schema, version, vendor):
         found = next(
-            (name for name, values in reversed(instance.get_config_layers().items()) if problem.key in values), None
+            (
+                name
+                for name, values in reversed(instance.get_directives_by_config_variable().items())
+                if problem.key in values
+            ),
+            None,
         )
-        where = format_label(instance, (found, problem.key), f"{problem.key} in {found}") if found else problem.key
+        where = (
+            format_variable_with_location(instance, (found, problem.key), f"{problem.key} in {found}")
+            if found
+            else problem.key
+        )
         yield add_context_to_message(where, problem.message)
 
 
-def check_downgrade(instance):
+def reject_redis_downgrade(instance):
     """Yield an error for a downgrade, because an older server may be unable to read the data files."""
     pinned, installed = _get_pinned_version(instance), instance.facts and instance.facts["packages"].get("redis-server")
     if not pinned or not installed:
@@ -139,13 +161,13 @@ def check_downgrade(instance):
     parts = [int(part) for part in pinned.split(".")]
     if [int(part) for part in current.split(".")][: len(parts)] > parts:
         yield (
-            f"[REDIS_DOWNGRADE_REFUSED] {format_label(instance, 'redis_version')}: "
+            f"[REDIS_DOWNGRADE_REFUSED] {format_variable_with_location(instance, 'redis_version')}: "
             f"{pinned} is older than the installed {current}, and may be unable to read its data files. "
             f"Use {current} or later"
         )
 
 
-def get_version(instance):
+def get_redis_version(instance):
     """Return the Redis version to validate against: installed, APT candidate or redis_version; None if unknown."""
     return (instance.facts and _get_package_version(instance.facts)) or _get_pinned_version(instance)
 
@@ -165,16 +187,19 @@ def _get_package_version(facts):
     return found.group(1) if found else None
 
 
-def validate_paths(instance, options):
+def validate_data_and_log_paths(instance, options):
     for name in ("redis_data_dir", "redis_log_file"):
         path = instance.values.get(name)
         if not isinstance(path, str) or path == "":
             continue
         if not path.startswith("/"):
-            yield f"[VAR_PATH_NOT_ABSOLUTE] {format_label(instance, name)}: must start with /, not '{path}'"
+            yield (
+                f"[VAR_PATH_NOT_ABSOLUTE] {format_variable_with_location(instance, name)}: must start with /, "
+                f"not '{path}'"
+            )
         for directory in HIDDEN_DIRECTORIES:
             if f"{path}/".startswith(f"{directory}/"):
-                where = format_label(instance, name)
+                where = format_variable_with_location(instance, name)
                 yield (
                     f"[REDIS_PATH_OUTSIDE_SANDBOX] {where}: the systemd unit hides {directory} from the server. "
                     "Use another directory, such as /srv/redis"

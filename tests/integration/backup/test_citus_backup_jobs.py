@@ -75,7 +75,7 @@ def enable_archiving(cluster, node):
     }
     paths = {"data_dir": node.data_dir, "socket_dir": node.socket_dir, "lock_dir": node.directory / "locks"}
     config = node.directory / "pgbackrest.conf"
-    config.write_text(backup.render_config(declared, {"stanza": node.name, "port": node.port, **paths}))
+    config.write_text(backup.render_pgbackrest_config(declared, {"stanza": node.name, "port": node.port, **paths}))
     command = f"pgbackrest --config={config} --stanza={node.name} archive-push %p"
     node.configure({"archive_mode": "on", "archive_command": command})
     # pgBackRest requires template0, which create_node_template() drops.
@@ -133,7 +133,7 @@ def test_retention_keeps_the_last_restore_point_before_a_table_was_emptied(clust
     emptied = create_point(cluster, name="emptied")
     run_job(cluster, worker, "differential")
     repository = run_job(cluster, coordinator, "list")
-    assert "good" in [each["name"] for each in restore.filter_restorable_points(repository)]
+    assert "good" in [each["name"] for each in restore.select_restore_points_with_backups(repository)]
     assert [each["type"] for each in repository["backups"][worker.name]] == ["full", "full", "diff"]
     assert emptied["warning"] == Message("BACKUP_SHRUNK", "good", f"cistern_confirm={DATABASE}")
     assert not create_point(cluster, name="accepted", confirm=[DATABASE])["warning"]

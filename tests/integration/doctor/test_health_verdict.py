@@ -95,7 +95,7 @@ def assert_critical(deployment, code):
 def assert_warning(deployment, code, server):
     """The run's warnings come from the observation of each host."""
     observed = {each.name: {"__observed": {"instance": each.observe()}} for each in deployment.instances}
-    assert code in map(extract_error_code, health.compute_verdict(observed, strict=False)["warnings"])
+    assert code in map(extract_error_code, health.build_health_check_result(observed, strict=False)["warnings"])
     found = diagnose_deployment(deployment)
     assert not deployment.health().get("failed") and not found.critical, found.output
     assert found.of("warning") & {(name, server.name) for name in PROBLEMS[code].findings}, found.output

@@ -15,7 +15,7 @@ def test_deployment_locked_by_another_run_is_not_changed(all_instances, playbook
     # The run that provisioned the host has taken and released the lock.
     wait_for(lambda: instance.host.check_output("ls %s", LOCK) == "")
     now = float(instance.host.check_output("python3 -c 'import time; print(time.monotonic())'"))
-    lease = {"holder": locking.identify_run(os.getpid(), "other.yml"), "renewed": now, "duration": 600}
+    lease = {"holder": locking.build_lock_holder_record(os.getpid(), "other.yml"), "renewed": now, "duration": 600}
     instance.host.check_output("echo %s > %s/other.json", json.dumps(lease), LOCK)
     pid = instance.pid()
     try:

@@ -123,14 +123,14 @@ def test_rejects_unsupported_env_values_without_printing_them(value):
 
 @pytest.mark.parametrize("key", ["A", "_A", "a1", "PATH", "UIDS"])
 def test_accepts_valid_env_variable_names(key):
-    assert env.validate_name(key) is None
+    assert env.validate_variable_name(key) is None
 
 
 @pytest.mark.parametrize(
     "key", ["", "1A", "A-B", "A B", "Ä", "A\n", 1, None, "_", "UID", "PPID", "BASH_VERSINFO", "CISTERN_END"]
 )
 def test_rejects_invalid_env_variable_names(key):
-    assert env.validate_name(key)
+    assert env.validate_variable_name(key)
 
 
 def test_bash_fails_on_an_env_file_that_sets_a_read_only_variable(tmp_path):
@@ -170,7 +170,7 @@ def build(host, hosts, *arguments, **options):
 
 
 def find_errors(names, hosts, *arguments, **options):
-    return env_file.find_errors(
+    return env_file.find_env_variable_errors(
         names, local_role.resolve_host_variables("app_env", names[0], hosts).inventory, *arguments, **options
     )
 
@@ -568,7 +568,10 @@ def test_tracks_which_applications_received_the_new_password(results, deployment
     hosts = {"a": {"app_env_deployment": "cache"}, "b": {"app_env_deployment": "sessions"}}
     registers = {host: {"__app_env_restarted": result} for host, result in results.items() if result}
     variables = local_role.resolve_host_variables("", "a", hosts, {"app": list(results)}, registers)
-    assert delivery.check_delivery(variables.inventory, deployments) == {"missing": missing, "restarted": restarted}
+    assert delivery.check_env_files_are_deployed(variables.inventory, deployments) == {
+        "missing": missing,
+        "restarted": restarted,
+    }
 
 
 def test_app_env_role_uses_play_variables_and_needs_no_app_group(tmp_path):

@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup import job as 
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import WORK_DIRS, Job
 from ansible_collections.cistern.core.plugins.modules import redis_backup
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_program_file_specs
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_python_package_file_specs
 from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
@@ -24,7 +24,7 @@ NOON = 1795867200  # 2026-11-28 12:00 UTC
 
 def test_backup_job_files_can_be_imported_without_database_drivers(tmp_path):
     """Import only the files that are copied to a host."""
-    for file in build_program_file_specs(str(tmp_path / "cistern"), "backup"):
+    for file in build_python_package_file_specs(str(tmp_path / "cistern"), "backup"):
         Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file["source"], file["path"])
     loaded = (

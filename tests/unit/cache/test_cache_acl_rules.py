@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rule
 
 def test_application_acl_allows_only_the_keys_and_data_types_of_its_cache_key_families():
     text, hashes = {"type": "string", "key": "a:{id}", "ttl": 1}, {"type": "hash", "key": "b:{<id>}", "ttl": 1}
-    no_baseline = dict.fromkeys(policy.resolve_families({}))
+    no_baseline = dict.fromkeys(policy.merge_key_families_with_defaults({}))
     rules = acl_rules.build_application_rules({**no_baseline, "a": text, "b": hashes}, divided=False).split()
     assert [rule for rule in rules if rule[0] == "~"] == ["~a:*", "~b:{*}"]
     assert "+@string" in rules and "+@hash" in rules and "+@list" not in rules and "+@read" not in rules

@@ -166,7 +166,9 @@ def test_reports_slots_that_moved_during_invalidation(monkeypatch, moved):
     monkeypatch.setattr(cache_node, "query_slot_ownership", lambda _client: next(views))
     summary = {}
     params = {"targets": [], "flush": True, "addresses": ["a"], "port": 1, "password": "secret"}
-    cache_invalidate.run(types.SimpleNamespace(params=params, check_mode=False, exit_json=summary.update))
+    cache_invalidate.invalidate_cache_keys(
+        types.SimpleNamespace(params=params, check_mode=False, exit_json=summary.update)
+    )
     assert (summary["moved"], summary["slots"]) == (moved, ["0-5460"])
 
 
@@ -308,10 +310,10 @@ def policy(**rules):
     ],
 )
 def test_detects_invalidation_events_that_delete_keys_in_several_slots(rules, scattered):
-    assert hash_tags.find_cross_slot_events(policy(**rules)) == (["changed"] if scattered else [])
-    assert bool(hash_tags.describe_cross_slot_events(policy(**rules))) == scattered
+    assert hash_tags.find_cross_slot_invalidation_events(policy(**rules)) == (["changed"] if scattered else [])
+    assert bool(hash_tags.format_cross_slot_invalidation_warning(policy(**rules))) == scattered
 
 
 def test_default_invalidation_events_that_span_several_slots_produce_one_warning():
-    text = hash_tags.describe_cross_slot_events({**GUIDE, "deployment": "feed"})
+    text = hash_tags.format_cross_slot_invalidation_warning({**GUIDE, "deployment": "feed"})
     assert text == Message("CACHE_EVENT_CROSS_SLOT", "feed", "user_deleted, message_sent", "{<user_id>}")

@@ -28,7 +28,7 @@ POLICY = cache_policy.resolve_policy("cache", {}, BASELINE)
 def test_invalidation_request_resolves_to_the_expected_keys_or_errors(path):
     case = CASES.read(path)
     policies = {name: {**POLICY, "deployment": name} for name in case.get("deployments", ["cache"])}
-    request, errors = cache_events.resolve_request(case["says"], policies)
+    request, errors = cache_events.resolve_key_patterns_to_delete(case["says"], policies)
     assert errors == parse_expected_messages(case.get("errors"))
     if errors:
         return
@@ -88,14 +88,14 @@ class Server:
 
 def run_module(monkeypatch, databases, check, **run_variables):
     """Run the module for a request, and return (steps, number of deleted keys by family)."""
-    [request, _errors] = cache_events.resolve_request(run_variables, {"cache": POLICY})
+    [request, _errors] = cache_events.resolve_key_patterns_to_delete(run_variables, {"cache": POLICY})
     result = {}
     monkeypatch.setattr(
         cache_invalidate.connection, "connect_to_first_address", lambda *_words, db=0, **_options: Server(databases, db)
     )
     params = {"targets": request["targets"], "flush": False, "addresses": ["a"], "port": 1, "password": "secret"}
     module = types.SimpleNamespace(params=params, check_mode=check, exit_json=result.update, fail_json=pytest.fail)
-    cache_invalidate.run(module)
+    cache_invalidate.invalidate_cache_keys(module)
     assert result["changed"] == bool(result["dropped"])
     return result["steps"], result["dropped"]
 

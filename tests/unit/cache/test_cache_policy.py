@@ -28,7 +28,9 @@ def hosts_of(case):
 
 
 def check(hosts, cluster=None):
-    return cache_policy.resolve_and_validate_policies(hosts, role_files.load_options("cache"), BASELINE, cluster)
+    return cache_policy.resolve_and_validate_policies(
+        hosts, role_files.load_role_argument_spec("cache"), BASELINE, cluster
+    )
 
 
 @CASES.each
@@ -93,7 +95,7 @@ del CITUS_DATABASE["ca"]
     ],
 )
 def test_cache_warming_reads_from_the_citus_cluster_by_default(own, cluster, found):
-    assert cache_warming.resolve_database({"cache_warm_database": own}, cluster) == found
+    assert cache_warming.resolve_source_database_settings({"cache_warm_database": own}, cluster) == found
 
 
 # -- The role's model

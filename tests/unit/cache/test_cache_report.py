@@ -28,7 +28,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import formatti
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import build_recommendations
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_program_file_specs
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_python_package_file_specs
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, raises
@@ -555,7 +555,7 @@ def test_report_tolerates_missing_slowlog_and_latency_commands():
 
 def test_cache_jobs_can_be_imported_without_redis_py(tmp_path):
     """Use only the files that are installed on a host."""
-    for file in build_program_file_specs(str(tmp_path / "cistern"), "cache"):
+    for file in build_python_package_file_specs(str(tmp_path / "cistern"), "cache"):
         Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file["source"], file["path"])
     loaded = (
@@ -631,23 +631,27 @@ class Page(html.parser.HTMLParser):
 
 
 def test_ttl_histogram_buckets_are_tenths_of_the_family_ttl():
-    found = cache_html.build_histogram({"ttl": 100, "ttl_histogram": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0})
+    found = cache_html.build_ttl_histogram(
+        {"ttl": 100, "ttl_histogram": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0}
+    )
     assert [each["label"] for each in found[:2]] == [Text("0 s", "10 s"), Text("10 s", "20 s")]
     assert [(each["keys"], each["height"]) for each in found] == [*[(0, 0), (4, 20), *[(0, 0)] * 8], *[(8, 40), (0, 0)]]
 
 
 def test_small_ttl_histogram_bars_are_drawn_with_a_minimum_height():
-    found = cache_html.build_histogram(
+    found = cache_html.build_ttl_histogram(
         {"ttl": 10, "ttl_histogram": [1, 100, 300, *[0] * 7], "over_ttl": 0, "without_ttl": 3000}
     )
     assert [each["height"] for each in found] == [2, 2, 4, *[0] * 8, 40]
-    found = cache_html.build_histogram({"ttl": 10, "ttl_histogram": [1, 3, *[0] * 8], "over_ttl": 0, "without_ttl": 0})
+    found = cache_html.build_ttl_histogram(
+        {"ttl": 10, "ttl_histogram": [1, 3, *[0] * 8], "over_ttl": 0, "without_ttl": 0}
+    )
     assert [each["height"] for each in found[:3]] == [13.3, 40, 0]
 
 
 def test_report_memory_bar_has_one_segment_per_key_family():
     family = {"keys": 1, "ttl_histogram": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
-    found = cache_html.build_chart_segments(
+    found = cache_html.build_memory_chart_segments(
         {
             "families": {
                 "a": {**family, "bytes": 1},
@@ -674,7 +678,7 @@ def test_ten_largest_key_families_get_their_own_chart_colour():
     family = {"keys": 1, "ttl_histogram": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
     many = {f"f{number:02}": {**family, "bytes": 20 - number} for number in range(12)}
     unknown_keys = {"keys": 1, "bytes": 10}
-    found = cache_html.build_chart_segments({"families": many, "unknown": unknown_keys, "bytes": 200})
+    found = cache_html.build_memory_chart_segments({"families": many, "unknown": unknown_keys, "bytes": 200})
     assert [each["colour"] for each in found] == [*range(1, 11), 0, 0, 0]
     assert [each["name"] for each in found[:-1]] == [*many] and found[-1]["family"] == unknown_keys
     assert [each["begins"] for each in found[:3]] == [0, 10, 19.5] and found[-1]["bars"] == []
@@ -682,10 +686,10 @@ def test_ten_largest_key_families_get_their_own_chart_colour():
 
 def test_scan_summary_handles_zero_duration():
     scan = {"keys": 7, "seconds": 0, "page_seconds": 0, "role": "primary", "host": "a", "reason": "it is alone"}
-    assert cache_pages.describe_scan(scan) == Text("a", scan["reason"], "0.0 s", 0)
-    assert cache_pages.describe_scan(scan) != cache_pages.describe_scan({**scan, "role": "replica"})
+    assert cache_pages.summarize_key_scan(scan) == Text("a", scan["reason"], "0.0 s", 0)
+    assert cache_pages.summarize_key_scan(scan) != cache_pages.summarize_key_scan({**scan, "role": "replica"})
     scan = {**scan, "seconds": 2, "page_seconds": 0.0005, "role": "replica"}
-    assert cache_pages.describe_scan(scan) == (Text("a", scan["reason"], "2.0 s", 4, "500 µs"))
+    assert cache_pages.summarize_key_scan(scan) == (Text("a", scan["reason"], "2.0 s", 4, "500 µs"))
 
 
 HOSTILE = "</style><script>alert('1')</script>\"&"

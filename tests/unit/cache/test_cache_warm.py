@@ -749,7 +749,7 @@ def policies(**more):
 
 
 def test_warming_defaults_to_the_only_deployment_that_has_data_sources():
-    request = deployments.resolve_warm_request(policies(), "", "")
+    request = deployments.resolve_cache_warming_request(policies(), "", "")
     assert (request["deployment"], list(request["families"]), request["errors"]) == ("cache", ["user_profile"], [])
 
 
@@ -761,31 +761,35 @@ def test_warming_defaults_to_the_only_deployment_that_has_data_sources():
     ],
 )
 def test_rejects_deployment_or_family_without_a_warming_source(deployment, names, error_message):
-    assert deployments.resolve_warm_request(policies(), deployment, names)["errors"] == [error_message]
+    assert deployments.resolve_cache_warming_request(policies(), deployment, names)["errors"] == [error_message]
 
 
 def test_rejects_request_if_no_family_has_a_warming_source():
-    request = deployments.resolve_warm_request({"sessions": policies()["sessions"]}, "", "")
+    request = deployments.resolve_cache_warming_request({"sessions": policies()["sessions"]}, "", "")
     assert (request["deployment"], request["families"]) == ("", {})
     assert request["errors"] == [Message("CACHE_WARM_NOT_CONFIGURED", "cache_families")]
 
 
 def test_warming_request_parses_comma_separated_key_family_names():
     families = {name: family(warm={"sql": "x"}) for name in ("a", "b", "c")}
-    request = deployments.resolve_warm_request({"cache": {"families": families}}, "cache", " b, ,a ,x")
+    request = deployments.resolve_cache_warming_request({"cache": {"families": families}}, "cache", " b, ,a ,x")
     assert list(request["families"]) == ["b", "a"]
     assert request["errors"] == [Message("CACHE_FAMILY_NOT_WARMED", "cache_warm_families", ["cache", "x", "a, b, c"])]
 
 
 def test_warming_requires_a_deployment_name_if_there_are_several_deployments():
-    errors = deployments.resolve_warm_request(policies(media=policies()["cache"]), "", "")["errors"]
+    errors = deployments.resolve_cache_warming_request(policies(media=policies()["cache"]), "", "")["errors"]
     assert errors == [Message("CACHE_DEPLOYMENT_REQUIRED", "cistern_target", "cache, media")]
 
 
 def test_warming_acl_user_can_write_only_the_keys_of_the_families_it_warms():
-    rules = acl_rules.build_warming_rules({"user_profile": {"warm": {"sql": "x"}}, "message": {"warm": None}}, False)
+    rules = acl_rules.build_cache_warming_acl_rules(
+        {"user_profile": {"warm": {"sql": "x"}}, "message": {"warm": None}}, False
+    )
     assert rules.split()[0] == "~user_profile:*" and "message" not in rules and "+set" in rules and "+@" not in rules
-    assert acl_rules.build_warming_rules({}, False) == "" == acl_rules.build_warming_rules(None, False)
+    assert (
+        acl_rules.build_cache_warming_acl_rules({}, False) == "" == acl_rules.build_cache_warming_acl_rules(None, False)
+    )
 
 
 def test_progress_line_shows_the_current_family_and_counts():

@@ -24,7 +24,7 @@ NODE = {
 def options(declared):
     """Render the configuration and parse it into {section: {name: value}}."""
     parser = configparser.RawConfigParser(delimiters="=")
-    parser.read_string(backup.render_config({"password": PASSWORD, **declared}, NODE))
+    parser.read_string(backup.render_pgbackrest_config({"password": PASSWORD, **declared}, NODE))
     return {section: dict(parser[section]) for section in parser.sections()}
 
 
@@ -93,7 +93,7 @@ def test_backup_directory_is_empty_if_no_repository_is_configured():
 def test_pgbackrest_accepts_rendered_config(tmp_path):
     declared = {"repository": {"path": str(tmp_path / "repository"), "bundle": True}, "password": PASSWORD}
     options_of_all = {"process-max": 2, "compress-type": "zst", "archive-push-queue-max": "1GiB"}
-    settings = backup.render_config({**declared, "keep": {"full": 1}, "options": options_of_all}, NODE)
+    settings = backup.render_pgbackrest_config({**declared, "keep": {"full": 1}, "options": options_of_all}, NODE)
     (tmp_path / "x.conf").write_text(settings, encoding="utf-8")
     words = [BINARY, f"--config={tmp_path}/x.conf", "--stanza=db1", "--log-level-stderr=warn", "info"]
     done = subprocess.run(words, capture_output=True, text=True, check=False)

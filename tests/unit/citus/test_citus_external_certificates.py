@@ -37,7 +37,7 @@ def node(directory, **values):
 def test_validates_externally_issued_certificate(directory, more, wrong):
     issue_certificate(directory, "ca", host="db1", **more)
     errors, _warnings = inventory.validate_inventory(
-        [node(directory, citus_password="long enough for all")], schema.load_options(), {}
+        [node(directory, citus_password="long enough for all")], schema.load_role_argument_spec(), {}
     )
     assert errors == ([wrong] if wrong else [])
 
@@ -45,9 +45,9 @@ def test_validates_externally_issued_certificate(directory, more, wrong):
 def test_node_names_are_accepted_as_certificate_names_with_an_external_ca(directory):
     """This includes a previous external CA, which stays in trusted/ until its certificates are replaced."""
     one = node(directory, citus_certificate_names=["db1.example.org"])
-    assert inventory.list_external_common_names([one]) == []
+    assert inventory.list_external_certificate_common_names([one]) == []
     names = ["192.0.2.1", "db1", "db1.example.org"]
     issue_certificate(directory, "ca", host="db1")
-    assert inventory.list_external_common_names([one]) == names
+    assert inventory.list_external_certificate_common_names([one]) == names
     (directory / "issued").rename(directory / "trusted")
-    assert inventory.list_external_common_names([one]) == names
+    assert inventory.list_external_certificate_common_names([one]) == names

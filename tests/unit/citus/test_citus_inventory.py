@@ -54,7 +54,7 @@ def test_yaml_test_cases_for_citus_inventory_exist():
 def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(path):
     case = CASES.read(path)
     known = {**citus_schema.load_known_settings(), **REMOVED_SETTINGS}
-    errors, warnings = citus_inventory.validate_inventory(nodes(case), citus_schema.load_options(), known)
+    errors, warnings = citus_inventory.validate_inventory(nodes(case), citus_schema.load_role_argument_spec(), known)
     assert errors == parse_expected_messages(case.get("errors"))
     assert warnings == parse_expected_messages(case.get("warnings"))
     # A message that applies to all nodes must not list hosts.
@@ -65,18 +65,18 @@ def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(pat
     assert not [password for password in passwords if password and str(password) in " ".join(errors + warnings)]
 
 
-@pytest.mark.parametrize("variable", sorted(citus_schema.load_options()))
+@pytest.mark.parametrize("variable", sorted(citus_schema.load_role_argument_spec()))
 @pytest.mark.parametrize(
     "value", [None, 5, -1.5, True, "", "words", [], [None], [[]], {}, {"a": None}, {1: 2}], ids=repr
 )
 def test_citus_validation_does_not_crash_on_a_variable_of_any_type(variable, value):
     hosts = {"a": {"says": {variable: value}}, "b": {"says": {variable: value}}}
     errors, _warnings = citus_inventory.validate_inventory(
-        nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
+        nodes({"hosts": hosts}), citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
     )
     assert all(extract_codes(text) for text in errors)
     kinds = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int}
-    kind = kinds[citus_schema.load_options()[variable]["type"]]
+    kind = kinds[citus_schema.load_role_argument_spec()[variable]["type"]]
     if not isinstance(value, kind) or (kind is int and isinstance(value, bool)):
         assert Message("VAR_WRONG_TYPE", variable) in errors
 
@@ -86,7 +86,7 @@ def test_citus_validation_does_not_crash_on_a_variable_of_any_type(variable, val
 def test_citus_validation_does_not_crash_on_a_setting_of_any_type(key, value):
     hosts = {"a": {"says": {"citus_config": {key: value}}}}
     errors, _warnings = citus_inventory.validate_inventory(
-        nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
+        nodes({"hosts": hosts}), citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
     )
     plain = value is None or isinstance(value, (bool, int, str)) or value == []
     assert bool(errors) == (not plain or key not in ("work_mem", "citus.shard_count"))
@@ -96,7 +96,7 @@ def test_citus_validation_does_not_crash_on_a_setting_of_any_type(key, value):
 def test_reports_malformed_table_entry(spec):
     hosts = {"a": {"says": {"citus_tables": {"messages": spec, 1: spec}}}}
     errors, _warnings = citus_inventory.validate_inventory(
-        nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
+        nodes({"hosts": hosts}), citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
     )
     assert [text for text in errors if re.search(r"citus_tables\b.*\bmessages\b", text)]
 
@@ -104,29 +104,34 @@ def test_reports_malformed_table_entry(spec):
 @pytest.mark.parametrize(
     "value", [None, 5, True, "", "x", [], [None], {}, {1: 2}, {"type": []}, {"type": {}}], ids=repr
 )
-@pytest.mark.parametrize("key", sorted(citus_schema.load_options()["citus_backup"]["options"]))
+@pytest.mark.parametrize("key", sorted(citus_schema.load_role_argument_spec()["citus_backup"]["options"]))
 def test_backup_settings_of_any_type_are_validated_without_leaking_the_password(key, value):
     declared = {"repository": {"type": "gcs", "gcs-bucket": "x"}, "password": "geheim-geheim-geheim", key: value}
     hosts = {"a": {"says": {"citus_backup": declared}}}
     errors, _warnings = citus_inventory.validate_inventory(
-        nodes({"hosts": hosts}), citus_schema.load_options(), citus_schema.load_known_settings()
+        nodes({"hosts": hosts}), citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
     )
     assert all("citus_backup" in text and "geheim" not in text for text in errors)
     kinds = {"str": str, "dict": dict, "bool": bool}
-    assert errors or isinstance(value, kinds[citus_schema.load_options()["citus_backup"]["options"][key]["type"]])
+    assert errors or isinstance(
+        value, kinds[citus_schema.load_role_argument_spec()["citus_backup"]["options"][key]["type"]]
+    )
 
 
 def test_citus_node_endpoint_defaults_to_the_host_address_and_port_5432():
     [coordinator, worker] = nodes({"hosts": {"a": {"machine": "10.0.0.1"}, "b": {"says": {"citus_port": 6432}}}})
-    options = citus_schema.load_options()
-    assert coordinator.endpoint(options) == {
+    options = citus_schema.load_role_argument_spec()
+    assert coordinator.describe_endpoint(options) == {
         "host": "a",
         "is_coordinator": True,
         "address": "10.0.0.1",
         "port": 5432,
         "state": "present",
     }
-    assert (worker.endpoint(options)["is_coordinator"], worker.endpoint(options)["port"]) == (False, 6432)
+    assert (worker.describe_endpoint(options)["is_coordinator"], worker.describe_endpoint(options)["port"]) == (
+        False,
+        6432,
+    )
 
 
 @pytest.mark.parametrize(

@@ -97,7 +97,9 @@ def test_play_hosts_become_the_citus_nodes_if_the_inventory_has_no_citus_group()
     ],
 )
 def test_refuses_serial_that_splits_the_cluster(batch, active, is_refused):
-    errors = citus_inventory.check_batch(HOSTS[:3], {"ansible_play_batch": batch, "ansible_play_hosts": active})
+    errors = citus_inventory.check_nodes_share_serial_batch(
+        HOSTS[:3], {"ansible_play_batch": batch, "ansible_play_hosts": active}
+    )
     assert [error.split()[0] for error in errors] == ["[PLAY_SERIAL_UNSUPPORTED]"] * is_refused
 
 
@@ -207,7 +209,7 @@ def test_password_rotation_is_validated_against_the_database_role_state(role, co
     ("host", "stanza"), [("db1", "db1"), ("db-1.prod.example.net", "db-1.prod.example.net"), ("db 1/ä", "db-1--")]
 )
 def test_pgbackrest_stanza_is_the_sanitized_host_name(host, stanza):
-    assert backup_model.format_stanza(host) == stanza
+    assert backup_model.format_pgbackrest_stanza_name(host) == stanza
 
 
 @pytest.mark.parametrize(
@@ -238,8 +240,8 @@ def test_only_scheduled_backup_timers_are_installed_and_validated(host, backup, 
     ],
 )
 def test_formats_addresses_for_hba_and_certificates(address, network, name):
-    assert server_model.format_network(address) == network
-    assert certificates.format_alternative_name(address) == name
+    assert server_model.format_pg_hba_address(address) == network
+    assert certificates.format_subject_alternative_name(address) == name
 
 
 @pytest.mark.parametrize(
@@ -288,7 +290,7 @@ def test_detects_installed_citus_version_that_differs_from_the_inventory(install
     packages = {name: {"version": text, "hold": False} for name, text in installed.items()}
     values = {"citus_version": version, "postgresql_version": "15"}
     node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
-    assert node.find_version_mismatch(packages, citus_schema.load_options()) == other
+    assert node.find_version_mismatch(packages, citus_schema.load_role_argument_spec()) == other
 
 
 def test_apt_repository_key_can_be_a_url_or_a_controller_file(tmp_path):

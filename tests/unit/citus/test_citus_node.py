@@ -21,7 +21,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan impo
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.modules import citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import merge_results
+from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import merge_module_results
 from case_files import Cases
 from messages import Message, extract_messages, parse_expected_messages
 
@@ -227,7 +227,7 @@ def fake_progress(monkeypatch, progress):
 def test_citus_node_module_returns_progress_while_shards_move(monkeypatch, server):
     want, done = server
     fake_progress(monkeypatch, {})
-    result = citus_node.converge_nodes(Module(), None, {**want, "poll": 0})
+    result = citus_node.reconcile_cluster_nodes(Module(), None, {**want, "poll": 0})
     assert result["progress"]["message"] == "1 of 4"
     assert result["steps"][-1] == Message("CITUS_MOVE_WAIT")
     assert done == [(SHORT["w3"], False), ("start", None)]
@@ -249,7 +249,7 @@ def test_failed_shard_move_cancels_the_drain(monkeypatch, server, progress, seco
     want, done = server
     fake_progress(monkeypatch, progress)
     with pytest.raises(Ended) as ended:
-        citus_node.converge_nodes(Module(), None, {**want, "timeout": seconds})
+        citus_node.reconcile_cluster_nodes(Module(), None, {**want, "timeout": seconds})
     assert ended.value.args[0]["msg"] == error
     assert done == [(SHORT["w3"], False), ("start", None), ("stop", None), (SHORT["w3"], True)]
 
@@ -262,7 +262,7 @@ def test_shard_move_error_omits_the_postgresql_context_lines():
 def test_results_of_repeated_module_calls_are_merged_while_waiting_for_shard_moves():
     first = {"steps": ["add w1", "wait"], "changed": True, "diff": [1], "progress": {"message": "1 of 4"}}
     second = {"steps": ["wait", "remove w3"], "changed": False, "notes": ["x"], "diff": []}
-    assert merge_results(merge_results({"steps": [], "changed": False}, first), second) == {
+    assert merge_module_results(merge_module_results({"steps": [], "changed": False}, first), second) == {
         "steps": ["add w1", "wait", "remove w3"],
         "changed": True,
         "diff": [1],

@@ -84,8 +84,8 @@ def test_detects_missing_packages_and_wrong_holds(installed, held, hold, differs
 
 def test_lists_packages_with_wrong_hold_state():
     installed = {"a": {"hold": True}, "b": {"hold": False}, "c": {"hold": True}}
-    assert citus_due.find_hold_mismatches(installed, ["a", "b"], False) == ["a"]
-    assert citus_due.find_hold_mismatches(installed, ["a", "b"], True) == ["b"]
+    assert citus_due.find_apt_hold_mismatches(installed, ["a", "b"], False) == ["a"]
+    assert citus_due.find_apt_hold_mismatches(installed, ["a", "b"], True) == ["b"]
 
 
 @pytest.mark.parametrize("part", ["cluster", "tables"])

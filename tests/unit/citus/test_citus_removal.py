@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from messages import Message
 
-OPTIONS = citus_schema.load_options()
+OPTIONS = citus_schema.load_role_argument_spec()
 
 
 def cluster():

@@ -34,7 +34,7 @@ class Cluster:
     def play(self, to):
         """Run all phases and return the problems."""
         journals = {host: journal.read_journal(node.state) for host, node in self.nodes.items()}
-        plan = restore.plan(to, FOUND, WHERE, journals)
+        plan = restore.plan_cluster_restore(to, FOUND, WHERE, journals)
         role = next(filter(None, [node.role() for node in self.nodes.values()]), "")
         assert plan["errors"] == []
         problems, ended = [], []
@@ -47,7 +47,7 @@ class Cluster:
                 wanted = {**plan["nodes"][host], "role": role}
                 params = {**node.params, "phase": phase, "plan": wanted, "source": {}, "problems": so_far}
                 try:
-                    _steps, _notes, problem = citus_restore.run_phase(params, node)
+                    _steps, _notes, problem = citus_restore.run_restore_phase(params, node)
                     problems += [f"{host}: {problem}"] if problem else []
                 except (Refused, RuntimeError, Failed) as error:
                     (ended if phase == "finish" else problems).append(f"{host}: {error}")

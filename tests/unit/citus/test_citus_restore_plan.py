@@ -76,7 +76,7 @@ def test_citus_restore_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     given = build_arguments(case)
     untouched = copy.deepcopy(given)
-    found = restore.plan(*given)
+    found = restore.plan_cluster_restore(*given)
     assert found["errors"] == parse_expected_messages(case.get("refused"))
     if "refused" not in case:
         assert {host: summarize_plan(plan) for host, plan in found["nodes"].items()} == case["steps"]
@@ -84,7 +84,9 @@ def test_citus_restore_plan_has_the_expected_steps_or_refusals(path):
 
 
 def test_restore_plan_of_each_node_includes_all_node_addresses():
-    [_db1, db2, _db3] = restore.plan(*build_arguments({"want": {"nodes": {"db3": {"port": 6432}}}}))["nodes"].values()
+    [_db1, db2, _db3] = restore.plan_cluster_restore(*build_arguments({"want": {"nodes": {"db3": {"port": 6432}}}}))[
+        "nodes"
+    ].values()
     assert db2 == {
         "point": "evening",
         "label": "late",
@@ -111,7 +113,7 @@ def test_restore_plan_of_each_node_includes_all_node_addresses():
     ],
 )
 def test_restore_plan_always_reports_whether_it_resumes_an_earlier_restore(journals, is_resumed, admits_clients):
-    found = restore.plan(*build_arguments({"have": {"journals": journals}}))["nodes"]
+    found = restore.plan_cluster_restore(*build_arguments({"have": {"journals": journals}}))["nodes"]
     assert {(plan["is_resumed"], plan["admits_clients"]) for plan in found.values()} == {
         (is_resumed, admits_clients)
     } and len(found) == 3
@@ -128,7 +130,7 @@ def test_restore_plan_always_reports_whether_it_resumes_an_earlier_restore(journ
 def test_restore_refuses_unsuitable_disk_despite_confirmation(disk, errors):
     arguments = build_arguments({})
     arguments[1]["disks"] = {"db2": {"data_dir": "/srv/citus", "free": (1 << 30) + 9, "is_mount": False, **disk}}
-    assert restore.plan(*arguments, "chat", "chat,db2")["errors"] == errors
+    assert restore.plan_cluster_restore(*arguments, "chat", "chat,db2")["errors"] == errors
 
 
 @pytest.mark.parametrize(
@@ -140,9 +142,9 @@ def test_restore_point_with_much_less_data_needs_confirmation(db2, db3, is_shrun
     before, after = {"db2": [10**7, 16], "db3": [10**7, 16]}, {"db2": db2, "db3": db3}
     arguments = build_arguments({"have": {"points": {"noon": {"sizes": before}, "evening": {"sizes": after}}}})
     refusal = Message("RESTORE_BACKUP_SHRUNK", "evening", "citus_restore_to=noon", "cistern_confirm=chat")
-    assert restore.plan(*arguments, "chat", "chatter")["errors"] == ([refusal] if is_shrunk else [])
-    assert restore.plan(*arguments, "chat", "db1, chat")["errors"] == []
-    assert ("noon" in restore.format_points(arguments[1])[0]) == is_shrunk
+    assert restore.plan_cluster_restore(*arguments, "chat", "chatter")["errors"] == ([refusal] if is_shrunk else [])
+    assert restore.plan_cluster_restore(*arguments, "chat", "db1, chat")["errors"] == []
+    assert ("noon" in restore.format_restore_points(arguments[1])[0]) == is_shrunk
 
 
 # -- Listing
@@ -150,7 +152,7 @@ def test_restore_point_with_much_less_data_needs_confirmation(db2, db3, is_shrun
 
 def test_lists_only_restore_points_with_base_backups_for_all_nodes():
     found = build_arguments({"have": {"backups": {"db3": {"early": "gone"}}}})[1]
-    assert restore.format_points(found) == ["evening  2026-11-28 18:00:00 UTC  db1, db2, db3"]
+    assert restore.format_restore_points(found) == ["evening  2026-11-28 18:00:00 UTC  db1, db2, db3"]
     none = [Message("RESTORE_NO_USABLE_POINTS")]
-    assert restore.format_points({"points": [], "backups": {}}) == none
-    assert restore.format_points(build_arguments({"have": {"backups": {"db3": "gone"}}})[1]) == none
+    assert restore.format_restore_points({"points": [], "backups": {}}) == none
+    assert restore.format_restore_points(build_arguments({"have": {"backups": {"db3": "gone"}}})[1]) == none

@@ -144,5 +144,7 @@ def test_rotation_grace_period_ends_early_only_if_all_applications_restarted(mon
 
     params = {"roles": ROLES, "role": ROLES[1], "nodes": [], "grace_seconds": 60, "restarted": restarted}
     with pytest.raises(Ended):
-        citus_password.wait_for_clients(types.SimpleNamespace(params=params, check_mode=False, exit_json=exit_json))
+        citus_password.wait_for_old_role_to_be_unused(
+            types.SimpleNamespace(params=params, check_mode=False, exit_json=exit_json)
+        )
     assert seconds <= clock[0] <= seconds + 1

@@ -152,7 +152,7 @@ def test_certificates_are_signed_with_a_vault_encrypted_ca_key(project):
 def test_creates_ca_only_if_no_host_has_a_certificate(tmp_path, has_ca, reports, errors, warnings):
     if has_ca:
         (tmp_path / "ca.crt").write_text(Authority.unknown().pem())
-    found = certificates.check_presence(tmp_path, "citus_ca_dir", reports.items(), "/etc/ssl/ca.crt")
+    found = certificates.check_controller_has_ca(tmp_path, "citus_ca_dir", reports.items(), "/etc/ssl/ca.crt")
     assert [*map(extract_codes, found)] == [errors, warnings]
 
 
@@ -172,7 +172,7 @@ def test_new_deployment_does_not_replace_a_shared_ca(tmp_path, observed, error):
     }
     directories = dict.fromkeys(["old1", "new1", "plain1"], (str(tmp_path), ""))
     observed = {**observed, "new1": {"instance": {"certificate": CERTIFICATE_MISSING}}}
-    assert redis_certificates.check_presence(declared, directories, observed) == ([error], [])
+    assert redis_certificates.check_controller_has_cas(declared, directories, observed) == ([error], [])
 
 
 @pytest.mark.parametrize(("role", "group", "host"), [("redis", "redis", "cache2"), ("citus", "citus_worker", "db3")])

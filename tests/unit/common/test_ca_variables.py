@@ -57,10 +57,12 @@ def validate(role, directory, **hosts):
     ).inventory
     if role == "citus":
         return citus_inventory.validate_inventory(
-            [node.read_node(known, name) for name in hosts], schema.load_options(), {}
+            [node.read_node_from_inventory(known, name) for name in hosts], schema.load_role_argument_spec(), {}
         )[0]
-    instances = [instance.read_instance(known, name) for name in hosts]
-    return redis_inventory.validate_inventory(instances, redis_schema.load_options(), redis_schema.load_directives())[0]
+    instances = [instance.read_instance_from_inventory(known, name) for name in hosts]
+    return redis_inventory.validate_inventory(
+        instances, redis_schema.load_role_argument_spec(), redis_schema.load_directives()
+    )[0]
 
 
 for_each_role = pytest.mark.parametrize("role", ["redis", "citus"])
@@ -140,9 +142,9 @@ def test_deployments_that_share_a_sentinel_need_the_same_ca_certificate(pem, tmp
     known = local_role.resolve_host_variables(
         "redis", "a", hosts, {"redis": ["a", "b"], "redis_sentinel": ["watch"]}, **play
     )
-    *servers, sentinel = (instance.read_instance(known.inventory, host) for host in hosts)
+    *servers, sentinel = (instance.read_instance_from_inventory(known.inventory, host) for host in hosts)
     errors, _warnings = redis_inventory.validate_inventory(
-        servers, redis_schema.load_options(), redis_schema.load_directives(), [sentinel]
+        servers, redis_schema.load_role_argument_spec(), redis_schema.load_directives(), [sentinel]
     )
     assert [code for code in extract_codes(errors) if "TLS" in code] == ["TLS_SENTINEL_CA_MISMATCH"] * is_rejected
 
@@ -171,7 +173,10 @@ def test_reports_an_expiring_or_expired_ca_certificate_given_in_a_variable(pem, 
 )
 def test_ca_given_in_a_variable_needs_no_directory_but_must_match_existing_certificates(pem, tmp_path, reason, errors):
     reports = [("a", reason), ("b", None)]
-    assert certificates.check_presence(tmp_path, "citus_ca_dir", reports, "/ca.crt", pem["root.crt"]) == (errors, [])
+    assert certificates.check_controller_has_ca(tmp_path, "citus_ca_dir", reports, "/ca.crt", pem["root.crt"]) == (
+        errors,
+        [],
+    )
 
 
 def test_vaulted_ca_key_signs_without_being_written_to_disk(pem, tmp_path):
@@ -184,8 +189,8 @@ def test_vaulted_ca_key_signs_without_being_written_to_disk(pem, tmp_path):
         "ansible_python_interpreter": sys.executable,
         "redis_ca_certificate": pem["chain"],
         "redis_ca_dir": f"{tmp_path}/pki",
-        "certificates_authority": certificates.read_authority(
-            {name: f"{{{{ {name} }}}}" for name in role_files.load_options("redis")}, "redis"
+        "certificates_authority": certificates.read_ca_settings(
+            {name: f"{{{{ {name} }}}}" for name in role_files.load_role_argument_spec("redis")}, "redis"
         ),
         "redis_ca_passphrase": "",
         "certificates_server": server,

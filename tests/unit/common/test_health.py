@@ -6,9 +6,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.pending_changes import has_lasting_problem
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.pending_changes import (
+    has_problem_that_role_cannot_repair,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection import select_verifiers
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection import select_health_check_hosts
 from messages import Message, raises
 
 NODES = [{"host": name, "address": f"10.0.0.{number}", "port": 6379} for number, name in enumerate("abc", 1)]
@@ -172,7 +174,7 @@ def test_health_summary_prefers_the_final_health_check_results_and_removes_dupli
         },
         "e": {},
     }
-    assert health.compute_verdict(hosts, strict=False)["warnings"] == [
+    assert health.build_health_check_result(hosts, strict=False)["warnings"] == [
         Message("REDIS_REPLICA_LINK_DOWN", "cache", "c"),
         Message("SENTINEL_ISOLATED", "cache", "c", "NOQUORUM"),
         Message("CITUS_NODE_INACTIVE", "w3"),
@@ -212,7 +214,7 @@ def registers(observed=(), verified=(), pending=()):
 )
 def test_run_fails_on_critical_problems_or_on_warnings_in_strict_mode(hosts, fails, fails_if_strict):
     for strict, expected in ((False, fails), (True, fails_if_strict)):
-        result = health.compute_verdict(dict(zip("ab", hosts, strict=False)), strict)
+        result = health.build_health_check_result(dict(zip("ab", hosts, strict=False)), strict)
         assert result.get("failed", False) is expected
         assert not expected or result["msg"] == Message("HEALTH_CHECK_FAILED", "cache")
 
@@ -235,7 +237,7 @@ STEADY, UNAVAILABLE = {"may_recover": False}, {"may_recover": False, "unavailabl
 def test_final_health_check_runs_on_the_expected_hosts(instances, applies, verifiers):
     observed = {host: each and {"instance": each} for host, each in zip("abc", instances, strict=False)}
     changing = {"instances": [] if instances == [STEADY] * 3 else list(observed), "sentinels": [], "clusters": []}
-    assert "".join(select_verifiers({"cache": DEPLOYMENT}, observed, changing, applies)) == verifiers
+    assert "".join(select_health_check_hosts({"cache": DEPLOYMENT}, observed, changing, applies)) == verifiers
 
 
 @pytest.mark.parametrize(
@@ -249,7 +251,7 @@ def test_final_health_check_runs_on_the_expected_hosts(instances, applies, verif
 )
 def test_check_mode_ignores_citus_health_problems_that_a_real_run_would_repair(code, differs, lasts):
     node = {"differs": differs, "tls": {"why": ""}, "database": {"extensions": {"citus": {"has": "13.0-1"}}}}
-    assert has_lasting_problem([{"cluster": {"health": [f"[{code}] x"]}}, {"node": node}]) is lasts
+    assert has_problem_that_role_cannot_repair([{"cluster": {"health": [f"[{code}] x"]}}, {"node": node}]) is lasts
 
 
 @pytest.mark.parametrize(
@@ -261,4 +263,4 @@ def test_does_not_warn_of_replicas_that_have_synchronized_by_the_final_check(cod
         "a": {"redis_deployment": "cache", "__redis_connections_verified": {"health": earlier}},
         "c": {"__redis_verified": {"scope": "deployment cache", "health": [], "synchronized": ["a", "b"]}},
     }
-    assert health.compute_verdict(hosts, strict=False)["warnings"] == [Message(code, "c")]
+    assert health.build_health_check_result(hosts, strict=False)["warnings"] == [Message(code, "c")]

@@ -21,7 +21,7 @@ def test_variable_with_a_template_error_is_reported_with_a_hint(text, hint):
     inventory = resolve_host_variables(
         "redis", "redis1", {"redis1": {"redis_password": trust_as_template(text)}}
     ).inventory
-    inventory.source.create_evaluator = lambda variables: Templar(DataLoader(), variables).template
+    inventory.source.create_template_evaluator = lambda variables: Templar(DataLoader(), variables).template
     error = inventory.read("redis1", "redis", ("redis_",), ())["broken"]["redis_password"]
     assert error == Message("VAR_TEMPLATE_ERROR", hint) and ("!unsafe" in error) == (hint == "!unsafe")
 

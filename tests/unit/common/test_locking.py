@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import lease
 from ansible_collections.cistern.core.plugins.plugin_utils.common import locking
 
 DURATION = 60
-ME = locking.identify_run(os.getpid(), "redis.yml")
+ME = locking.build_lock_holder_record(os.getpid(), "redis.yml")
 LOCAL = {**ME, "id": "local"}
 REMOTE = {**ME, "id": "remote", "namespace": "another controller"}
 
@@ -68,4 +68,4 @@ def test_locks_affected_deployments_in_a_fixed_order(targets, hosts):
         "b": {"instances": ["b1"], "sentinels": ["shared"]},
         "a": {"instances": ["a2", "a1"], "sentinels": ["shared"]},
     }
-    assert [each["host"] for each in locking.list_lock_candidates(members, "redis", targets)] == hosts
+    assert [each["host"] for each in locking.list_hosts_that_can_store_lock(members, "redis", targets)] == hosts

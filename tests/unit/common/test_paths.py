@@ -1,7 +1,7 @@
 """Normalization and containment of paths on a host."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import is_within, normalize_path
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import is_within_directory, normalize_path
 
 
 @pytest.mark.parametrize(
@@ -33,4 +33,4 @@ def test_path_normalization_resolves_known_symlinks():
     [("/srv/a", "/srv", True), ("/srv", "/srv", True), ("/srv2", "/srv", False), ("/srv", "/srv/a", False)],
 )
 def test_directory_contains_itself_and_its_descendants(path, directory, is_inside):
-    assert is_within(path, directory) is is_inside
+    assert is_within_directory(path, directory) is is_inside

@@ -23,7 +23,8 @@ PROGRAMS = {
 
 def test_each_background_job_installed_on_a_host_has_its_own_python_files():
     paths = [
-        {file["path"] for file in base.build_program_file_specs(path, name)} for name, path in set(PROGRAMS.values())
+        {file["path"] for file in base.build_python_package_file_specs(path, name)}
+        for name, path in set(PROGRAMS.values())
     ]
     assert not any(one & other for one, other in itertools.combinations(paths, 2))
 

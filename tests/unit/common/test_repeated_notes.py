@@ -10,8 +10,8 @@ KERNEL, OTHER = "[HOST_KERNEL_PARAMETER_UNMANAGED] text", "[REDIS_DATA_KEPT] tex
 @pytest.mark.parametrize("printed", [[KERNEL], []], ids=["first inspection", "repeated inspection"])
 def test_notice_already_printed_during_host_inspection_is_not_printed_again(register, printed):
     observed = {"changed": False, "notes": printed, "facts": {}, "instance": {"notes": [KERNEL]}}
-    assert action.select_new_notes([KERNEL, OTHER], {register: observed}) == [OTHER]
+    assert action.select_unreported_notices([KERNEL, OTHER], {register: observed}) == [OTHER]
 
 
 def test_notices_are_printed_if_the_host_was_not_inspected_earlier():
-    assert action.select_new_notes([KERNEL], {"__redis_observed": {"skipped": True}}) == [KERNEL]
+    assert action.select_unreported_notices([KERNEL], {"__redis_observed": {"skipped": True}}) == [KERNEL]

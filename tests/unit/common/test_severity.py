@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import queries
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import CRITICAL, PROBLEMS, WARNING
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import load_catalogue
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import load_finding_definitions
 
 MODULE_UTILS = Path(__file__).resolve().parents[3] / "plugins/module_utils"
 ALERTS = queries.load_alerts()
@@ -22,7 +22,7 @@ def read_codes(*paths):
 def test_doctor_findings_have_the_same_severity_as_the_health_check(code):
     problem = PROBLEMS[code]
     assert problem.findings
-    for entry in map(load_catalogue().__getitem__, problem.findings):
+    for entry in map(load_finding_definitions().__getitem__, problem.findings):
         assert problem.severity in {entry["severity"], WARNING if entry.get("warning_on_replica") else None}, entry
 
 

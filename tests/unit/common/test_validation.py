@@ -88,11 +88,11 @@ def test_list_or_mapping_passed_as_a_string_gets_a_hint_about_extra_vars_syntax(
 
 def test_error_for_a_boolean_in_a_choice_variable_lists_the_valid_choices():
     options = {"redis_tls": {"type": "str", "choices": ["off", "both"]}}
-    assert variables.split_by_type_validity({"redis_tls": True}, options) == (
+    assert variables.separate_values_from_type_errors({"redis_tls": True}, options) == (
         {},
         {"redis_tls": Message("VAR_WRONG_TYPE", "off", "both", True)},
     )
-    assert variables.split_by_type_validity({"redis_tls": False}, options) == ({"redis_tls": False}, {})
+    assert variables.separate_values_from_type_errors({"redis_tls": False}, options) == ({"redis_tls": False}, {})
 
 
 def test_reports_every_invalid_variable_with_its_location():
@@ -183,7 +183,7 @@ def test_type_names_in_errors_use_yaml_terms():
 def test_errors_omit_the_values_of_secret_variables(value, option):
     options = {"redis_password": option}
     [error] = variables.validate_variables(host(redis_password=value), options, home="group_vars/all")
-    _values, broken = variables.split_by_type_validity({"redis_password": value}, options)
+    _values, broken = variables.separate_values_from_type_errors({"redis_password": value}, options)
     assert "hunter2" not in f"{error} {broken}"
 
 

@@ -17,7 +17,7 @@ def validate(name, **variables):
     role = name.partition("_")[0]
     inventory = resolve_host_variables(role, "a", {"a": {name: UNEVALUABLE, **variables}}).inventory
     host = types.SimpleNamespace(**inventory.read("a", role, (f"{role}_",), ()))
-    options = {key: {**option, "required": False} for key, option in role_files.load_options(role).items()}
+    options = {key: {**option, "required": False} for key, option in role_files.load_role_argument_spec(role).items()}
     return list(validation.validate_variables(host, options, "group_vars"))
 
 
@@ -73,16 +73,18 @@ def test_error_for_a_variable_of_a_third_party_redis_role_names_the_equivalent(n
     ],
 )
 def test_error_for_a_renamed_key_or_choice_shows_its_new_name(name, value, problem):
-    assert validation.validate_value(value, schema.load_options()[name]) == problem
+    assert validation.validate_value(value, schema.load_role_argument_spec()[name]) == problem
 
 
 def test_redis_directives_suggested_to_replace_third_party_role_variables_are_valid():
-    assert not variable_names.FOREIGN_VARIABLES.keys() & schema.load_options().keys()
+    assert not variable_names.FOREIGN_VARIABLES.keys() & schema.load_role_argument_spec().keys()
     for name in variable_names.FOREIGN_DIRECTIVES.values():
         found = str(
             [
                 each.message
-                for each in directives.find_problems({name: "1"}, schema.load_directives(), "7.0", together=False)
+                for each in directives.find_invalid_settings(
+                    {name: "1"}, schema.load_directives(), "7.0", together=False
+                )
             ]
         )
         assert "REDIS_DIRECTIVE_" not in found, name
@@ -104,4 +106,4 @@ def test_cistern_ignore_variables_suppresses_unknown_variable_errors(name, ignor
     ],
 )
 def test_validates_the_variables_that_all_roles_share(variables, errors):
-    assert resolve_host_variables("redis", "a", {"a": variables}).inventory.find_shared_problems() == errors
+    assert resolve_host_variables("redis", "a", {"a": variables}).inventory.find_global_variable_errors() == errors

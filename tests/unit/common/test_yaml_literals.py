@@ -5,7 +5,7 @@ import datetime
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_yaml_misreadings
+from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_unintended_yaml_conversions
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from messages import Message
@@ -31,34 +31,36 @@ def read(tmp_path, text):
     ],
 )
 def test_rejects_ambiguous_yaml_numbers_and_dates(tmp_path, text, message):
-    assert list(find_yaml_misreadings(read(tmp_path, text))) == [message]
+    assert list(find_unintended_yaml_conversions(read(tmp_path, text))) == [message]
 
 
 @pytest.mark.parametrize(
     "text", ["a: '0770'", "a: 770", "a: -1", "a: 0", "a: 0.25", "a: 0.90", "a: 1e3", "a: [1, 2]", "a: on"]
 )
 def test_accepts_unambiguous_yaml_values(tmp_path, text):
-    assert list(find_yaml_misreadings(read(tmp_path, text))) == []
+    assert list(find_unintended_yaml_conversions(read(tmp_path, text))) == []
 
 
 def test_yaml_ambiguity_check_is_skipped_if_the_source_line_no_longer_exists(tmp_path):
     gone, short = read(tmp_path, "a: 0770"), tmp_path / "short.yml"
     (tmp_path / "vars.yml").unlink()
-    assert list(find_yaml_misreadings(gone)) == []
+    assert list(find_unintended_yaml_conversions(gone)) == []
     short.write_text("b: 1\na: 0770\n", encoding="utf-8")
     value = DataLoader().load_from_file(str(short))
     short.write_text("b: 1\n", encoding="utf-8")
-    assert list(find_yaml_misreadings(value)) == []
+    assert list(find_unintended_yaml_conversions(value)) == []
 
 
 def test_rejects_date_value_without_a_source_location():
     message = Message("VAR_YAML_UNQUOTED_DATE", "2026-01-02")
-    assert list(find_yaml_misreadings([datetime.date(2026, 1, 2), 7, True])) == [message]
+    assert list(find_unintended_yaml_conversions([datetime.date(2026, 1, 2), 7, True])) == [message]
 
 
 def test_file_mode_without_a_source_location_must_be_a_string(tmp_path):
     def message(value):
-        found = redis_directives.find_problems({"unixsocketperm": value}, redis_schema.load_directives(), "7.0.15")
+        found = redis_directives.find_invalid_settings(
+            {"unixsocketperm": value}, redis_schema.load_directives(), "7.0.15"
+        )
         return [problem.message for problem in found]
 
     assert message(504) == [Message("VAR_YAML_AMBIGUOUS_NUMBER", 504)]
@@ -66,7 +68,7 @@ def test_file_mode_without_a_source_location_must_be_a_string(tmp_path):
 
 
 def test_rejects_mapping_keys_that_are_not_strings(tmp_path):
-    errors = list(find_yaml_misreadings(read(tmp_path, "{on: {column: x}, 12: y, 'no': 2}")))
+    errors = list(find_unintended_yaml_conversions(read(tmp_path, "{on: {column: x}, 12: y, 'no': 2}")))
     assert errors == [Message("VAR_YAML_KEY_NOT_STRING", True), Message("VAR_YAML_KEY_NOT_STRING", 12)]
 
 

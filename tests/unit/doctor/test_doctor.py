@@ -46,7 +46,7 @@ def test_doctor_has_no_findings_for_a_healthy_deployment(base):
 
 
 def test_every_doctor_finding_has_a_test_case():
-    assert {path.stem for path in CASES.paths} == set(doctor_case.load_catalogue()) and len(CASES) > 100
+    assert {path.stem for path in CASES.paths} == set(doctor_case.load_finding_definitions()) and len(CASES) > 100
 
 
 @CASES.each
@@ -56,7 +56,9 @@ def test_each_fault_triggers_its_doctor_finding(path):
     assert sorted(f"{each.host} {each.id}" for each in found) == sorted(case["fires"]["findings"])
     [finding] = [each for each in found if each.id == name][:1]
     assert finding.message and finding.fix
-    assert_finding(finding, **{"severity": doctor_case.load_catalogue()[name]["severity"], **case["fires"]["finding"]})
+    assert_finding(
+        finding, **{"severity": doctor_case.load_finding_definitions()[name]["severity"], **case["fires"]["finding"]}
+    )
     assert all(isinstance(value, (str, list)) for value in finding.evidence.values())
 
 
@@ -67,7 +69,7 @@ def test_fixes_suggested_by_the_doctor_are_valid_shell_commands():
 
 
 def test_suggested_playbooks_tags_and_variables_exist():
-    variables = {name for role in ("redis", "citus", "app_env") for name in role_files.load_options(role)}
+    variables = {name for role in ("redis", "citus", "app_env") for name in role_files.load_role_argument_spec(role)}
     tasks = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/tasks/*.yml"))
     commands = "\n".join(each.fix for path in CASES.paths for each in evaluate_case(path, "fires")[0])
     assert all((ROOT / path).exists() for path in re.findall(r"playbooks/\S+", commands))
@@ -78,10 +80,10 @@ def test_suggested_playbooks_tags_and_variables_exist():
 def test_suggested_fix_commands_quote_names_and_use_the_right_server_address():
     odd = "/srv/the app's; rm -rf x/.env"
     case = doctor_case.Diagnosis({"inventory": "-i inventories/staging", "limits": {}}, {})
-    assert shlex.split(case.format_playbook("app_env", limit="app 1")) == [
+    assert shlex.split(case.format_playbook_command("app_env", limit="app 1")) == [
         "ansible-playbook", "-i", "inventories/staging", "playbooks/app_env.yml", "--limit", "app 1",
     ]  # fmt: skip
-    assert shlex.split(f"chmod o= {doctor_case.quote_word(odd)}")[-1] == odd
+    assert shlex.split(f"chmod o= {doctor_case.quote_shell_argument(odd)}")[-1] == odd
     remote = {"addresses": ["192.0.2.11", "fd00::1"], "port": 6380}
     assert doctor_case.format_redis_cli(remote, "ping") == "redis-cli -h 192.0.2.11 -p 6380 ping"
     assert (
@@ -89,7 +91,7 @@ def test_suggested_fix_commands_quote_names_and_use_the_right_server_address():
         == "redis-cli ping"
     )
     for endpoint in ("fd00::1 6379", "[fd00::1]:6379"):
-        assert doctor_case.format_port_test(endpoint) == "nc -vz fd00::1 6379"
+        assert doctor_case.format_port_test_command(endpoint) == "nc -vz fd00::1 6379"
 
 
 @CASES.each
@@ -149,7 +151,7 @@ def test_doctor_report_is_grouped_by_severity_and_by_host():
         "  redis1 (cache)",
         "    id: It is so.",
     ]
-    assert doctor_report.build_document(findings[2:3], evidence, "now") == {
+    assert doctor_report.build_json_report(findings[2:3], evidence, "now") == {
         "version": 2,
         "time": "now",
         "hosts": {"redis1": "inspected", "db1": "unreachable"},
@@ -190,7 +192,7 @@ def test_formats_counts_and_percentages():
 
 def test_doctor_json_keys_are_documented():
     found, evidence = evaluate_changes(CASES.read("host-unreachable")["fires"])
-    document = json.loads(json.dumps(doctor_report.build_document(found, evidence, "2026-01-01T00:00:00Z")))
+    document = json.loads(json.dumps(doctor_report.build_json_report(found, evidence, "2026-01-01T00:00:00Z")))
     page = PAGE.read_text(encoding="utf-8")
     assert all(f"`{key}`" in page for key in [*document, *document["findings"][0]])
     assert document["hosts"]["redis3"] == "unreachable" and document["counts"]["critical"] == 1
@@ -204,7 +206,7 @@ def test_every_doctor_finding_is_documented():
     }
     known = {
         name: (each["severity"] + "; warning on a replica" * ("warning_on_replica" in each), each["means"])
-        for name, each in doctor_case.load_catalogue().items()
+        for name, each in doctor_case.load_finding_definitions().items()
     }
     assert documented == known
 
@@ -253,7 +255,9 @@ def test_severity_of_a_doctor_finding_depends_on_the_server_state(have, outcome)
 )
 def test_invalid_doctor_variables_are_rejected(values, error):
     host = doctor_variables.Host("redis1", values, {}, {})
-    errors = doctor_variables.validate_doctor_variables([host, host], role_files.load_options("doctor"), LIMITS)
+    errors = doctor_variables.validate_doctor_variables(
+        [host, host], role_files.load_role_argument_spec("doctor"), LIMITS
+    )
     assert errors == parse_expected_messages([error] if error else [])
 
 
@@ -270,7 +274,7 @@ def test_invalid_doctor_variables_are_rejected(values, error):
 def test_doctor_json_output_directory_must_be_writable(path, may_write, error, monkeypatch):
     monkeypatch.setattr(doctor_variables.os, "access", lambda *_words: may_write)
     host = doctor_variables.Host("redis1", {"doctor_json": path}, {}, {})
-    errors = doctor_variables.validate_doctor_variables([host], role_files.load_options("doctor"), LIMITS)
+    errors = doctor_variables.validate_doctor_variables([host], role_files.load_role_argument_spec("doctor"), LIMITS)
     assert errors == parse_expected_messages([error] if error else [])
 
 

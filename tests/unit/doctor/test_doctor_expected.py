@@ -11,7 +11,7 @@ def variables(groups=None, **own):
 
 
 def test_expected_paths_and_unit_name_include_the_redis_instance_name():
-    found = expected.describe_redis(
+    found = expected.describe_expected_redis_instance(
         variables(redis_instance="sessions", redis_port="6380", redis_password="sesame"), False
     )
     assert found["unit"] == "redis-server@sessions.service"
@@ -32,7 +32,9 @@ def test_doctor_derives_the_addresses_to_connect_to_from_the_bind_setting(bind, 
 
 
 def test_doctor_takes_its_sentinel_connection_options_from_the_sentinel_variables():
-    found = expected.describe_sentinel(variables(redis_sentinel_bind=["::"], redis_sentinel_password="sesame"), False)
+    found = expected.describe_expected_sentinel(
+        variables(redis_sentinel_bind=["::"], redis_sentinel_password="sesame"), False
+    )
     assert found == {
         "unit": "redis-sentinel.service",
         "conf": "/etc/redis/sentinel.conf",
@@ -45,7 +47,7 @@ def test_doctor_takes_its_sentinel_connection_options_from_the_sentinel_variable
 
 def test_citus_paths_follow_the_version_and_cluster_name():
     mine = variables(postgresql_version="17", citus_cluster="main", citus_bind=["10.0.0.1"], citus_port=5433)
-    assert expected.describe_citus(mine) == {
+    assert expected.describe_expected_citus_node(mine) == {
         "unit": "postgresql@17-main.service",
         "log": "/var/log/postgresql/postgresql-17-main.log",
         "addresses": ["10.0.0.1"],
@@ -85,7 +87,9 @@ def test_doctor_compares_only_the_generated_keys_of_the_env_file(monkeypatch):
         return {"path": "/srv/app/.env", "values": values}
 
     monkeypatch.setattr(expected.app_env, "build_env_file", file)
-    found = expected.describe_application("a", {"a": {}}, {"deployments": {"cache": {}}, "cluster": {"nodes": []}})
+    found = expected.describe_expected_env_file(
+        "a", {"a": {}}, {"deployments": {"cache": {}}, "cluster": {"nodes": []}}
+    )
     assert calls == [("a", {"a": {}}, {"cache": {}}, {}, {"nodes": []})]
     assert found == {
         "path": "/srv/app/.env",
@@ -100,12 +104,14 @@ def test_doctor_skips_comparing_env_file_values_if_the_app_variables_are_invalid
         raise expected.InvalidVariables("app_env_deployment is missing")
 
     monkeypatch.setattr(expected.app_env, "build_env_file", file)
-    found = expected.describe_application("a", variables(**host_vars).inventory, {"deployments": {}, "cluster": {}})
+    found = expected.describe_expected_env_file(
+        "a", variables(**host_vars).inventory, {"deployments": {}, "cluster": {}}
+    )
     assert found == {"path": path, "values": {}, "secrets": {}}
 
 
 def test_hosts_share_a_machine_if_address_and_ssh_port_match():
     hostvars = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1", "ansible_port": 2222}, "c": {}}
     doctor = model.Doctor(local_role.resolve_host_variables("doctor", "a", hostvars))
-    found = [doctor.describe_host(host)["machine"] for host in hostvars]
+    found = [doctor.describe_expected_host_services(host)["machine"] for host in hostvars]
     assert found == ["192.0.2.1 22", "192.0.2.1 2222", "c 22"]

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 from ansible_collections.cistern.core.plugins.plugin_utils.firewall import port_rules
 from messages import Message
 
-OPTIONS = role_files.load_options("firewall")
+OPTIONS = role_files.load_role_argument_spec("firewall")
 REDIS, BUS = {"variable": "redis_port", "port": 6379}, {"variable": "cluster-port", "port": 16379}
 CITUS = {"variable": "citus_port", "port": 5432}
 

@@ -47,7 +47,7 @@ PACKAGES = {
     ],
 )
 def test_apt_error_names_the_failing_repository(output, message):
-    assert apt_candidates.describe_update_error(output, [SOURCE, OTHER]) == message
+    assert apt_candidates.describe_apt_update_error(output, [SOURCE, OTHER]) == message
 
 
 class Archive:
@@ -100,8 +100,8 @@ def archive():
 @pytest.fixture
 def lists():
     directory = Path(tempfile.mkdtemp(prefix="offer-"))
-    yield lambda source: apt_candidates.read_lists(
-        str(directory), [source], {source["name"]: apt_candidates.fetch_key(source)}
+    yield lambda source: apt_candidates.download_package_lists(
+        str(directory), [source], {source["name"]: apt_candidates.fetch_signing_key(source)}
     )
     shutil.rmtree(directory)
 
@@ -169,4 +169,4 @@ def test_reports_missing_repository_suite(archive, lists):
 def test_reports_signing_key_that_cannot_be_downloaded(tmp_path):
     source = {**SOURCE, "key_url": f"file://{tmp_path}/none"}
     with raises(apt_candidates.Missing, "APT_KEY_UNAVAILABLE", source["key_url"]):
-        apt_candidates.fetch_key(source)
+        apt_candidates.fetch_signing_key(source)

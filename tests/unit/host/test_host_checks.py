@@ -72,29 +72,29 @@ def claims_of_redis(case):
         group: [make_host(redis_instance.Instance, name, host, **usual) for name, host in case.get(group, {}).items()]
         for group in ("redis", "sentinels")
     }
-    instances, options = hosts_by_group["redis"], redis_schema.load_options()
+    instances, options = hosts_by_group["redis"], redis_schema.load_role_argument_spec()
     by_name = {each.name: each for each in instances}
     sentinel_hosts = [by_name.get(each.name, each) for each in hosts_by_group["sentinels"]]
     deployments = redis_deployments.select_replicated_deployments(
         redis_deployments.build_deployments(instances, sentinel_hosts, options)
     )
-    claims = host_claims.build_redis_claims(instances, sentinel_hosts, deployments, options)
+    claims = host_claims.list_required_redis_resources(instances, sentinel_hosts, deployments, options)
     return claims, instances, sentinel_hosts, deployments
 
 
 def check_redis(case, reported):
     claims, *hosts = claims_of_redis(case)
-    return host_checks.check_redis_hosts(claims, reported, *hosts)
+    return host_checks.check_redis_host_conflicts_and_dns(claims, reported, *hosts)
 
 
 def claims_of_citus(case):
     nodes = [make_host(citus_node.Node, name, host, coordinates=False) for name, host in case["citus"].items()]
-    return host_claims.build_citus_claims(nodes, citus_schema.load_options()), nodes
+    return host_claims.list_required_citus_resources(nodes, citus_schema.load_role_argument_spec()), nodes
 
 
 def check_citus(case, reported):
     claims, nodes = claims_of_citus(case)
-    return host_checks.check_citus_hosts(claims, reported, nodes)
+    return host_checks.check_citus_host_conflicts_and_dns(claims, reported, nodes)
 
 
 def claims_of_monitoring(case):
@@ -103,7 +103,7 @@ def claims_of_monitoring(case):
         make_host(monitoring_host.Host, name, host, **{part: host[part] for part in parts if part in host})
         for name, host in case["watched"].items()
     ]
-    return host_claims.build_monitoring_claims(hosts, role_files.load_options("monitoring"))
+    return host_claims.list_required_monitoring_resources(hosts, role_files.load_role_argument_spec("monitoring"))
 
 
 def check_monitoring(case, reported):
@@ -131,7 +131,7 @@ def test_host_check_reports_the_expected_resource_conflicts(path):
 
 
 class HostVars(dict):
-    def get_result(self, name, register):
+    def get_registered_result(self, name, register):
         return self[name].get(register, {})
 
 
@@ -151,8 +151,10 @@ def test_host_check_collects_results_only_from_checked_hosts_that_responded():
         e={},
     )
     required = dict.fromkeys("abce", {})
-    assert host_checks.collect_observations(required, hostvars, "told") == {"a": {"own": []}}
-    assert host_checks.collect_observations(required, hostvars, "told", "redis") == {"c": {"own": ["10.0.0.3"]}}
+    assert host_checks.collect_observed_resource_usage(required, hostvars, "told") == {"a": {"own": []}}
+    assert host_checks.collect_observed_resource_usage(required, hostvars, "told", "redis") == {
+        "c": {"own": ["10.0.0.3"]}
+    }
 
 
 def test_host_check_finds_no_conflicts_if_no_ports_or_paths_are_needed():

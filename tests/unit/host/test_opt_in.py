@@ -16,7 +16,7 @@ def find_refusals(result, variables, **others):
     inventory = resolve_host_variables(
         "redis", "a", hosts, {"redis": list(hosts)}, {"a": {"observed": result}}
     ).inventory
-    return opt_in.find_refusals(inventory, list(hosts), ["observed"])
+    return opt_in.find_services_installed_without_opt_in(inventory, list(hosts), ["observed"])
 
 
 @pytest.mark.parametrize(("value", "members"), [(None, []), (False, []), ("false", []), (True, ["m"]), ("yes", ["m"])])

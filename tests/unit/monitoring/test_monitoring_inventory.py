@@ -14,14 +14,17 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import THRESHOLDS
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inventory as monitoring_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import Host, format_connect_host
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import (
+    Host,
+    format_url_host_from_bind_addresses,
+)
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, parse_expected_messages
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("monitoring/inventory", "all", "hosts", "errors", "hidden")
-OPTIONS = role_files.load_options("monitoring")
+OPTIONS = role_files.load_role_argument_spec("monitoring")
 REDIS = {"deployment": "cache", "uri": "redis://127.0.0.1:6379", "max_clients": 10000, "snapshots": 1}
 USUAL = {
     "redis1": {"fallback": "10.0.0.1", "instance": REDIS, "sentinel": "redis://127.0.0.1:26379"},
@@ -82,7 +85,7 @@ def test_scrape_targets_are_labeled_with_inventory_hostnames():
 
 
 def test_only_one_inventory_host_configures_the_exporters_on_a_shared_machine():
-    found = monitoring_inventory.assign_services(hosts({}), OPTIONS, ["sessions1", "watch1"])
+    found = monitoring_inventory.assign_monitoring_services_to_hosts(hosts({}), OPTIONS, ["sessions1", "watch1"])
     assert {name: each["is_owner"] for name, each in found.items()} == {
         "redis1": False,
         "sessions1": True,
@@ -98,7 +101,7 @@ def test_shared_prometheus_machine_is_configured_by_its_host_in_the_monitoring_g
     """Only its variables configure the alert receivers."""
     both = [each._replace(machine=("m", 22), fallback="10.0.0.1") for each in hosts({}) if each.name != "db1"]
     for playing, owner in ((["redis1", "sessions1", "watch1"], "watch1"), (["watch1"], "watch1"), (["redis1"], None)):
-        found = monitoring_inventory.assign_services(both, OPTIONS, playing)
+        found = monitoring_inventory.assign_monitoring_services_to_hosts(both, OPTIONS, playing)
         assert [name for name, each in found.items() if each["is_owner"]] == ([owner] if owner else [])
     assert monitoring_inventory.list_warnings(both, ["redis1"]) == [
         Message("MONITORING_HOST_SKIPPED", ["redis1", "watch1"])
@@ -109,11 +112,11 @@ def test_shared_prometheus_machine_is_configured_by_its_host_in_the_monitoring_g
 def test_redis_exporter_is_allowed_to_connect_to_redis_on_non_loopback_addresses():
     [one, *_others] = hosts({})
     far = one._replace(instance={**REDIS, "uri": "redis://[2001:db8::5]:6379"}, sentinel="redis://198.51.100.13:26379")
-    assert monitoring_inventory.assign_services([far], OPTIONS, [])["redis1"]["redis_hosts"] == [
+    assert monitoring_inventory.assign_monitoring_services_to_hosts([far], OPTIONS, [])["redis1"]["redis_hosts"] == [
         "198.51.100.13",
         "2001:db8::5",
     ]
-    assert monitoring_inventory.assign_services([one], OPTIONS, [])["redis1"]["redis_hosts"] == []
+    assert monitoring_inventory.assign_monitoring_services_to_hosts([one], OPTIONS, [])["redis1"]["redis_hosts"] == []
 
 
 def test_second_postgresql_server_on_a_machine_is_not_scraped_and_causes_a_warning():
@@ -129,7 +132,10 @@ def test_second_postgresql_server_on_a_machine_is_not_scraped_and_causes_a_warni
 
 def test_ipv6_listen_address_is_in_brackets():
     [node] = [host._replace(fallback="2001:db8::1") for host in hosts({})[:1]]
-    assert monitoring_inventory.assign_services([node], OPTIONS, [])["redis1"]["listen"]["node"] == "[2001:db8::1]:9100"
+    assert (
+        monitoring_inventory.assign_monitoring_services_to_hosts([node], OPTIONS, [])["redis1"]["listen"]["node"]
+        == "[2001:db8::1]:9100"
+    )
 
 
 @pytest.mark.parametrize(
@@ -137,7 +143,7 @@ def test_ipv6_listen_address_is_in_brackets():
     [([], "127.0.0.1"), (["*"], "127.0.0.1"), (["::"], "[::1]"), (["-10.0.0.1", "::1"], "10.0.0.1")],
 )
 def test_derives_the_scrape_address_from_the_bind_addresses(bind, address):
-    assert format_connect_host(bind) == address
+    assert format_url_host_from_bind_addresses(bind) == address
 
 
 def test_inline_vaulted_value_is_decrypted_in_alertmanager_yml(tmp_path):
@@ -186,6 +192,6 @@ def test_monitoring_hosts_excluded_from_the_run_cause_no_warning():
 
 def test_unset_exporter_ports_use_their_defaults():
     [host] = hosts({"all": {"monitoring_node_exporter_port": 9200, "monitoring_redis_exporter_port": None}})[:1]
-    found = monitoring_inventory.assign_services([host], OPTIONS, ["redis1"])["redis1"]
+    found = monitoring_inventory.assign_monitoring_services_to_hosts([host], OPTIONS, ["redis1"])["redis1"]
     assert found["listen"] == {"node": "10.0.0.1:9200", "redis": "10.0.0.1:9121", "postgresql": "10.0.0.1:9187"}
     assert (found["is_owner"], found["watches"], found["postgresql"]) == (True, False, None)

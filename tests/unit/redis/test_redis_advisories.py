@@ -41,10 +41,10 @@ def test_cluster_bus_vulnerability_is_reported_only_if_the_bus_is_exposed():
     assert advisories.find_unfixed_vulnerabilities(*package, bus=False) == []
     nodes = [{"host": "a", "guarded": False}, {"host": "b", "guarded": True}]
     cluster = {"mode": "cluster", "tls": "off", "nodes": nodes}
-    assert advisories.list_exposed_bus_hosts({"cache": cluster, "other": {"mode": "standalone"}}) == ["a"]
+    assert advisories.list_hosts_with_exposed_cluster_bus({"cache": cluster, "other": {"mode": "standalone"}}) == ["a"]
     # With `both`, only clients use TLS; the bus is still plaintext.
     found = {
-        tls: advisories.list_exposed_bus_hosts({"cache": {**cluster, "tls": tls}})
+        tls: advisories.list_hosts_with_exposed_cluster_bus({"cache": {**cluster, "tls": tls}})
         for tls in ("both", "linked", "required")
     }
     assert found == {"both": ["a"], "linked": [], "required": []}
@@ -91,16 +91,18 @@ def test_refuses_first_install_with_tls_if_the_apt_candidate_is_vulnerable(tls, 
     found = list(advisories.find_vulnerabilities(fresh))
     assert [(refuse, names) for refuse, _text, names in found] == [(True, ["a"])] * refused
     assert all(TLS_CVE in text and "apt-get update" in text for _refuse, text, _names in found)
-    assert advisories.needs_post_install_check(fresh) == ("differing_files" in facts or facts["closed"] is None)
+    assert advisories.needs_vulnerability_check_after_install(fresh) == (
+        "differing_files" in facts or facts["closed"] is None
+    )
 
 
 def test_package_of_unknown_version_is_checked_for_vulnerabilities_after_installation():
     facts = {"packages": {}, "offered": "", "closed": None}
     fresh = Instance("a", ("a", 22), {"redis_tls": "required"}, {}, {}, {}, facts=facts)
-    assert advisories.needs_post_install_check(fresh) and not advisories.needs_post_install_check(
-        fresh._replace(facts=None)
-    )
-    assert not advisories.needs_post_install_check(fresh._replace(values={}))
+    assert advisories.needs_vulnerability_check_after_install(
+        fresh
+    ) and not advisories.needs_vulnerability_check_after_install(fresh._replace(facts=None))
+    assert not advisories.needs_vulnerability_check_after_install(fresh._replace(values={}))
     installed = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u9"}}, "closed": ALL_BUT_TLS}
     assert (
         TLS_CVE in advisories.describe_tls_vulnerability(installed)
@@ -145,7 +147,7 @@ def test_checks_sentinel_only_hosts_for_vulnerabilities(facts, found, errors, wa
     instances = [Instance(name, (name, 22), deployment, {}, {}, {}) for name in "ab"]
     facts = {"memory_mb": 4096, "closed": ALL_BUT_TLS, **facts}
     alone = [Instance(name, (name, 22), common, {}, {}, {}, facts=facts, sentinel=found) for name in "st"]
-    checked = inventory.validate_inventory(instances, schema.load_options(), schema.load_directives(), alone)
+    checked = inventory.validate_inventory(instances, schema.load_role_argument_spec(), schema.load_directives(), alone)
     reported = [[text for text in texts if TLS_CVE in text] for texts in checked]
     assert [len(texts) for texts in reported] == [errors, warnings], checked
     assert all("[s, t]" in text for texts in reported for text in texts)

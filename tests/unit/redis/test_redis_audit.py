@@ -54,7 +54,7 @@ def test_audit_remembers_when_each_user_was_last_connected():
         ("2026-12-09", disconnected),
     ):
         found = audit.combine_audits(DEPLOYMENTS, {"a": result(user)} if user else {})
-        audit.update_last_seen(found, before, day)
+        audit.update_user_last_seen_dates(found, before, day)
         shown += [line.split("; ")[-1].strip() for line in audit.format_report(found) if line.startswith("  cart")]
         before = found
     assert [re.findall(r"\d[\d.-]+\d", line) for line in shown] == [["2026-12-01"], ["10.0.0.9"], ["2026-12-02"]]
@@ -62,7 +62,7 @@ def test_audit_remembers_when_each_user_was_last_connected():
 
 def test_audit_keeps_last_seen_dates_from_a_report_in_the_older_format():
     found = audit.combine_audits(DEPLOYMENTS, {"a": result()})
-    audit.update_last_seen(found, {"cache": {"seen": {"default": "2026-12-01"}}}, "2026-12-09")
+    audit.update_user_last_seen_dates(found, {"cache": {"seen": {"default": "2026-12-01"}}}, "2026-12-09")
     assert found["cache"]["last_seen"] == {"default": "2026-12-01"}
 
 

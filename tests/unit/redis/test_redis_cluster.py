@@ -26,7 +26,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan im
     NodesUnreachable,
     plan_cluster_changes,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import compare_clusters
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import compare_clusters_with_inventory
 from case_files import Cases
 from simulated_cluster import Server, SimulatedCluster
 
@@ -245,7 +245,7 @@ def validate(want, have, stopped, confirm=()):
     views = {node["host"]: have["nodes"][node["endpoint"]] for node in want["nodes"]}
     views |= {host: {"answers": False, "why": "stopped", **fields} for host, fields in stopped.items()}
     observed = {host: {"instance": {"node": view, "confirm": confirm}} for host, view in views.items()}
-    return compare_clusters({"feed": {**want, "mode": "cluster"}}, observed)[1]
+    return compare_clusters_with_inventory({"feed": {**want, "mode": "cluster"}}, observed)[1]
 
 
 def test_cluster_check_distinguishes_a_stopped_shard_from_a_reinstalled_one():

@@ -53,12 +53,14 @@ def test_default_template_writes_each_line_once_in_a_valid_order(settings):
     text = render_default(settings)
     lines = [line for _name, _arguments, line in conf.parse_directives(text)]
     assert sorted(lines) == sorted(directives.format_config_lines(settings, schema.load_directives()))
-    assert conf.HEADER_MARKER in text and conf_template.find_errors(text, settings, {}) == []
+    assert conf.HEADER_MARKER in text and conf_template.find_rendered_conf_errors(text, settings, {}) == []
 
 
 @pytest.mark.parametrize("name", [*MANAGED, "save", "include", "replica-priority"])
 def test_rejects_custom_template_that_omits_a_directive(name):
-    errors = conf_template.find_errors(conf.remove_directives(render_default(SETTINGS), [name]), SETTINGS, BASELINE)
+    errors = conf_template.find_rendered_conf_errors(
+        conf.remove_directives(render_default(SETTINGS), [name]), SETTINGS, BASELINE
+    )
     assert errors == [Message("REDIS_TEMPLATE_MISMATCH", name, "absent")]
 
 
@@ -79,7 +81,7 @@ def test_rejects_custom_template_that_omits_a_directive(name):
     ],
 )
 def test_extra_lines_in_a_custom_template_are_validated_without_showing_secrets(line, error):
-    errors = conf_template.find_errors(f"{render_default(SETTINGS)}{line}\n", SETTINGS, BASELINE)
+    errors = conf_template.find_rendered_conf_errors(f"{render_default(SETTINGS)}{line}\n", SETTINGS, BASELINE)
     assert errors == ([Message(*error)] if error else [])
     assert "secret2" not in str(errors) and "{{ et }}" not in str(errors)
 
@@ -89,13 +91,13 @@ def test_rejects_a_custom_template_with_directives_in_the_wrong_order_around_inc
     text = render_default(SETTINGS)
     parts = [conf.select_directives(text, [name]), conf.remove_directives(text, [name])]
     text = "".join(reversed(parts) if name == "save" else parts)
-    assert conf_template.find_errors(text, SETTINGS, BASELINE) == [Message("REDIS_TEMPLATE_ORDER", name)]
+    assert conf_template.find_rendered_conf_errors(text, SETTINGS, BASELINE) == [Message("REDIS_TEMPLATE_ORDER", name)]
 
 
-@pytest.mark.parametrize("mode", schema.load_baselines()["mode_baseline"])
+@pytest.mark.parametrize("mode", schema.load_default_redis_settings()["mode_baseline"])
 def test_included_file_can_override_every_default_directive(mode, tmp_path):
-    host = Instance("a", ("a", 22), {"redis_mode": mode}, {}, {}, **schema.load_baselines())
-    settings, aliases = host.directives(), schema.get_aliases()
+    host = Instance("a", ("a", 22), {"redis_mode": mode}, {}, {}, **schema.load_default_redis_settings())
+    settings, aliases = host.get_merged_directives(), schema.get_directive_aliases()
     old_names = {name: alias for alias, name in aliases.items()}
     (tmp_path / "outer").write_text(f"include {tmp_path}/*.conf\n")
     (tmp_path / "inner.conf").write_text("".join(f"{old_names.get(name, name)} 7\n" for name in settings))
@@ -105,7 +107,7 @@ def test_included_file_can_override_every_default_directive(mode, tmp_path):
     )
     assert conf.select_directives(text, settings) == ""
     observed = host._replace(baseline_overrides=baseline.find_overridden_defaults(text, lines, aliases))
-    assert observed.directives() == {**dict.fromkeys(settings, "7"), "save": ["7"]}
+    assert observed.get_merged_directives() == {**dict.fromkeys(settings, "7"), "save": ["7"]}
 
 
 ACTION = """

@@ -24,7 +24,7 @@ def test_yaml_test_cases_for_directive_exist():
 def test_directive_validation_reports_the_expected_errors(name, version):
     """The errors of a case are [CODE, directive, value, ...], sorted by directive."""
     case = CASES.read(name)
-    found = sorted(redis.find_problems(case["config"], SCHEMA, version), key=lambda one: str(one.key))
+    found = sorted(redis.find_invalid_settings(case["config"], SCHEMA, version), key=lambda one: str(one.key))
     assert [add_context_to_message(one.key, one.message) for one in found] == parse_expected_messages(case["errors"])
 
 
@@ -159,7 +159,7 @@ REFUSED = [
 
 
 def errors_for(config, version="7.2", **more):
-    return [one.message for one in redis.find_problems(config, SCHEMA, version, **more)]
+    return [one.message for one in redis.find_invalid_settings(config, SCHEMA, version, **more)]
 
 
 @pytest.mark.parametrize("row", ACCEPTED, ids=lambda row: f"{row[0]} {row[1]!s:.30}")
@@ -217,7 +217,7 @@ BUS_PORT_TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
     ],
 )
 def test_rejects_inconsistent_combinations_of_directives(config, found):
-    assert [(one.key, one.message) for one in redis.find_problems(config, SCHEMA, "8.0.2")] == found
+    assert [(one.key, one.message) for one in redis.find_invalid_settings(config, SCHEMA, "8.0.2")] == found
 
 
 @pytest.mark.parametrize(
@@ -271,14 +271,14 @@ def test_rejects_numeric_directive_name():
 
 
 def test_directive_error_includes_the_invalid_value():
-    assert [(one.key, one.value) for one in redis.find_problems({"maxmemory": "x"}, SCHEMA, "7.0")] == [
+    assert [(one.key, one.value) for one in redis.find_invalid_settings({"maxmemory": "x"}, SCHEMA, "7.0")] == [
         ("maxmemory", "x")
     ]
 
 
 def test_rejects_invalid_version_string():
     with raises(ValueError, "REDIS_VERSION_INVALID", "newest"):
-        redis.get_entry("maxmemory", SCHEMA, "newest")
+        redis.get_schema_entry("maxmemory", SCHEMA, "newest")
 
 
 @pytest.mark.parametrize(
@@ -381,7 +381,7 @@ def test_rejects_invalid_memory_size(size):
     ],
 )
 def test_identifies_directives_that_config_set_can_change(name, version, live):
-    assert redis.is_live(name, SCHEMA, version) is live
+    assert redis.is_changeable_at_runtime(name, SCHEMA, version) is live
 
 
 @pytest.mark.parametrize(
@@ -405,11 +405,11 @@ def test_returns_directive_default_for_the_version(name, version, value):
 
 def test_partial_config_is_not_checked_for_directives_that_another_variable_may_set():
     """Another layer of the inventory may provide them."""
-    assert redis.find_problems({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
+    assert redis.find_invalid_settings({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
 
 
 def test_directive_errors_contain_no_secrets():
-    found = redis.find_problems(
+    found = redis.find_invalid_settings(
         {"requirepass": "hunter2\n", "user": "a >hunter2 <x", "rename-command": "keys hunter2 x"}, SCHEMA, "7.0"
     )
     assert len(found) == 3
@@ -463,6 +463,6 @@ def test_directive_schema_file_lists_the_supported_redis_versions():
 
 
 def test_directive_alias_never_points_to_another_alias():
-    aliases = redis_schema.get_aliases()
+    aliases = redis_schema.get_directive_aliases()
     assert aliases["slave-priority"] == "replica-priority" and len(aliases) > 10
     assert all("alias" not in SCHEMA[name] for name in aliases.values())

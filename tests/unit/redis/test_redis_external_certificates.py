@@ -72,7 +72,9 @@ def test_warns_about_client_certificates_without_tls(directory, tls, clients, wa
 )
 def test_refuses_to_change_the_ca_on_only_some_hosts_of_a_deployment(reason, left_out, refused):
     declared = {"cache": {"tls": "required", "nodes": [{"host": "a"}, {"host": "b"}], "sentinels": [{"host": "s"}]}}
-    found = certificates.check_partial_ca_change(declared, {"a": {"instance": {"certificate": reason}}}, {left_out})
+    found = certificates.check_ca_change_includes_all_hosts(
+        declared, {"a": {"instance": {"certificate": reason}}}, {left_out}
+    )
     assert [*found] == [Message("TLS_CA_CHANGE_PARTIAL", "--limit", left_out)] * refused
 
 
@@ -178,13 +180,13 @@ def test_certificate_of_sentinel_only_host_is_checked_against_the_deployment_ca(
     common = {"redis_password": "long enough for all"}
     deployment = {"redis_deployment": "cache", "redis_mode": "sentinel", "redis_tls": "required"}
     values = {**common, **deployment, "redis_tls_clients": clients}
-    usual = schema.load_baselines()
+    usual = schema.load_default_redis_settings()
     servers = [
         Instance(name, (name, 22), values, {}, {}, **usual, authority=str(directory)) for name in ("cache1", "cache2")
     ]
     sentinel_hosts = [*servers, Instance("redis1", (address, 22), common, {}, {}, **usual, authority="elsewhere")]
     errors, _warnings = inventory.validate_inventory(
-        servers, schema.load_options(), schema.load_directives(), sentinel_hosts
+        servers, schema.load_role_argument_spec(), schema.load_directives(), sentinel_hosts
     )
     assert [error for error in errors if "redis_ca_dir" in error] == ([expected_error] if expected_error else [])
 
@@ -194,7 +196,9 @@ def test_inventory_check_rejects_truncated_trusted_ca(directory):
     (directory / "trusted/new.crt").write_text((directory / "ca.crt").read_text()[:300])
     values = {"redis_deployment": "cache", "redis_password": "long enough for all", "redis_tls": "required"}
     instance = Instance(
-        "redis1", ("192.0.2.1", 22), values, {}, {}, **schema.load_baselines(), authority=str(directory)
+        "redis1", ("192.0.2.1", 22), values, {}, {}, **schema.load_default_redis_settings(), authority=str(directory)
     )
-    errors, _warnings = inventory.validate_inventory([instance], schema.load_options(), schema.load_directives())
+    errors, _warnings = inventory.validate_inventory(
+        [instance], schema.load_role_argument_spec(), schema.load_directives()
+    )
     assert errors == [Message("TLS_CA_UNREADABLE", "redis_ca_dir", "trusted/new.crt")]

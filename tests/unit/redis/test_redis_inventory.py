@@ -40,7 +40,7 @@ def instances(case, hosts="hosts", usual=USUAL):
                 values={variable: value for variable, value in values.items() if value != "absent"},
                 origins=dict.fromkeys(host.get("origins", []), "hosts.yml:1"),
                 broken=host.get("broken", {}),
-                **redis_schema.load_baselines(),
+                **redis_schema.load_default_redis_settings(),
                 facts={**FACTS, **host["facts"]} if "facts" in host else None,
             )
         )
@@ -49,12 +49,14 @@ def instances(case, hosts="hosts", usual=USUAL):
 
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
 @pytest.mark.parametrize("value", [5, "word", ["word"], {"word": 5}, None, True], ids=repr)
-@pytest.mark.parametrize("name", redis_schema.load_options())
+@pytest.mark.parametrize("name", redis_schema.load_role_argument_spec())
 def test_inventory_check_handles_any_value_type_without_crashing(name, value, mode):
-    values, broken = variables.split_by_type_validity({"redis_mode": mode, name: value}, redis_schema.load_options())
+    values, broken = variables.separate_values_from_type_errors(
+        {"redis_mode": mode, name: value}, redis_schema.load_role_argument_spec()
+    )
     case = {"hosts": {"a": {"says": values, "broken": broken}, "b": {}, "c": {}}, "common": {"redis_mode": mode}}
     errors, _warnings = redis_inventory.validate_inventory(
-        instances(case), redis_schema.load_options(), redis_schema.load_directives()
+        instances(case), redis_schema.load_role_argument_spec(), redis_schema.load_directives()
     )
     assert [text for text in errors if f"] {name}: " in text] or not broken
 
@@ -80,7 +82,7 @@ def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(pat
     others = instances(case, "sentinel_hosts", {"redis_password": USUAL["redis_password"]})
     sentinel_hosts = [known.get(sentinel_host.name, sentinel_host) for sentinel_host in others]
     errors, warnings = redis_inventory.validate_inventory(
-        found, redis_schema.load_options(), redis_schema.load_directives(), sentinel_hosts
+        found, redis_schema.load_role_argument_spec(), redis_schema.load_directives(), sentinel_hosts
     )
     assert errors == parse_expected_messages(case.get("errors"))
     assert warnings == parse_expected_messages(case.get("warnings"))
@@ -108,7 +110,7 @@ def secrets_of(declared):
 def test_backup_messages_contain_no_secrets(path):
     found = instances(CASES.read(path))
     errors, warnings = redis_inventory.validate_inventory(
-        found, redis_schema.load_options(), redis_schema.load_directives()
+        found, redis_schema.load_role_argument_spec(), redis_schema.load_directives()
     )
     secrets = {secret for each in found for secret in secrets_of(each.values.get("redis_backup", {}))}
     assert [(text, secret) for text in [*errors, *warnings] for secret in secrets if secret in text] == []
@@ -139,7 +141,7 @@ def test_every_backup_secret_is_found_for_masking():
     ],
 )
 def test_repository_url_is_shown_without_credentials(repository, shown):
-    assert redis_backup.redact_repository(repository) == shown
+    assert redis_backup.redact_repository_credentials(repository) == shown
 
 
 def test_only_one_instance_on_a_shared_machine_applies_the_machine_wide_settings():
@@ -150,13 +152,13 @@ def test_only_one_instance_on_a_shared_machine_applies_the_machine_wide_settings
             "c": {"says": {"redis_instance": "three"}},
         }
     }
-    declared = redis_inventory.describe_machines(instances(case), ["a", "b", "c"])
+    declared = redis_inventory.describe_machine_wide_settings(instances(case), ["a", "b", "c"])
     assert {name: entry["is_owner"] for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
     assert {name: entry["is_first"] for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
     assert {name: entry["unnamed"] for name, entry in declared.items()} == {"a": True, "b": True, "c": False}
     assert {name: entry["tcp_backlog"] for name, entry in declared.items()} == {"a": 9000, "b": 9000, "c": 511}
     # With --limit b, b manages the machine, and the other instance on it still counts.
-    declared = redis_inventory.describe_machines(instances(case), ["b"])
+    declared = redis_inventory.describe_machine_wide_settings(instances(case), ["b"])
     assert {name: entry["is_owner"] for name, entry in declared.items()} == {"a": False, "b": True, "c": False}
     assert declared["b"]["unnamed"] is True
 
@@ -164,7 +166,9 @@ def test_only_one_instance_on_a_shared_machine_applies_the_machine_wide_settings
 def deployments(case):
     known = {instance.name: instance for instance in instances(case)}
     sentinel_hosts = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
-    return redis_deployments.build_deployments(list(known.values()), sentinel_hosts, redis_schema.load_options())
+    return redis_deployments.build_deployments(
+        list(known.values()), sentinel_hosts, redis_schema.load_role_argument_spec()
+    )
 
 
 SENTINEL = {"redis_mode": "sentinel"}
@@ -199,7 +203,9 @@ def split_removed(name, **more):
     common = {**more, "redis_mode": "sentinel", "redis_deployment": "cache", "redis_password": "long enough for all"}
     alone = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "other"}}
     found = instances({"common": common, "hosts": {**THREE_HOSTS, "d": alone}})
-    return redis_deployments.split_removed(found, [], [name] if name else [], redis_schema.load_options())
+    return redis_deployments.split_remaining_and_removed_servers(
+        found, [], [name] if name else [], redis_schema.load_role_argument_spec()
+    )
 
 
 def test_removing_a_host_keeps_the_rest_of_its_deployment():
@@ -236,7 +242,9 @@ def split_replaced(names=(), **replaces):
         hosts[name]["says"] = {"redis_cluster_replaces": gone}
     hosts["h"].setdefault("says", {})["redis_deployment"] = "other"
     found = instances({"common": {"redis_mode": "cluster"}, "hosts": hosts})
-    return redis_deployments.split_removed(found, [], names, redis_schema.load_options())
+    return redis_deployments.split_remaining_and_removed_servers(
+        found, [], names, redis_schema.load_role_argument_spec()
+    )
 
 
 def test_replaced_host_leaves_the_cluster_without_being_stopped():
@@ -261,7 +269,9 @@ def split_two_deployments(name, sentinel_hosts):
     found = instances(case)
     known = {each.name: each for each in found}
     sentinels = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
-    return redis_deployments.split_removed(found, sentinels, [name] if name else [], redis_schema.load_options())
+    return redis_deployments.split_remaining_and_removed_servers(
+        found, sentinels, [name] if name else [], redis_schema.load_role_argument_spec()
+    )
 
 
 def test_removed_sentinel_host_monitors_no_deployment():
@@ -346,9 +356,9 @@ def test_invalid_deployment_name_creates_no_deployment():
 def test_operation_target_must_be_a_known_deployment_in_a_supported_mode(value, hosts, modes, found):
     single = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "single"}}
     declared = deployments({"common": SENTINEL, "hosts": {**THREE_HOSTS, "d": single}})
-    target_errors = redis_deployments.validate_target(value, declared, hosts=hosts, modes=modes)
+    target_errors = redis_deployments.validate_target_deployment(value, declared, hosts=hosts, modes=modes)
     assert list(target_errors) == found
-    assert list(redis_deployments.validate_target("a", {})) == [
+    assert list(redis_deployments.validate_target_deployment("a", {})) == [
         Message("REDIS_TARGET_UNKNOWN", "a", "-e cistern_target=cache")
     ]
 
@@ -376,7 +386,9 @@ def test_password_rotation_requires_all_hosts_that_share_the_password(playing, m
         "single": {"nodes": [{"host": "d"}], "sentinels": []},
     }
     target_errors = list(
-        redis_deployments.check_partial_rotation("cache", declared, {"x": "cache", "y": "single"}, [*playing])
+        redis_deployments.check_password_rotation_includes_all_hosts(
+            "cache", declared, {"x": "cache", "y": "single"}, [*playing]
+        )
     )
     assert target_errors == ([Message("REDIS_ROTATION_PARTIAL", "--limit", ", ".join(missing))] if missing else [])
     assert {*re.findall(r"\b[bcdwxy]\b", " ".join(target_errors))} <= {*missing}
@@ -385,7 +397,7 @@ def test_password_rotation_requires_all_hosts_that_share_the_password(playing, m
 @pytest.mark.parametrize(("count", "found"), [(1, []), (2, [Message("REDIS_TARGET_AMBIGUOUS", "cistern_target", "a")])])
 def test_rejects_a_target_name_that_is_both_a_host_and_a_deployment_of_several_hosts(count, found):
     declared = {"a": {"mode": "cluster", "nodes": [{"host": "a"}, {"host": "b"}][:count]}}
-    target_errors = redis_deployments.validate_target("a", declared, hosts=True)
+    target_errors = redis_deployments.validate_target_deployment("a", declared, hosts=True)
     assert list(target_errors) == found
 
 

@@ -22,14 +22,14 @@ def resolve_checked(hosts, host=None, registers=None, groups=None, **play):
     }
     host, groups = host or next(iter(hosts)), groups or {"redis": list(hosts)}
     known = resolve_host_variables("redis", host, hosts, groups, **play).inventory
-    instances = [instance.read_instance(known, name) for name in groups["redis"]]
-    declared = deployments.build_deployments(instances, [], schema.load_options())
+    instances = [instance.read_instance_from_inventory(known, name) for name in groups["redis"]]
+    declared = deployments.build_deployments(instances, [], schema.load_role_argument_spec())
     check = {
         "deployments": declared,
         "instances": groups["redis"],
         "sentinels": deployments.list_sentinels(declared),
-        "members": deployments.list_members(instances, declared),
-        "machines": inventory.describe_machines(instances, hosts),
+        "members": deployments.list_hosts_by_deployment(instances, declared),
+        "machines": inventory.describe_machine_wide_settings(instances, hosts),
         "leaving": {"instances": {}, "sentinels": []},
         "claims": {},
     }
@@ -44,17 +44,17 @@ def replicated(names, deployment="cache", mode="replication"):
 @pytest.mark.parametrize("variables", [{}, {"redis_instance": "b", "redis_port": 7000, "redis_mode": "sentinel"}])
 def test_validation_and_the_role_derive_the_same_default_values(variables):
     model = RedisInstance(resolve_checked({"a": variables}))
-    validated, options = model.validated, schema.load_options()
+    validated, options = model.validated, schema.load_role_argument_spec()
     assert {
-        "redis_address": validated.address(),
-        "redis_bind": validated.bind(),
-        "redis_data_dir": validated.data_dir(),
-        "redis_log_file": validated.log_file(),
+        "redis_address": validated.get_address(),
+        "redis_bind": validated.list_bind_addresses(),
+        "redis_data_dir": validated.get_data_dir(),
+        "redis_log_file": validated.get_log_file_path(),
         "redis_ca_dir": validated.authority,
-        "redis_tls_port": validated.tls_port(options),
-        "redis_sentinel_bind": validated.sentinel_bind(),
-        "redis_sentinel_tls_port": validated.sentinel_tls_port(options),
-        "redis_sentinel_password": validated.sentinel_password(),
+        "redis_tls_port": validated.get_tls_port(options),
+        "redis_sentinel_bind": validated.list_sentinel_bind_addresses(),
+        "redis_sentinel_tls_port": validated.get_sentinel_tls_port(options),
+        "redis_sentinel_password": validated.get_sentinel_auth_password(),
     }.items() <= {name: model[name] for name in options if name in model.variables}.items()
 
 
@@ -150,7 +150,7 @@ def test_replica_does_not_wait_to_sync_with_a_primary_that_failed_to_start(polic
     variables = resolve_checked(replicated("ab"), "b", registers, ansible_play_hosts=["b"], redis_restart_policy=policy)
     model = RedisInstance(variables)
     model.plan = {"selected": {"moved_primaries": {}, "clusters": [], "instances": ["a", "b"]}}
-    rollout = model.describe_rollout()
+    rollout = model.plan_reconfiguration_and_restart()
     assert rollout["settles"] and not rollout["waits_for_sync"]
 
 
@@ -177,7 +177,7 @@ def test_rejects_a_host_outside_the_redis_group():
 )
 def test_refuses_serial_if_it_splits_a_deployment(mode, batch, playing, is_refused):
     declared = resolve_checked(replicated("ab", mode=mode))["__redis_check"]["deployments"]
-    errors = list(deployments.find_split_by_serial(declared, batch, playing))
+    errors = list(deployments.find_deployments_split_across_serial_batches(declared, batch, playing))
     assert errors == ([Message("PLAY_SERIAL_UNSUPPORTED", "cache")] if is_refused else [])
 
 
@@ -208,7 +208,7 @@ UNREACHABLE = {"unreachable": True}
 def test_site_playbook_also_selects_hosts_sharing_a_machine_or_deployment_with_a_changed_host(results, expected):
     registers = {host: {"__observed": results.get(host, {"needs_changes": {"instance": False}})} for host in SITE}
     variables = resolve_checked(SITE, registers=registers, groups={"redis": [*"abcd"], "citus": [*"xy"]})
-    assert site.select_changing_hosts(variables) == expected
+    assert site.select_hosts_needing_changes(variables) == expected
 
 
 def test_run_summary_shows_the_primary_and_replicas_after_a_switchover():
@@ -240,7 +240,7 @@ def test_ca_certificate_and_key_variables_replace_the_ca_directory():
     ca = {"redis_tls": "required", "redis_ca_certificate": "CERTIFICATE", "redis_ca_key": "SECRET"}
     model = RedisInstance(resolve_checked({"a": ca}))
     assert model.certificate["ca_content"] == "CERTIFICATE\n" and model.authority["key"] == "SECRET"
-    assert "SECRET" not in str(model.describe_instance())
+    assert "SECRET" not in str(model.describe_desired_instance_state())
 
 
 @pytest.mark.parametrize(("differs", "status"), [(True, "changes pending"), (False, "healthy")])
@@ -256,4 +256,4 @@ def test_sentinel_has_an_exporter_user_only_if_it_is_scraped(value, users):
     hosts, groups = replicated("abc", mode="sentinel"), {"redis": list("abc"), "monitoring": ["a"]}
     play = {} if value is None else {"monitoring_scrape_sentinels": value}
     variables = resolve_checked(hosts, groups=groups, cistern_monitoring=True, **play)
-    assert len(Sentinel(variables).describe_sentinel()["users"]) == users
+    assert len(Sentinel(variables).describe_desired_sentinel_state()["users"]) == users

@@ -52,7 +52,7 @@ def test_mode_names_are_hard_coded_only_in_modes_py():
 
 
 def test_mode_table_matches_the_choices_of_redis_mode():
-    option = role_files.load_options("redis")["redis_mode"]
+    option = role_files.load_role_argument_spec("redis")["redis_mode"]
     assert option["choices"] == list(modes.NAMES) and option["default"] == modes.STANDALONE.name
     assert list(role_files.load_vars("redis")["__redis_mode_baseline"]) == list(modes.NAMES)
 

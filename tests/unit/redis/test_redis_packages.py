@@ -40,7 +40,7 @@ def test_installs_only_missing_packages_or_those_that_differ_from_the_pin(instal
 def test_finds_redis_packages_with_the_wrong_apt_hold_state(held, hold, mismatched):
     names = ["redis-server", "redis-tools", "python3-redis"]
     installed = {name: {"version": "5:7.0.15-1", "hold": name in held} for name in names}
-    assert redis_packages.find_hold_mismatches(installed, hold) == mismatched
+    assert redis_packages.find_apt_hold_mismatches(installed, hold) == mismatched
 
 
 INSTALLED = {name: {"version": "5:7.0.15-1", "hold": False} for name in NAMES}

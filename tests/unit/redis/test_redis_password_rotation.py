@@ -41,20 +41,20 @@ def params(**more):
 
 def test_rotation_adds_the_new_password_to_managed_users_and_is_idempotent():
     server = Server(default=[OLD], chat=[OTHER], theirs=[OTHER], **{"cistern-exporter": [OTHER]})
-    steps = redis_password.plan(server, params())
-    assert list(map(redis_password.describe_step, steps)) == [
+    steps = redis_password.plan_password_rotation_steps(server, params())
+    assert list(map(redis_password.describe_rotation_step, steps)) == [
         Message("ACL_ADD_PASSWORD", "default"),
         Message("ACL_ADD_PASSWORD", "chat"),
     ]
-    redis_password.apply_steps(server, steps)
+    redis_password.apply_rotation_steps(server, steps)
     # masterauth changes later: a primary that failed to add the new password would reject its replicas.
     assert server.settings["masterauth"] == "the old one"
-    steps = redis_password.plan(server, params(phase="use"))
-    assert list(map(redis_password.describe_step, steps)) == [Message("REDIS_SET_REPLICATION_PASSWORD")]
-    redis_password.apply_steps(server, steps)
-    assert redis_password.plan(server, params(phase="use")) == []
+    steps = redis_password.plan_password_rotation_steps(server, params(phase="use"))
+    assert list(map(redis_password.describe_rotation_step, steps)) == [Message("REDIS_SET_REPLICATION_PASSWORD")]
+    redis_password.apply_rotation_steps(server, steps)
+    assert redis_password.plan_password_rotation_steps(server, params(phase="use")) == []
     assert server.users == {"default": [OLD, NEW], "chat": [OTHER, NEW], "theirs": [OTHER], "cistern-exporter": [OTHER]}
-    assert redis_password.plan(server, params()) == []
+    assert redis_password.plan_password_rotation_steps(server, params()) == []
     assert redis_password.list_users_with_old_passwords(server, params()) == ["default", "chat"]
 
 
@@ -63,9 +63,10 @@ def test_password_rotation_creates_missing_acl_users_and_keeps_certificate_users
     server = Server(default=[NEW], feed=[OLD])
     server.settings["masterauth"] = "of the links"
     module_params = params(users=[CHAT, by_certificate], link_password="of the links")
-    assert redis_password.plan(server, {**module_params, "phase": "use"}) == []
+    assert redis_password.plan_password_rotation_steps(server, {**module_params, "phase": "use"}) == []
     assert [
-        (redis_password.describe_step(step), step["command"]) for step in redis_password.plan(server, module_params)
+        (redis_password.describe_rotation_step(step), step["command"])
+        for step in redis_password.plan_password_rotation_steps(server, module_params)
     ] == [(Message("ACL_CREATE_USER", "chat"), ["ACL", "SETUSER", "chat", "on", f"#{NEW}", "+get"])]
     assert redis_password.list_users_with_old_passwords(server, module_params) == ["feed"]
 
@@ -79,7 +80,7 @@ def test_password_rotation_tries_every_port_and_password_that_the_instance_may_h
     tried = []
     monkeypatch.setattr(redis_password.redis_server, "connect_to_server", lambda *where: tried.append(where))
     text = "port 0\ntls-port 7379\nrequirepass former\nmasterauth links\n"
-    redis_password.connect_with_either_password(
+    redis_password.connect_with_old_or_new_password(
         {"addresses": ["10.0.0.1", "10.0.0.2"], "port": 6379, "password": "new"}, text
     )
     assert tried == [(["10.0.0.1"], [7379, 6379], ["new", "former", "links"])]
@@ -117,7 +118,7 @@ def test_rotation_grace_period_ends_early_only_if_all_applications_were_restarte
 
     module_params = params(restarted=restarted, elapsed_seconds=10)
     with pytest.raises(ModuleExit):
-        redis_password.wait_for_clients(
+        redis_password.wait_for_old_connections_to_close(
             types.SimpleNamespace(params=module_params, check_mode=False, exit_json=exit_json), server
         )
     assert (clock[0], len(result["old_connections"])) == (seconds, left)

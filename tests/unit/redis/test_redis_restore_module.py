@@ -11,9 +11,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import value
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import RedisError, WrongPassword
 from ansible_collections.cistern.core.plugins.modules import redis_restore
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import (
-    describe_source,
+    build_partial_restore_key_filters,
+    build_restore_source_option,
     format_backups,
-    select_families,
 )
 from messages import Message, raises
 
@@ -246,7 +246,11 @@ DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online
     ],
 )
 def test_key_family_names_are_converted_to_include_and_exclude_patterns(names, only, without):
-    assert select_families(names, DECLARED) == {"include_patterns": only, "exclude_patterns": without, "errors": []}
+    assert build_partial_restore_key_filters(names, DECLARED) == {
+        "include_patterns": only,
+        "exclude_patterns": without,
+        "errors": [],
+    }
 
 
 @pytest.mark.parametrize(
@@ -262,17 +266,17 @@ def test_key_family_names_are_converted_to_include_and_exclude_patterns(names, o
     ],
 )
 def test_restore_rejects_unknown_key_family(names, error):
-    found = select_families(f"unread_count,{names}", DECLARED)
+    found = build_partial_restore_key_filters(f"unread_count,{names}", DECLARED)
     assert found["errors"] == [Message("RESTORE_UNKNOWN_FAMILY", ["redis_restore_families", *error])]
     assert (found["include_patterns"], found["exclude_patterns"]) == (["unread_count:[^:]+"], [])
 
 
 def test_restore_reports_every_unknown_key_family():
-    assert len(select_families("a1b2,-c3d4", None)["errors"]) == 2
+    assert len(build_partial_restore_key_filters("a1b2,-c3d4", None)["errors"]) == 2
 
 
 def test_key_family_pattern_matches_only_the_keys_of_that_family():
-    [only] = select_families("pictures", DECLARED)["include_patterns"]
+    [only] = build_partial_restore_key_filters("pictures", DECLARED)["include_patterns"]
     keys = ("pictures:7.png", "pictures:7xpng", "pictures:7:8.png", "x:pictures:7.png")
     assert [key for key in keys if re.fullmatch(only, key)] == ["pictures:7.png"]
 
@@ -286,7 +290,7 @@ def test_restore_source_repository_settings_include_password_and_ssh_key():
         "known_hosts": "vault.example.net ssh-ed25519 x",
         "schedule": "daily",
     }
-    assert describe_source(declared) == {
+    assert build_restore_source_option(declared) == {
         "repository": declared["repository"],
         "environment": {"A": "b"},
         "known_hosts": declared["known_hosts"],
@@ -296,7 +300,7 @@ def test_restore_source_repository_settings_include_password_and_ssh_key():
 
 
 def test_restore_source_repository_needs_no_ssh_key():
-    found = describe_source({"repository": "/srv/backup", "password": "x", "environment": None})
+    found = build_restore_source_option({"repository": "/srv/backup", "password": "x", "environment": None})
     assert (found["environment"], found["known_hosts"], found["ssh.key"]) == ({}, "", "")
     assert found["repository.password"] == "x\n"
 

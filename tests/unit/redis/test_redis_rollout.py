@@ -43,8 +43,10 @@ def find_codes(instance=None, sentinel=None, limit="abc", restarted="", **variab
     """Return the error codes after applying the same overrides to every host in `limit`."""
     hosts = make_hosts(**variables)
     observed = {host: observe(host, instance or {}, sentinel or {}) for host in limit}
-    declared = deployments.build_deployments(hosts, [], schema.load_options())
-    return extract_codes(rollout.find_obstacles(hosts, declared, observed, {*ADDRESSES} - {*limit}, restarted))
+    declared = deployments.build_deployments(hosts, [], schema.load_role_argument_spec())
+    return extract_codes(
+        rollout.find_unsafe_address_changes_and_restarts(hosts, declared, observed, {*ADDRESSES} - {*limit}, restarted)
+    )
 
 
 @pytest.mark.parametrize(
@@ -95,7 +97,7 @@ def test_sentinel_tls_port_can_change_only_while_sentinel_is_stopped():
 
 def test_rejects_two_deployments_with_the_same_master_name_on_one_sentinel():
     hosts = make_hosts() + make_hosts("s", redis_deployment="sessions", redis_sentinel_master_name="cache")
-    declared = deployments.build_deployments(hosts, [], schema.load_options())
+    declared = deployments.build_deployments(hosts, [], schema.load_role_argument_spec())
     assert "SENTINEL_MONITOR_NAME_DUPLICATE" in extract_codes(
-        [*deployment_checks.validate_deployments(hosts, [], declared, schema.load_options())]
+        [*deployment_checks.validate_deployments(hosts, [], declared, schema.load_role_argument_spec())]
     )

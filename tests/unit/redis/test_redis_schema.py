@@ -37,12 +37,14 @@ SINCE_7_0 = [
     ],
 )
 def test_schema_lists_the_directives_that_need_a_restart(version, names):
-    found = {name for name in SCHEMA if is_known(name, version) and not redis.is_live(name, SCHEMA, version)}
+    found = {
+        name for name in SCHEMA if is_known(name, version) and not redis.is_changeable_at_runtime(name, SCHEMA, version)
+    }
     assert found == {*names}
 
 
 def is_known(name, version):
-    found = redis.find_problems({name: "x"}, SCHEMA, version, together=False)
+    found = redis.find_invalid_settings({name: "x"}, SCHEMA, version, together=False)
     unsupported = {"REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_REMOVED", "REDIS_DIRECTIVE_VALKEY_ONLY"}
     return not any(extract_error_code(one.message) in unsupported for one in found)
 
@@ -96,7 +98,7 @@ LENGTHS = {
 
 def is_accepted(name, value):
     version = "valkey 8.0" if SCHEMA[name].get("valkey") == "only" else "8.0.2"
-    return redis.find_problems({name: value}, SCHEMA, version, together=False) == []
+    return redis.find_invalid_settings({name: value}, SCHEMA, version, together=False) == []
 
 
 @pytest.mark.parametrize("name", BOUNDS)
@@ -147,13 +149,13 @@ def test_every_bound_in_the_directive_schema_has_a_test():
 )
 def test_schema_lists_the_choices_of_enum_directives(names, words):
     for name in names:
-        [found] = redis.find_problems({name: "other"}, SCHEMA, "8.0", together=False)
+        [found] = redis.find_invalid_settings({name: "other"}, SCHEMA, "8.0", together=False)
         assert found.message == Message("VAR_INVALID_CHOICE", words, "'other'")
-        assert redis.get_entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
+        assert redis.get_schema_entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
 
 
 def test_loglevel_value_nothing_is_rejected_before_redis_7_2():
-    [found] = redis.find_problems({"loglevel": "nothing"}, SCHEMA, "6.0")
+    [found] = redis.find_invalid_settings({"loglevel": "nothing"}, SCHEMA, "6.0")
     assert found.message == Message("VAR_INVALID_CHOICE", "debug, verbose, notice, warning", "'nothing'")
 
 
@@ -221,6 +223,7 @@ def test_repeatable_directive_renders_one_line_per_item(name, values):
 
 def test_schema_lists_the_directives_that_can_be_set_only_in_redis_conf():
     in_6, in_7 = (
-        {name for name in SCHEMA if redis.get_entry(name, SCHEMA, series).get("file_only")} for series in ("6.2", "7.0")
+        {name for name in SCHEMA if redis.get_schema_entry(name, SCHEMA, series).get("file_only")}
+        for series in ("6.2", "7.0")
     )
     assert in_7 == {"include", "loadmodule", "rename-command", "user"} and in_6 == {*in_7, "cluster-config-file"}

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.dec
     decide_start_action,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.peers import Peers
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.stopped_members import find_refusals
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.stopped_members import find_data_loss_risks_on_start
 from messages import extract_codes
 
 EMPTY = DataSet(age=0)
@@ -89,7 +89,10 @@ def test_refuses_to_start_stopped_instances_with_conflicting_data(first, second,
         host: {"instance": {"stopped": {"primary": name, "data": data._asdict(), "unit": "u", "confirmed": confirmed}}}
         for host, name, data in (("a", "a", first), ("b", primary_of_second, second))
     }
-    assert extract_codes(find_refusals({"cache": {"nodes": [{"host": host} for host in "abc"]}}, observed)) == codes
+    assert (
+        extract_codes(find_data_loss_risks_on_start({"cache": {"nodes": [{"host": host} for host in "abc"]}}, observed))
+        == codes
+    )
 
 
 def test_override_of_the_pre_start_data_check_applies_once_and_expires(tmp_path, monkeypatch):

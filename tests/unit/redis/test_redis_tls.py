@@ -9,9 +9,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.tls import dete
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.certificates import find_client_certificate
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls import (
-    describe_pending_steps,
+    describe_unfinished_tls_migrations,
     plan_client_authentication,
-    plan_levels,
+    plan_tls_migration_steps,
 )
 from messages import Message
 
@@ -25,8 +25,10 @@ def next_stages(*members, sentinel_hosts=None):
     by_name = {}
     for each in members:
         by_name.setdefault(each.values["redis_deployment"], []).append(each)
-    found = plan_levels(by_name, {name: sentinel_hosts or [] for name in by_name})
-    next_stages.warnings = [*describe_pending_steps(by_name, {name: {"tls": each} for name, each in found.items()})]
+    found = plan_tls_migration_steps(by_name, {name: sentinel_hosts or [] for name in by_name})
+    next_stages.warnings = [
+        *describe_unfinished_tls_migrations(by_name, {name: {"tls": each} for name, each in found.items()})
+    ]
     return found
 
 

@@ -6,9 +6,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_redis_cli,
     join_names,
-    quote_word,
+    quote_shell_argument,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import has_open_bus
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import has_unprotected_cluster_bus
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.services import NAMES
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 
@@ -18,32 +18,32 @@ PASSWORD_VARIABLES = {"redis": "redis_password", "sentinel": "redis_sentinel_pas
 
 def collect_findings(case):
     for part in PASSWORD_VARIABLES:
-        for host, want, state in case.iter_components(part):
+        for host, want, state in case.iter_hosts_with_component(part):
             if state["unit"]["active"] == "active":
-                yield from _check_login(case, part, host, want, state)
+                yield from _check_server_authentication(case, part, host, want, state)
                 yield from _check_pending_restart(case, part, host, want, state)
-    for host, want, state in case.iter_components("redis"):
+    for host, want, state in case.iter_hosts_with_component("redis"):
         if state.get("drift"):
             yield case.make_finding(
                 "redis-drift",
                 host,
                 "The running configuration differs from redis.conf.",
                 {"directives": join_names(state["drift"])},
-                case.format_diff(host),
+                case.format_check_mode_command(host),
             )
         if state["answers"] and state.get("info", {}).get("loading"):
             fix = format_redis_cli(want, "info persistence | grep ^loading")
             yield case.make_finding(
                 "redis-loading", host, "The server rejects clients while it loads its data.", {}, fix
             )
-    yield from _check_packages(case)
+    yield from _check_package_vulnerabilities_and_upgrades(case)
     yield from _check_mixed_versions(case)
 
 
-def _check_login(case, part, host, want, state):
+def _check_server_authentication(case, part, host, want, state):
     name, variable = NAMES[part], PASSWORD_VARIABLES[part]
     login, connects = state["login"], any(each["connects"] for each in state["endpoints"].values())
-    fix = case.format_converge(host)
+    fix = case.format_reprovision_command(host)
     if login == "refused":
         is_password_in_file = state["file"].get("password")
         evidence = {
@@ -78,7 +78,7 @@ def _check_login(case, part, host, want, state):
             host,
             f"{name} accepts connections but does not respond.",
             {"error": state["why"]},
-            f"journalctl --unit {quote_word(want['unit'])} --lines 50",
+            f"journalctl --unit {quote_shell_argument(want['unit'])} --lines 50",
         )
     elif not state["answers"] and state["unit"]["active"] == "active" and not state["endpoints"]:
         return
@@ -96,11 +96,13 @@ def _check_pending_restart(case, part, host, want, state):
     if state["unit"]["replaced"] or (running and state["installed"] and running != state["installed"]):
         # The playbooks save the data before they restart an instance.
         if part != "redis":
-            fix = f"systemctl restart {quote_word(want['unit'])}"
+            fix = f"systemctl restart {quote_shell_argument(want['unit'])}"
         elif modes.get_mode_by_name(want.get("mode")).linked:
-            fix = case.format_playbook("redis_restart", f"-e cistern_target={quote_word(want['deployment'])}")
+            fix = case.format_playbook_command(
+                "redis_restart", f"-e cistern_target={quote_shell_argument(want['deployment'])}"
+            )
         else:
-            fix = case.format_converge(host, "-e redis_restart_policy=rolling")
+            fix = case.format_reprovision_command(host, "-e redis_restart_policy=rolling")
         yield case.make_finding(
             f"{part}-restart-pending",
             host,
@@ -110,15 +112,17 @@ def _check_pending_restart(case, part, host, want, state):
         )
 
 
-def _check_packages(case):
+def _check_package_vulnerabilities_and_upgrades(case):
     """Report known Redis vulnerabilities and available package upgrades, once per Redis or Sentinel machine."""
     hosts, advisory_date = case.want["hosts"], redis_advisories.load_advisories()["date"]
     clusters = [each for each in case.want["deployments"].values() if modes.get_deployment_mode(each).has_slots]
-    open_bus_machines = {node["machine"] for each in clusters for node in each["nodes"] if has_open_bus(case, node)}
+    open_bus_machines = {
+        node["machine"] for each in clusters for node in each["nodes"] if has_unprotected_cluster_bus(case, node)
+    }
     machines = list(case.iter_machines("redis", "sentinel"))
     for host, _machine in machines:
-        part = "redis" if case.get_observed(host, "redis") else "sentinel"
-        package = (case.get_observed(host, part) or {}).get("package") or {"version": ""}
+        part = "redis" if case.get_observed_state(host, "redis") else "sentinel"
+        package = (case.get_observed_state(host, part) or {}).get("package") or {"version": ""}
         vulnerabilities = redis_advisories.find_unfixed_vulnerabilities(
             package["version"], package.get("closed"), hosts[host]["machine"] in open_bus_machines
         )
@@ -132,7 +136,7 @@ def _check_packages(case):
                 "redis-vulnerable", host, "The installed Redis has known vulnerabilities.", evidence, fix
             )
         else:
-            yield from check_upgrade(case, "redis", host, package, fix)
+            yield from check_package_upgrade_available(case, "redis", host, package, fix)
     for host, machine in machines[:1]:
         days = int(machine["clock"]["now"] - calendar.timegm(advisory_date.timetuple())) // 86400
         if days >= case.limits["advisories_days"]:
@@ -143,7 +147,7 @@ def _check_packages(case):
             )
 
 
-def check_upgrade(case, part, host, package, fix):
+def check_package_upgrade_available(case, part, host, package, fix):
     """Yield a finding if APT has a newer version of a package. `package` is {version, offered, security}."""
     if package["version"] and package["offered"] not in ("", package["version"]):
         evidence = {"installed": package["version"], "available": package["offered"]}
@@ -161,7 +165,7 @@ def _check_mixed_versions(case):
     for name, deployment in case.want["deployments"].items():
         for part, servers in (("redis", deployment["nodes"]), ("sentinel", deployment["sentinels"])):
             versions = {
-                each["host"]: _get_running_version(part, case.get_observed(each["host"], part) or {})
+                each["host"]: _get_running_version(part, case.get_observed_state(each["host"], part) or {})
                 for each in servers
             }
             versions = {host: version for host, version in versions.items() if version}
@@ -173,7 +177,7 @@ def _check_mixed_versions(case):
                     outdated[0],
                     f"{name} runs mixed {NAMES[part]} versions. Outdated hosts: {join_names(outdated)}.",
                     dict(versions),
-                    case.format_playbook("redis"),
+                    case.format_playbook_command("redis"),
                 )
 
 

@@ -2,28 +2,28 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_port_test,
+    format_port_test_command,
     join_names,
-    quote_word,
+    quote_shell_argument,
     split_endpoint,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.replication import find_primaries
 
 
 def collect_findings(case):
-    for host, want, state in case.iter_components("app"):
-        yield from _check_file(case, host, want, state)
+    for host, want, state in case.iter_hosts_with_component("app"):
+        yield from _check_env_file(case, host, want, state)
         if package := state.get("missing_package"):
             text = f"Without {package}, the doctor cannot check the contents of {want['path']} or its connections."
             yield case.make_finding("env-not-inspected", host, text, {}, f"apt-get install {package}")
         elif state["exists"]:
-            yield from _check_sentinels(case, host, state)
-            yield from _check_servers(case, host, state)
+            yield from _check_sentinel_connections(case, host, state)
+            yield from _check_redis_connections(case, host, state)
             yield from _check_connection_time(case, host, state)
 
 
-def _check_file(case, host, want, state):
-    fix = case.format_playbook("app_env", limit=host)
+def _check_env_file(case, host, want, state):
+    fix = case.format_playbook_command("app_env", limit=host)
     if not state["exists"]:
         yield case.make_finding(
             "env-missing", host, f"{want['path']} cannot be read.", {"error": state.get("why")}, fix
@@ -38,24 +38,24 @@ def _check_file(case, host, want, state):
             "env-incomplete", host, f"{want['path']} lacks required keys.", {"keys": join_names(state["missing"])}, fix
         )
     if state.get("differs"):
-        evidence = {"keys": join_names(state["differs"]), **_select_differing_values(state)}
+        evidence = {"keys": join_names(state["differs"]), **_select_differing_env_values(state)}
         yield case.make_finding("env-differs", host, f"{want['path']} differs from the inventory.", evidence, fix)
     if int(state["mode"], 8) & 0o007:
         evidence = {"mode": state["mode"]}
         text = f"{want['path']} contains passwords and is accessible to all users."
-        yield case.make_finding("env-open", host, text, evidence, f"chmod o= {quote_word(want['path'])}")
+        yield case.make_finding("env-open", host, text, evidence, f"chmod o= {quote_shell_argument(want['path'])}")
 
 
-def _select_differing_values(state):
+def _select_differing_env_values(state):
     return {name: value for name, value in state["shown"].items() if name in state["differs"]}
 
 
-def _check_sentinels(case, host, state):
+def _check_sentinel_connections(case, host, state):
     """Report Sentinels in the .env file that are unreachable, reject the password, or report no common primary.
 
     A Sentinel that is down is reported for its own host instead.
     """
-    sentinels, fix = state["sentinels"], case.format_playbook("app_env", limit=host)
+    sentinels, fix = state["sentinels"], case.format_playbook_command("app_env", limit=host)
     if state.get("kind") != "sentinel":
         return
     refused = [end for end, each in sentinels.items() if each.get("login") == "refused"]
@@ -74,42 +74,42 @@ def _check_sentinels(case, host, state):
             evidence,
             fix,
         )
-    unexplained = [end for end in unreachable if _is_responding_locally(case, end) is not False]
+    unexplained = [end for end in unreachable if _is_server_responding_on_own_host(case, end) is not False]
     evidence = {end: sentinels[end].get("why") for end in unreachable}
     if unreachable and len(unreachable) == len(sentinels):
         text = "The application cannot reach any Sentinel, so it cannot find the primary."
-        yield case.make_finding("env-no-sentinel", host, text, evidence, format_port_test(unreachable[0]))
+        yield case.make_finding("env-no-sentinel", host, text, evidence, format_port_test_command(unreachable[0]))
     elif unexplained:
         text = f"The application cannot reach Sentinel at {join_names(unexplained)}."
-        fix = format_port_test(unexplained[0])
+        fix = format_port_test_command(unexplained[0])
         yield case.make_finding("env-sentinel-unreachable", host, text, evidence, fix)
     if len(set(known_primaries.values())) > 1:
         text = "The Sentinels in the .env file report different primaries."
         yield case.make_finding("env-sentinels-disagree", host, text, known_primaries, fix)
 
 
-def _is_responding_locally(case, address, part="sentinel"):
+def _is_server_responding_on_own_host(case, address, part="sentinel"):
     """Whether the server at an endpoint responded to a probe from the server's own host. None if unknown."""
     endpoint = normalize_endpoint(*split_endpoint(address))
     kind = "sentinels" if part == "sentinel" else "nodes"
     for deployment in case.want["deployments"].values():
         for each in deployment[kind]:
             if each["endpoint"] == endpoint:
-                return case.is_responding(each["host"], part)
+                return case.is_server_responding(each["host"], part)
     return None
 
 
-def _check_servers(case, host, state):
-    fix = case.format_playbook("app_env", limit=host)
+def _check_redis_connections(case, host, state):
+    fix = case.format_playbook_command("app_env", limit=host)
     if state.get("kind") == "none":
         text = "REDIS_URL in the .env file has no host name."
         yield case.make_finding("env-no-server", host, text, {"REDIS_URL": state["url"]}, fix)
     for endpoint, each in state["redis"].items():
         if not each["connects"]:
-            if _is_responding_locally(case, endpoint, "redis") is not False:
+            if _is_server_responding_on_own_host(case, endpoint, "redis") is not False:
                 text = f"The application cannot reach Redis at {endpoint}."
                 yield case.make_finding(
-                    "env-redis-unreachable", host, text, {"error": each["why"]}, format_port_test(endpoint)
+                    "env-redis-unreachable", host, text, {"error": each["why"]}, format_port_test_command(endpoint)
                 )
         elif each["login"] == "refused":
             text = f"Redis at {endpoint} rejects the REDIS_PASSWORD in the .env file."
@@ -117,23 +117,23 @@ def _check_servers(case, host, state):
         elif each["login"] == "protected":
             text = f"Redis at {endpoint} is in protected mode and rejects the application."
             yield case.make_finding(
-                "env-redis-protected", host, text, {"reply": each["words"]}, case.format_playbook("redis")
+                "env-redis-protected", host, text, {"reply": each["words"]}, case.format_playbook_command("redis")
             )
         elif each["role"] == "slave":
             text = f"The .env file directs writes to {endpoint}, which is a replica."
-            primary = _find_primary(case, endpoint)
-            fix = case.format_playbook(
-                "app_env", *([f"-e {quote_word(f'app_env_primary={primary}')}"] if primary else [])
+            primary = _find_primary_host_for_endpoint(case, endpoint)
+            fix = case.format_playbook_command(
+                "app_env", *([f"-e {quote_shell_argument(f'app_env_primary={primary}')}"] if primary else [])
             )
             yield case.make_finding("env-not-primary", host, text, {"role": "replica", "primary": primary}, fix)
     for endpoint, each in state["replicas"].items():
-        if not each["connects"] and _is_responding_locally(case, endpoint, "redis") is not False:
+        if not each["connects"] and _is_server_responding_on_own_host(case, endpoint, "redis") is not False:
             text = f"The application cannot reach the replica at {endpoint}."
-            fix = format_port_test(endpoint)
+            fix = format_port_test_command(endpoint)
             yield case.make_finding("env-replica-unreachable", host, text, {"error": each["why"]}, fix)
 
 
-def _find_primary(case, address):
+def _find_primary_host_for_endpoint(case, address):
     """Return the primary host of the deployment that contains an endpoint, or "" if unknown."""
     for deployment in case.want["deployments"].values():
         if address in [node["endpoint"] for node in deployment["nodes"]]:
@@ -146,7 +146,7 @@ def _check_connection_time(case, host, state):
     slow = {end: each["ms"] for end, each in ends.items() if each.get("ms", 0) >= case.limits["connect_ms"]}
     if slow:
         evidence = {end: f"{ms} ms" for end, ms in slow.items()}
-        fix = f"ping -c 5 {quote_word(split_endpoint(next(iter(slow)))[0])}"
+        fix = f"ping -c 5 {quote_shell_argument(split_endpoint(next(iter(slow)))[0])}"
         yield case.make_finding(
             "env-connect-slow", host, "Connecting to Redis from the application host is slow.", evidence, fix
         )

@@ -4,8 +4,8 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import membersh
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code, strip_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_duration,
-    format_port_test,
-    quote_word,
+    format_port_test_command,
+    quote_shell_argument,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import access
 
@@ -13,29 +13,29 @@ DAY = 86400
 
 
 def collect_findings(case):
-    for host, _want, state in case.iter_components("app"):
+    for host, _want, state in case.iter_hosts_with_component("app"):
         if state.get("database"):
-            yield from _check_connection(case, host, state["database"])
-    for host, want, state in case.iter_components("citus"):
-        yield from _check_upgrades(case, host, want, state)
-    yield from _check_data(case)
-    yield from _check_nodes(case)
+            yield from _check_application_database_connection(case, host, state["database"])
+    for host, want, state in case.iter_hosts_with_component("citus"):
+        yield from _check_package_upgrades(case, host, want, state)
+    yield from _check_citus_data_loss(case)
+    yield from _check_citus_node_health(case)
     for part in ("citus", "redis"):
         # This renews server certificates only. A CA certificate comes from the operator or is valid for ten years.
-        fix = case.format_playbook(part, f"--tags {part}_configure")
-        for host, _want, state in case.iter_components(part):
-            now = case.get_observed(host, "machine")["clock"]["now"]
+        fix = case.format_playbook_command(part, f"--tags {part}_configure")
+        for host, _want, state in case.iter_hosts_with_component(part):
+            now = case.get_observed_state(host, "machine")["clock"]["now"]
             for path, certificate in state.get("certificates", {}).items():
-                yield from _check_certificate(case, host, path, certificate, now, fix)
+                yield from _check_certificate_expiry(case, host, path, certificate, now, fix)
 
 
-def _check_data(case):
+def _check_citus_data_loss(case):
     """Report Citus nodes that have lost data or whose metadata does not match the cluster.
 
     The suggested commands never accept the loss or start a restore: the operator must decide that.
     """
     nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
-    states = {node["host"]: case.get_observed(node["host"], "citus") or {} for node in nodes}
+    states = {node["host"]: case.get_observed_state(node["host"], "citus") or {} for node in nodes}
     members = [
         membership.Member(node["host"], f"{node['address']} {node['port']}", states[node["host"]]["metadata"])
         for node in nodes
@@ -43,13 +43,13 @@ def _check_data(case):
     ]
     has_coordinator = members and members[0].host == nodes[0]["host"]
     damage = membership.find_nodes_with_lost_or_foreign_data(members[0], members[1:]) if has_coordinator else {}
-    preview = case.format_playbook("citus", "--check")
+    preview = case.format_playbook_command("citus", "--check")
     for host, state in states.items():
         if risk := damage.get(host):
             is_lost = risk.target or extract_error_code(risk.loss) == "CITUS_SHARDS_MISSING"
             name = "citus-shards-missing" if is_lost else "citus-node-mismatch"
-            list_points = case.format_playbook(
-                "citus_restore", f"-e cistern_target={quote_word(case.want['cluster']['database'])}"
+            list_points = case.format_playbook_command(
+                "citus_restore", f"-e cistern_target={quote_shell_argument(case.want['cluster']['database'])}"
             )
             fix = list_points if is_lost and state["data"]["is_initialized"] else preview
             yield case.make_finding(name, host, strip_error_code(risk.loss), {"recovery": risk.alternative}, fix)
@@ -58,23 +58,23 @@ def _check_data(case):
             yield case.make_finding("citus-data-missing", host, text, {"recovery": membership.REBUILD}, preview)
 
 
-def _check_nodes(case):
+def _check_citus_node_health(case):
     """Report Citus nodes that are unreachable, inactive, read-only or have outdated metadata.
 
     The state of each node comes from the coordinator.
     """
     coordinator = (case.want["cluster"].get("coordinator") or {}).get("host")
-    view = (case.get_observed(coordinator, "citus") or {}).get("nodes", {})
+    view = (case.get_observed_state(coordinator, "citus") or {}).get("nodes", {})
     nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
     # These have findings of their own, and can make the coordinator's query time out.
-    down = [node for node in nodes if _is_down(case, node["host"])]
+    down = [node for node in nodes if _is_citus_node_down(case, node["host"])]
     for node in [each for each in nodes if each not in down]:
-        own, name = case.get_observed(node["host"], "citus"), node["host"]
+        own, name = case.get_observed_state(node["host"], "citus"), node["host"]
         # With --limit, the node may be known only through the coordinator.
         host = name if own else coordinator
-        state, fix = (view or {}).get(f"{node['address']} {node['port']}"), case.format_playbook("citus")
+        state, fix = (view or {}).get(f"{node['address']} {node['port']}"), case.format_playbook_command("citus")
         if own and (own["metadata"] is None or (name == coordinator and view is None and not down)):
-            log = f"tail --lines 30 {quote_word(case.want['hosts'][host]['citus']['log'])}"
+            log = f"tail --lines 30 {quote_shell_argument(case.want['hosts'][host]['citus']['log'])}"
             yield case.make_finding("citus-node-unreachable", host, f"Queries on {name} fail or time out.", {}, log)
         elif not state:
             continue
@@ -88,36 +88,43 @@ def _check_nodes(case):
             text = f"{name} rejects writes: it is in recovery or has default_transaction_read_only enabled."
             sql = "SELECT pg_is_in_recovery(), setting, source, sourcefile FROM pg_settings"
             sql += " WHERE name = 'default_transaction_read_only'"
-            psql = f"runuser -u postgres -- psql -p {node['port']} {quote_word(case.want['cluster']['database'])}"
-            fix = f'{psql} -c "{sql}"' if host == name else case.format_playbook("doctor")
+            psql = (
+                f"runuser -u postgres -- psql -p {node['port']} "
+                f"{quote_shell_argument(case.want['cluster']['database'])}"
+            )
+            fix = f'{psql} -c "{sql}"' if host == name else case.format_playbook_command("doctor")
             yield case.make_finding("citus-read-only", host, text, {}, fix)
         elif not state["synced"]:
             yield case.make_finding("citus-metadata-stale", host, f"The Citus metadata on {name} is outdated.", {}, fix)
 
 
-def _is_down(case, host):
-    state = case.get_observed(host, "citus")
+def _is_citus_node_down(case, host):
+    state = case.get_observed_state(host, "citus")
     return host in case.evidence and (not state or state["unit"]["active"] != "active")
 
 
-def _check_upgrades(case, host, want, state):
+def _check_package_upgrades(case, host, want, state):
     """Report available package upgrades, and a server that has not been restarted since an upgrade."""
     database = case.want["cluster"].get("database") or "citus"
-    fix = case.format_playbook("citus_upgrade", f"-e {quote_word(f'cistern_target={database}')}")
+    fix = case.format_playbook_command("citus_upgrade", f"-e {quote_shell_argument(f'cistern_target={database}')}")
     offered = [{**each, "name": name} for name, each in state.get("packages", {}).items()]
     # Report one upgrade per node, preferring a security update.
-    found = [each for package in offered for each in access.check_upgrade(case, "citus", host, package, fix)]
+    found = [
+        each
+        for package in offered
+        for each in access.check_package_upgrade_available(case, "citus", host, package, fix)
+    ]
     yield from sorted(found, key=lambda each: each.severity, reverse=True)[:1]
     if state["unit"]["active"] == "active" and state["unit"]["replaced"]:
         message = f"PostgreSQL needs a restart because an upgrade replaced {state['unit']['replaced']}."
         yield case.make_finding(
-            "citus-restart-pending", host, message, {}, f"systemctl restart {quote_word(want['unit'])}"
+            "citus-restart-pending", host, message, {}, f"systemctl restart {quote_shell_argument(want['unit'])}"
         )
 
 
-def _check_connection(case, host, database):
+def _check_application_database_connection(case, host, database):
     endpoint, evidence = database["endpoint"], {"error": database.get("why")}
-    fix, package = case.format_playbook("app_env", limit=host), database.get("missing_package")
+    fix, package = case.format_playbook_command("app_env", limit=host), database.get("missing_package")
     if package:
         subject = "certificate expiry" if database["login"] else "login and certificate"
         text = f"Without {package}, the doctor cannot check the {subject} of the database at {endpoint}."
@@ -125,18 +132,20 @@ def _check_connection(case, host, database):
     if not database["connects"]:
         if not _is_coordinator_down(case):
             text = f"The application cannot reach the database at {endpoint}."
-            yield case.make_finding("env-database-unreachable", host, text, evidence, format_port_test(endpoint))
+            yield case.make_finding(
+                "env-database-unreachable", host, text, evidence, format_port_test_command(endpoint)
+            )
     elif database["tls"] == "refused":
         text = f"The application cannot verify the certificate of the database at {endpoint}."
         yield case.make_finding("env-database-certificate", host, text, evidence, fix)
     elif database["login"] == "refused":
         text = f"The application cannot log in to the database at {endpoint} with the DATABASE_URL in the .env file."
         yield case.make_finding("env-database-refused", host, text, evidence, fix)
-    left = (database.get("ends") or 0) - case.get_observed(host, "machine")["clock"]["now"]
+    left = (database.get("ends") or 0) - case.get_observed_state(host, "machine")["clock"]["now"]
     # An expired certificate fails verification, which is reported above.
     if 0 < left < case.limits["certificate_days"] * DAY:
         text = f"The certificate of the database at {endpoint} expires soon."
-        fix = case.format_playbook("citus", "--tags citus_configure")
+        fix = case.format_playbook_command("citus", "--tags citus_configure")
         yield case.make_finding(
             "env-database-certificate-expiring", host, text, {"expires": f"in {format_duration(left)}"}, fix
         )
@@ -145,10 +154,12 @@ def _check_connection(case, host, database):
 def _is_coordinator_down(case):
     """Whether the Citus coordinator's service is known to be down, which a separate finding reports."""
     coordinator = (case.want["cluster"].get("coordinator") or {}).get("host")
-    return (case.get_observed(coordinator, "citus") or {"unit": {"active": "active"}})["unit"]["active"] != "active"
+    return (case.get_observed_state(coordinator, "citus") or {"unit": {"active": "active"}})["unit"][
+        "active"
+    ] != "active"
 
 
-def _check_certificate(case, host, path, certificate, now, fix):
+def _check_certificate_expiry(case, host, path, certificate, now, fix):
     if certificate["ends"] is None:
         problem = "is not a valid certificate" if certificate["exists"] else "does not exist"
         yield case.make_finding("certificate-missing", host, f"{path} {problem}.", {"file": path}, fix)

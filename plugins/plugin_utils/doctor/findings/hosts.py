@@ -4,7 +4,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.formatting impor
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_duration,
     format_percent,
-    quote_word,
+    quote_shell_argument,
 )
 
 # timedatectl fails if no NTP service is installed.
@@ -14,26 +14,26 @@ ENABLE_NTP = "timedatectl set-ntp true || apt-get install systemd-timesyncd"
 def collect_findings(case):
     for host, state in case.evidence.items():
         if state.get("state") == "unreachable":
-            fix = f"ansible {case.want['inventory']} {quote_word(host)} -m ansible.builtin.ping"
+            fix = f"ansible {case.want['inventory']} {quote_shell_argument(host)} -m ansible.builtin.ping"
             yield case.make_finding(
                 "host-unreachable", host, "Ansible cannot reach the host.", {"error": state["why"]}, fix
             )
         elif state.get("state") == "failed":
-            fix = case.format_playbook("doctor", "-vvv", limit=host)
+            fix = case.format_playbook_command("doctor", "-vvv", limit=host)
             yield case.make_finding(
                 "host-not-inspected", host, "The host could not be inspected.", {"error": state["why"]}, fix
             )
     for host, machine in case.iter_machines("redis", "sentinel"):
-        yield from _check_kernel(case, host, machine)
+        yield from _check_kernel_settings(case, host, machine)
     for host, machine in case.iter_machines():
         yield from _check_memory(case, host, machine)
-        yield from _check_synchronization(case, host, machine)
+        yield from _check_clock_synchronization(case, host, machine)
     yield from _check_disks(case)
     yield from _check_clock_skew(case)
-    yield from _check_redis_py(case)
+    yield from _check_redis_py_is_installed(case)
 
 
-def _check_redis_py(case):
+def _check_redis_py_is_installed(case):
     names = {"redis": "Redis", "sentinel": "Sentinel"}
     for host, state in case.evidence.items():
         skipped = [names[part] for part in state.get("needs_redis_py", [])]
@@ -43,11 +43,11 @@ def _check_redis_py(case):
         if skipped:
             message = f"Cannot inspect {' and '.join(skipped)}, because python3-redis is not installed."
             install = "--become -m ansible.builtin.apt -a name=python3-redis"
-            fix = f"ansible {case.want['inventory']} {quote_word(host)} {install}"
+            fix = f"ansible {case.want['inventory']} {quote_shell_argument(host)} {install}"
             yield case.make_finding("redis-py-missing", host, message, {"package": "python3-redis"}, fix, severity)
 
 
-def _check_kernel(case, host, machine):
+def _check_kernel_settings(case, host, machine):
     """Report kernel settings that harm Redis: memory overcommit, transparent huge pages and somaxconn.
 
     In a container, which cannot change these settings, the findings are only informational.
@@ -55,7 +55,7 @@ def _check_kernel(case, host, machine):
     kernel, redis = machine["kernel"], case.want["hosts"][host].get("redis")
     severity = "note" if machine["container"] else ""
     evidence = {"run the fix on": "the container's host"} if machine["container"] else {}
-    fix = case.format_playbook("redis", limit=host)
+    fix = case.format_playbook_command("redis", limit=host)
     overcommit = kernel.get("vm.overcommit_memory")
     if redis and overcommit not in (None, "1"):
         yield case.make_finding(
@@ -76,7 +76,7 @@ def _check_kernel(case, host, machine):
             "echo madvise > /sys/kernel/mm/transparent_hugepage/enabled" if evidence else fix,
             severity,
         )
-    reported = case.get_observed(host, "redis") or {}
+    reported = case.get_observed_state(host, "redis") or {}
     backlog, limit = reported.get("config", {}).get("tcp-backlog"), kernel.get("net.core.somaxconn")
     if backlog and limit and int(limit) < int(backlog):
         yield case.make_finding(
@@ -127,7 +127,7 @@ def _check_disk(case, host, directory, disk):
         "free": f"{format_size(disk['free'])} ({format_percent(disk['free'], disk['total'])})",
         "size": format_size(disk["total"]),
     }
-    fix = f"du -xh --max-depth=1 {quote_word(directory)} | sort -h | tail"
+    fix = f"du -xh --max-depth=1 {quote_shell_argument(directory)} | sort -h | tail"
     if disk["read_only"]:
         yield case.make_finding(
             "disk-read-only", host, f"The file system of {directory} is read-only.", evidence, "dmesg | tail -n 30"
@@ -143,7 +143,7 @@ def _check_disk(case, host, directory, disk):
         )
 
 
-def _check_synchronization(case, host, machine):
+def _check_clock_synchronization(case, host, machine):
     clock = machine["clock"]
     # A container uses its host's clock.
     if clock["synchronized"] is False and not machine["container"]:

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_port_test,
+    format_port_test_command,
     format_redis_cli,
     join_names,
 )
@@ -36,7 +36,7 @@ class Cluster(typing.NamedTuple):
     lost: set
     foreign: dict
 
-    def host(self, name):
+    def get_host_for_node_id(self, name):
         """Return the inventory host for a node ID, or the node's endpoint if it is not in the inventory."""
         endpoint = self.now.endpoints.get(name) or self.now.unknown_nodes.get(name, name)
         return self.hosts.get(endpoint, endpoint)
@@ -50,7 +50,7 @@ class Cluster(typing.NamedTuple):
         return slots_by_owner
 
 
-def iter_clusters(case):
+def iter_redis_clusters(case):
     """Yield a Cluster for each cluster deployment in which at least one node responded."""
     for name, deployment in case.want["deployments"].items():
         if not modes.get_deployment_mode(deployment).has_slots:
@@ -59,7 +59,7 @@ def iter_clusters(case):
         views: dict[str, typing.Any] = {}
         foreign = {}
         for endpoint, host in hosts.items():
-            state = case.get_observed(host, "redis") or {}
+            state = case.get_observed_state(host, "redis") or {}
             views[endpoint] = {"answers": bool(state.get("node")), "why": state.get("why", ""), **state.get("node", {})}
         while answering := cluster_state.select_reachable_nodes({"nodes": views}):
             try:
@@ -72,56 +72,62 @@ def iter_clusters(case):
                 views[endpoint] = {"answers": False, "why": ""}
                 continue
             # A node that could not be inspected may still be running.
-            lost = now.gone | {now.ids.get(endpoint) for endpoint, host in hosts.items() if _is_down(case, host)}
+            lost = now.gone | {
+                now.ids.get(endpoint) for endpoint, host in hosts.items() if _is_redis_service_down(case, host)
+            }
             yield Cluster(name, deployment, answering, hosts, now, lost, foreign)
             break
 
 
-def _is_down(case, host):
-    state = case.get_observed(host, "redis")
+def _is_redis_service_down(case, host):
+    state = case.get_observed_state(host, "redis")
     return bool(state) and state["unit"]["active"] != "active"
 
 
-def get_instance(case, host):
+def get_expected_redis_instance(case, host):
     return case.want["hosts"][host]["redis"]
 
 
-def is_enabled(case, host, setting):
-    return (case.get_observed(host, "redis") or {}).get("config", {}).get(setting) == "yes"
+def is_redis_setting_enabled(case, host, setting):
+    return (case.get_observed_state(host, "redis") or {}).get("config", {}).get(setting) == "yes"
 
 
-def has_open_bus(case, node):
+def has_unprotected_cluster_bus(case, node):
     """Whether a running node's cluster bus port is unprotected: it has no firewall rule, and tls-cluster is off."""
     host = node["host"]
-    firewalled_ports = (case.get_observed(host, "machine") or {}).get("guarded", [])
-    config = (case.get_observed(host, "redis") or {}).get("config")
-    return bool(config) and node["bus_port"] not in firewalled_ports and not is_enabled(case, host, "tls-cluster")
+    firewalled_ports = (case.get_observed_state(host, "machine") or {}).get("guarded", [])
+    config = (case.get_observed_state(host, "redis") or {}).get("config")
+    return (
+        bool(config)
+        and node["bus_port"] not in firewalled_ports
+        and not is_redis_setting_enabled(case, host, "tls-cluster")
+    )
 
 
 def collect_findings(case):
-    for cluster in iter_clusters(case):
+    for cluster in iter_redis_clusters(case):
         for host, why in cluster.foreign.items():
-            fix = format_redis_cli(get_instance(case, host), "cluster nodes")
+            fix = format_redis_cli(get_expected_redis_instance(case, host), "cluster nodes")
             yield case.make_finding("cluster-foreign", host, f"{why}.", {}, fix)
-        yield from _check_unknown_nodes(case, cluster)
-        yield from _check_membership(case, cluster)
-        yield from _check_bus(case, cluster)
+        yield from _check_nodes_missing_from_inventory(case, cluster)
+        yield from _check_cluster_membership(case, cluster)
+        yield from _check_cluster_bus_reachability(case, cluster)
         yield from _check_cluster_state(case, cluster)
-        yield from _check_addresses(case, cluster)
-        yield from _check_bus_protection(case, cluster)
+        yield from _check_announced_addresses(case, cluster)
+        yield from _check_cluster_bus_protection(case, cluster)
 
 
-def _check_unknown_nodes(case, cluster):
+def _check_nodes_missing_from_inventory(case, cluster):
     """Report cluster nodes that are not in the inventory, including failed nodes that the cluster still lists."""
     first, *_others = cluster.views
     nodes = " ".join(str(Endpoint(*endpoint.rsplit(" ", 1))) for endpoint in cluster.views)
     for each in cluster_state.find_nodes_not_in_inventory(cluster.want, {"nodes": cluster.views}):
-        if each.id in cluster.now.endpoints or _may_be_inventory_node(cluster, each):
+        if each.id in cluster.now.endpoints or _may_be_unresponsive_inventory_node(cluster, each):
             continue
         follows = cluster.now.of.get(each.id)
         evidence = {
             "node": f"{each.id} at {each.endpoint}",
-            "replica of": cluster.host(follows) if follows else "",
+            "replica of": cluster.get_host_for_node_id(follows) if follows else "",
             "slots": redis_slots.format_ranges(each.slots) if each.slots else "",
         }
         # All nodes must forget it within a minute, or gossip adds it again. `redis-cli --cluster` would send the
@@ -139,11 +145,11 @@ def _check_unknown_nodes(case, cluster):
                     "CLUSTER FORGET would make the keys in its slots unavailable. If the node is yours, add it to "
                     "the inventory. playbooks/redis_remove.yml can then move its slots and remove it."
                 )
-                fix = format_redis_cli(get_instance(case, cluster.hosts[first]), "cluster nodes")
+                fix = format_redis_cli(get_expected_redis_instance(case, cluster.hosts[first]), "cluster nodes")
             yield case.make_finding("cluster-unknown-node", cluster.hosts[first], message, evidence, fix)
 
 
-def _may_be_inventory_node(cluster, unknown):
+def _may_be_unresponsive_inventory_node(cluster, unknown):
     """Whether an unrecognized cluster node could be an inventory node that did not respond.
 
     Peers list a node by IP address, even if the inventory uses a DNS name.
@@ -155,15 +161,15 @@ def _may_be_inventory_node(cluster, unknown):
     )
 
 
-def _check_membership(case, cluster):
+def _check_cluster_membership(case, cluster):
     for endpoint in cluster.now.apart:
         message = f"The node has not joined {cluster.name}: it and the other nodes do not list each other."
         yield case.make_finding(
-            "cluster-not-joined", cluster.hosts[endpoint], message, {}, case.format_playbook("redis")
+            "cluster-not-joined", cluster.hosts[endpoint], message, {}, case.format_playbook_command("redis")
         )
 
 
-def _check_bus(case, cluster):
+def _check_cluster_bus_reachability(case, cluster):
     """Report running Redis Cluster nodes whose cluster bus port is unreachable.
 
     Peers may not flag such a node as failed, because its outgoing connections still work.
@@ -174,26 +180,26 @@ def _check_bus(case, cluster):
     for endpoint, host in cluster.hosts.items():
         name = cluster.now.ids.get(endpoint)
         if (
-            case.is_responding(host, "redis") is False
+            case.is_server_responding(host, "redis") is False
             or endpoint in cluster.now.apart
             # The other nodes use a different address for it, which is reported as cluster-address.
-            or _find_wrong_address(cluster, endpoint)
+            or _find_wrong_announced_address(cluster, endpoint)
         ):
             continue
         flags_by_peer = {
             cluster.hosts[each]: FAILURE_FLAGS & set(known["flags"])
             for each, view in views.items()
-            if each != endpoint and (known := view["knows"].get(name)) and _is_link_down(view, name, known)
+            if each != endpoint and (known := view["knows"].get(name)) and _is_cluster_bus_link_down(view, name, known)
         }
         if flags_by_peer:
             [first, *_others], flags = flags_by_peer, sorted(set().union(*flags_by_peer.values()))
             evidence = {"unreachable from": join_names(flags_by_peer), "flags": join_names(flags)}
             message = f"{host} is running, but other nodes cannot reach its cluster bus on port {ports[endpoint]}."
-            fix = format_port_test(f"{endpoint.rsplit(' ', 1)[0]} {ports[endpoint]}")
+            fix = format_port_test_command(f"{endpoint.rsplit(' ', 1)[0]} {ports[endpoint]}")
             yield case.make_finding("cluster-bus-blocked", first, message, evidence, fix)
 
 
-def _is_link_down(view, name, known):
+def _is_cluster_bus_link_down(view, name, known):
     return (
         not known["linked"]
         or FAILURE_FLAGS & set(known["flags"])
@@ -210,29 +216,31 @@ def _check_cluster_state(case, cluster):
     ]
     has_uncovered_slots = bool(cluster.find_uncovered_slots())
     failed = [
-        host for host in down if not (has_uncovered_slots and is_enabled(case, host, "cluster-require-full-coverage"))
+        host
+        for host in down
+        if not (has_uncovered_slots and is_redis_setting_enabled(case, host, "cluster-require-full-coverage"))
     ]
     if failed:
         message = f"{join_names(failed)} of {cluster.name} reject{'s' * (len(failed) == 1)} all clients (CLUSTERDOWN)."
         evidence = {
             "still serving": join_names(each for each in map(cluster.hosts.get, cluster.views) if each not in down)
         }
-        fix = format_redis_cli(get_instance(case, failed[0]), "cluster info")
+        fix = format_redis_cli(get_expected_redis_instance(case, failed[0]), "cluster info")
         yield case.make_finding("cluster-down", failed[0], message, evidence, fix)
 
 
-def _check_addresses(case, cluster):
+def _check_announced_addresses(case, cluster):
     for endpoint in cluster.views:
-        announced = _find_wrong_address(cluster, endpoint)
+        announced = _find_wrong_announced_address(cluster, endpoint)
         if announced:
             message = "The node announces an address that differs from the inventory, and clients are redirected to it."
             evidence = {"announced": announced, "inventory": endpoint}
             yield case.make_finding(
-                "cluster-address", cluster.hosts[endpoint], message, evidence, case.format_playbook("redis")
+                "cluster-address", cluster.hosts[endpoint], message, evidence, case.format_playbook_command("redis")
             )
 
 
-def _find_wrong_address(cluster, endpoint):
+def _find_wrong_announced_address(cluster, endpoint):
     """Return the address that most cluster peers have for a node if it differs from the inventory, otherwise "".
 
     DNS names are not compared, because each client resolves them itself.
@@ -244,9 +252,9 @@ def _find_wrong_address(cluster, endpoint):
     return announced if announced != endpoint and normalize_ip(endpoint.rsplit(" ", 1)[0]) else ""
 
 
-def _check_bus_protection(case, cluster):
+def _check_cluster_bus_protection(case, cluster):
     """Report a cluster bus that neither a firewall nor TLS protects. The bus has no password authentication."""
-    is_open = {node["host"]: has_open_bus(case, node) for node in cluster.want["nodes"]}
+    is_open = {node["host"]: has_unprotected_cluster_bus(case, node) for node in cluster.want["nodes"]}
     exposed = [host for host in (cluster.hosts[endpoint] for endpoint in cluster.views) if is_open[host]]
     if exposed:
         message = (

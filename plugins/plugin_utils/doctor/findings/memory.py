@@ -13,11 +13,11 @@ MACHINE_RATIO = 0.75
 
 
 def collect_findings(case):
-    for host, want, state in case.iter_components("redis"):
+    for host, want, state in case.iter_hosts_with_component("redis"):
         if "used_memory" in state.get("info", {}):
-            yield from _check_limit(case, host, want, state)
+            yield from _check_maxmemory_and_eviction(case, host, want, state)
             yield from _check_fragmentation_and_swap(case, host, want, state)
-    yield from _check_machine_totals(case)
+    yield from _check_total_maxmemory_fits_ram(case)
 
 
 def count_keys(info):
@@ -33,8 +33,8 @@ def suggest_maxmemory(case, host, may_lower=False):
 
     If no such value exists, the command lists the largest keys instead.
     """
-    want, memory = case.want["hosts"][host], case.get_observed(host, "machine")["memory"]
-    info = case.get_observed(host, "redis").get("info", {})
+    want, memory = case.want["hosts"][host], case.get_observed_state(host, "machine")["memory"]
+    info = case.get_observed_state(host, "redis").get("info", {})
     used, limit = info.get("used_memory", 0), 0 if may_lower else info.get("maxmemory", 0)
     others = [each for other, each in _get_maxmemory_by_host(case, host).items() if other != host]
     budget = MACHINE_RATIO * memory["total"]
@@ -53,12 +53,12 @@ def _get_maxmemory_by_host(case, host):
     hosts = case.want["hosts"]
     return {
         other: state.get("info", {}).get("maxmemory", 0)
-        for other, _want, state in case.iter_components("redis")
+        for other, _want, state in case.iter_hosts_with_component("redis")
         if hosts[other]["machine"] == hosts[host]["machine"]
     }
 
 
-def _check_limit(case, host, want, state):
+def _check_maxmemory_and_eviction(case, host, want, state):
     info = state["later"]
     used, limit, policy = info["used_memory"], info["maxmemory"], info["maxmemory_policy"]
     keys, expires = count_keys(info)
@@ -128,7 +128,7 @@ def _check_fragmentation_and_swap(case, host, want, state):
         )
 
 
-def _check_machine_totals(case):
+def _check_total_maxmemory_fits_ram(case):
     """Report machines on which the instances' total maxmemory exceeds the physical memory."""
     for host, machine in case.iter_machines("redis"):
         limits = _get_maxmemory_by_host(case, host)

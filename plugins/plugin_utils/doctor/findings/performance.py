@@ -10,14 +10,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.memor
 
 
 def collect_findings(case):
-    for host, want, state in case.iter_components("redis"):
+    for host, want, state in case.iter_hosts_with_component("redis"):
         if "connected_clients" in state.get("info", {}):
-            yield from _check_clients(case, host, want, state)
+            yield from _check_client_connections(case, host, want, state)
             yield from _check_latency_and_load(case, host, want, state)
             yield from _check_hit_rate(case, host, want, state)
 
 
-def _check_clients(case, host, want, state):
+def _check_client_connections(case, host, want, state):
     info, before = state["later"], state["info"]
     max_clients = int(state.get("config", {}).get("maxclients") or info.get("maxclients", 0))
     evidence = {

@@ -4,22 +4,22 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import writes
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_duration,
     format_redis_cli,
-    quote_word,
+    quote_shell_argument,
 )
 
 
 def collect_findings(case):
-    for host, want, state in case.iter_components("redis"):
+    for host, want, state in case.iter_hosts_with_component("redis"):
         info = state.get("later", {})
         if info:
-            yield from _check_saves(case, host, want, state, info)
+            yield from _check_rdb_and_aof_writes(case, host, want, state, info)
         if state["may_write"] is False and _has_persistence(state):
             yield case.make_finding(
                 "disk-not-writable",
                 host,
                 f"The server has no write permission for {want['directory']}.",
                 {"directory": want["directory"]},
-                case.format_converge(host),
+                case.format_reprovision_command(host),
             )
 
 
@@ -28,9 +28,9 @@ def _has_persistence(state):
     return config is None or bool(config.get("save")) or config.get("appendonly") == "yes"
 
 
-def _check_saves(case, host, want, state, info):
-    inspect = f"tail --lines 20 {quote_word(want['log'])}; " if want["log"] else ""
-    inspect += f"df --human-readable {quote_word(want['directory'])}"
+def _check_rdb_and_aof_writes(case, host, want, state, info):
+    inspect = f"tail --lines 20 {quote_shell_argument(want['log'])}; " if want["log"] else ""
+    inspect += f"df --human-readable {quote_shell_argument(want['directory'])}"
     if info.get("rdb_last_bgsave_status") != "ok":
         blocks_writes = writes.are_writes_blocked_by_failed_snapshot(info, state.get("config", {}))
         evidence = {

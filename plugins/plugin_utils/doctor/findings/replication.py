@@ -8,14 +8,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
     format_redis_cli,
     join_names,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import iter_clusters
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import iter_redis_clusters
 
 
 def collect_findings(case):
     for name, deployment in case.want["deployments"].items():
         if modes.get_deployment_mode(deployment).linked:
-            yield from _check_deployment(case, name, deployment)
-    for host, _want, state in case.iter_components("redis"):
+            yield from _check_replication_topology(case, name, deployment)
+    for host, _want, state in case.iter_hosts_with_component("redis"):
         info, config = state.get("later", {}), state.get("config", {})
         if info.get("role") == "master" and writes.has_too_few_replicas(info, config):
             evidence = {
@@ -23,10 +23,12 @@ def collect_findings(case):
                 "in sync": format_count(info["min_slaves_good_slaves"], "replica"),
             }
             message = "The primary rejects writes (NOREPLICAS) because too few replicas are in sync."
-            yield case.make_finding("replication-min-replicas", host, message, evidence, case.format_converge(host))
+            yield case.make_finding(
+                "replication-min-replicas", host, message, evidence, case.format_reprovision_command(host)
+            )
 
 
-def find_redundant_hosts(case):
+def find_replica_hosts(case):
     """Return the hosts whose instance is a replica, and so is not needed for writes.
 
     An instance with an unknown role counts as needed.
@@ -35,31 +37,37 @@ def find_redundant_hosts(case):
     for deployment in case.want["deployments"].values():
         mode = modes.get_deployment_mode(deployment)
         if mode.linked:
-            redundant |= {host for host, info in collect_info(case, deployment).items() if info["role"] != "master"}
+            redundant |= {
+                host for host, info in collect_redis_info_by_host(case, deployment).items() if info["role"] != "master"
+            }
         if mode.replicated and (serving := find_primaries(case, deployment)):
             redundant |= {node["host"] for node in deployment["nodes"]} - set(serving)
-    for cluster in iter_clusters(case):
-        hosts, owners = set(cluster.hosts.values()), set(map(cluster.host, cluster.now.list_primaries()))
+    for cluster in iter_redis_clusters(case):
+        hosts, owners = (
+            set(cluster.hosts.values()),
+            set(map(cluster.get_host_for_node_id, cluster.now.list_primaries())),
+        )
         # An owner that cannot be identified could be any of the stopped nodes.
         redundant |= hosts - owners if owners and owners <= hosts else set()
     return redundant
 
 
-def collect_info(case, deployment):
+def collect_redis_info_by_host(case, deployment):
     """Return {host: INFO fields} for the deployment's instances that responded."""
     reported = {
-        node["host"]: (case.get_observed(node["host"], "redis") or {}).get("later", {}) for node in deployment["nodes"]
+        node["host"]: (case.get_observed_state(node["host"], "redis") or {}).get("later", {})
+        for node in deployment["nodes"]
     }
     return {host: info for host, info in reported.items() if "role" in info}
 
 
 def find_primaries(case, deployment):
-    return [host for host, info in collect_info(case, deployment).items() if info["role"] == "master"]
+    return [host for host, info in collect_redis_info_by_host(case, deployment).items() if info["role"] == "master"]
 
 
-def _check_deployment(case, name, deployment):
-    observed = [node["host"] for node in deployment["nodes"] if case.is_inspected(node["host"], "redis")]
-    info_by_host = collect_info(case, deployment)
+def _check_replication_topology(case, name, deployment):
+    observed = [node["host"] for node in deployment["nodes"] if case.is_server_inspected(node["host"], "redis")]
+    info_by_host = collect_redis_info_by_host(case, deployment)
     if not observed:
         return
     masters = find_primaries(case, deployment)
@@ -68,7 +76,7 @@ def _check_deployment(case, name, deployment):
     is_complete = len(observed) == len(deployment["nodes"])
     has_single_primary = modes.get_deployment_mode(deployment).replicated
     if has_single_primary and not masters and is_complete:
-        fix = case.format_converge(observed[0])
+        fix = case.format_reprovision_command(observed[0])
         yield case.make_finding("replication-no-primary", observed[0], f"{name} has no primary.", roles, fix)
     if has_single_primary and len(masters) > 1:
         with_replicas = [host for host in masters if info_by_host[host].get("connected_slaves")]
@@ -76,19 +84,21 @@ def _check_deployment(case, name, deployment):
         message = f"{name} has {len(masters)} primaries (split brain): {join_names(masters)}."
         # REPLICAOF would discard one side's writes without the data-safety guard.
         yield case.make_finding(
-            "replication-two-primaries", surplus[0], message, roles, case.format_converge(surplus[0])
+            "replication-two-primaries", surplus[0], message, roles, case.format_reprovision_command(surplus[0])
         )
     for host, info in info_by_host.items():
         want = case.want["hosts"][host]["redis"]
         if info["role"] == "master":
-            yield from _check_primary(case, host, want, deployment, info)
+            yield from _check_replication_on_primary(case, host, want, deployment, info)
         else:
-            yield from _check_replica(case, host, want, deployment, info, info_by_host, masters)
+            yield from _check_replication_on_replica(case, host, want, deployment, info, info_by_host, masters)
 
 
-def _check_primary(case, host, want, deployment, info):
+def _check_replication_on_primary(case, host, want, deployment, info):
     known = {node["endpoint"] for node in deployment["nodes"]}
-    attached = [dict(part.split("=") for part in str(info[key]).split(",")) for key in info if _is_replica_field(key)]
+    attached = [
+        dict(part.split("=") for part in str(info[key]).split(",")) for key in info if _is_info_replica_field(key)
+    ]
     unknown = [
         normalize_endpoint(each["ip"], each["port"])
         for each in attached
@@ -101,11 +111,11 @@ def _check_primary(case, host, want, deployment, info):
         yield case.make_finding("replication-unknown-replica", host, message, {"replicas": join_names(unknown)}, fix)
 
 
-def _is_replica_field(key):
+def _is_info_replica_field(key):
     return key.startswith("slave") and key[5:].isdigit()
 
 
-def _check_replica(case, host, want, deployment, info, info_by_host, masters):
+def _check_replication_on_replica(case, host, want, deployment, info, info_by_host, masters):
     hosts = {node["endpoint"]: node["host"] for node in deployment["nodes"]}
     source_endpoint = normalize_endpoint(info["master_host"], info["master_port"])
     log = f"tail --lines 30 {want['log']}"
@@ -113,7 +123,11 @@ def _check_replica(case, host, want, deployment, info, info_by_host, masters):
     if source not in hosts.values() or (source in info_by_host and source not in masters):
         message = f"The server replicates from {source}, which is not a primary of the deployment."
         yield case.make_finding(
-            "replication-wrong-primary", host, message, {"replica of": source_endpoint}, case.format_converge(host)
+            "replication-wrong-primary",
+            host,
+            message,
+            {"replica of": source_endpoint},
+            case.format_reprovision_command(host),
         )
     elif info.get("master_sync_in_progress"):
         yield case.make_finding(
@@ -121,7 +135,7 @@ def _check_replica(case, host, want, deployment, info, info_by_host, masters):
         )
     elif info.get("master_link_status") != "up":
         # A stopped primary has its own finding.
-        if case.is_responding(source, "redis") is False:
+        if case.is_server_responding(source, "redis") is False:
             return
         down = info.get("master_link_down_since_seconds", -1)
         evidence = {

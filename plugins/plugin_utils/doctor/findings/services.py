@@ -1,7 +1,7 @@
 """Check the systemd units, sockets and configuration files of Redis, Sentinel and PostgreSQL. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import join_names, quote_word
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import join_names, quote_shell_argument
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import startup
 
 NAMES = {"redis": "Redis", "sentinel": "Sentinel", "citus": "PostgreSQL"}
@@ -9,15 +9,15 @@ NAMES = {"redis": "Redis", "sentinel": "Sentinel", "citus": "PostgreSQL"}
 
 def collect_findings(case):
     for part in NAMES:
-        for host, want, state in case.iter_components(part):
-            yield from _check_unit(case, part, host, want, state)
+        for host, want, state in case.iter_hosts_with_component(part):
+            yield from _check_systemd_unit(case, part, host, want, state)
             if state["unit"]["active"] == "active":
-                yield from _check_sockets(case, part, host, want, state)
+                yield from _check_listening_sockets(case, part, host, want, state)
             if "file" in state:
                 yield from _check_config_file(case, part, host, want, state)
 
 
-def _check_unit(case, part, host, want, state):
+def _check_systemd_unit(case, part, host, want, state):
     unit = state["unit"]
     log = unit.get("log") or unit.get("journal")
     evidence = {
@@ -26,18 +26,18 @@ def _check_unit(case, part, host, want, state):
         "result": unit.get("result") if unit.get("result") != "success" else "",
         "log": log,
     }
-    fix = case.format_converge(host, part=part)
-    start = f"systemctl start {quote_word(want['unit'])}"
+    fix = case.format_reprovision_command(host, part=part)
+    start = f"systemctl start {quote_shell_argument(want['unit'])}"
     if part == "citus" and not state["data"]["is_initialized"]:
-        start = case.format_converge(host, "--check", part=part)
+        start = case.format_reprovision_command(host, "--check", part=part)
     running = unit["active"] in ("active", "reloading")
     name = NAMES[part]
     if unit["load"] == "not-found":
         yield case.make_finding(f"{part}-missing", host, f"{name} is not installed.", {"unit": want["unit"]}, fix)
     elif state.get("blocked"):
-        yield startup.describe_blocked_start(case, host, state["blocked"])
+        yield startup.describe_failed_pre_start_check(case, host, state["blocked"])
     elif state.get("corruption"):
-        yield startup.describe_corruption(case, host, want, state["corruption"])
+        yield startup.describe_corrupt_data_file(case, host, want, state["corruption"])
     elif unit["active"] == "failed" or unit.get("sub") == "auto-restart":
         message = f"{want['unit']} has failed."
         yield case.make_finding(f"{part}-failed", host, message, evidence, start if part == "citus" else fix)
@@ -46,7 +46,7 @@ def _check_unit(case, part, host, want, state):
         yield case.make_finding(f"{part}-stopped", host, f"{want['unit']} {state_text}.", evidence, start)
     elif unit.get("restarts"):
         evidence = {"restarts": format_count(unit["restarts"], "time"), "log": log}
-        quoted = quote_word(want["unit"])
+        quoted = quote_shell_argument(want["unit"])
         fix = f"journalctl --unit {quoted} --lines 100; systemctl reset-failed {quoted}"
         yield case.make_finding(
             f"{part}-restarted", host, f"systemd restarted {want['unit']} after a failure.", evidence, fix
@@ -59,11 +59,11 @@ def _check_unit(case, part, host, want, state):
             host,
             f"{want['unit']} does not start at boot.",
             evidence,
-            f"systemctl enable {quote_word(want['unit'])}",
+            f"systemctl enable {quote_shell_argument(want['unit'])}",
         )
 
 
-def _check_sockets(case, part, host, want, state):
+def _check_listening_sockets(case, part, host, want, state):
     """Report a port that another program uses, or inventory addresses that the server does not listen on."""
     at_port = [each for each in state["sockets"] if each["port"] == want["port"]]
     own = [each for each in at_port if each["pid"] in (0, state["unit"]["pid"]) or part == "citus"]
@@ -92,7 +92,7 @@ def _check_sockets(case, part, host, want, state):
             host,
             f"{NAMES[part]} is running but is not listening on {join_names(missing)} port {want['port']}.",
             {"listens on": join_names(dict.fromkeys(listeners)) or "nothing"},
-            case.format_converge(host, part=part),
+            case.format_reprovision_command(host, part=part),
         )
 
 
@@ -102,7 +102,7 @@ def _is_reachable(state, address, port):
 
 def _check_config_file(case, part, host, want, state):
     file = state["file"]
-    fix = case.format_converge(host, part=part)
+    fix = case.format_reprovision_command(host, part=part)
     if not file["exists"] and state["unit"]["load"] != "not-found":
         yield case.make_finding(
             f"{part}-conf-broken", host, f"{want['conf']} cannot be read.", {"error": file.get("why")}, fix
@@ -121,5 +121,5 @@ def _check_config_file(case, part, host, want, state):
             host,
             f"{want['conf']} contains passwords and is accessible to all users.",
             {"mode": file["mode"]},
-            f"chmod o= {quote_word(want['conf'])}",
+            f"chmod o= {quote_shell_argument(want['conf'])}",
         )
