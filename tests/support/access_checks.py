@@ -169,9 +169,8 @@ class Machine:
                 request["asked"].update({**target.remote_probes, **firewall_peers.find_blocked_ports(target, self)})
         if not (self.has_servers or request["asked"]):
             return {}
-        program = (
-            f"{PROBE.read_text(encoding='utf-8')}\nprint(json.dumps(probe(json.loads({json.dumps(request)!r}))))\n"
-        )
+        call = f"print(json.dumps(run_access_checks(json.loads({json.dumps(request)!r}))))"
+        program = f"{PROBE.read_text(encoding='utf-8')}\n{call}\n"
         encoded = base64.b64encode(program.encode()).decode()
         done = self.host.run(f"echo {encoded} | base64 -d | python3 -")
         return done.stderr or f"ended with {done.rc}" if done.rc else json.loads(done.stdout)

@@ -1,6 +1,6 @@
 """Detect Citus nodes that were wiped or swapped, by comparing their metadata and shard tables with the coordinator's.
 
-Validation, planning, the health check and doctor.yml all use find_nodes_with_lost_or_foreign_data(), so they report the same problems.
+Validation, planning, the health check and doctor.yml all use this module, so they report the same problems.
 """
 
 from __future__ import annotations

@@ -102,7 +102,7 @@ def module(monkeypatch, tmp_path):
         for name, stand_in in (
             ("BackupJobRunner", Programs),
             ("Restore", Restore),
-            ("observe", observe),
+            ("read_state_before_restore", observe),
             ("AnsibleModule", lambda **_: fake),
         ):
             monkeypatch.setattr(redis_restore, name, stand_in)

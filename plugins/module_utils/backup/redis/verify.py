@@ -113,8 +113,8 @@ def download_snapshot(restic, snapshot, directory):
     for name in ("keys", "bytes", "rdb"):
         if found[name] != manifest[name]:
             raise Damaged(
-                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} is damaged: its `{name}` value is {found[name]}, "
-                f"but its manifest records {manifest[name]}"
+                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} is damaged: it has {found[name]} as its "
+                f"`{name}` value, but its manifest records {manifest[name]}"
             )
     return manifest
 

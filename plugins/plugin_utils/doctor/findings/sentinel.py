@@ -91,7 +91,9 @@ def _explain_missing_peer_sentinels(case, deployment, host, monitor):
     Return (details, command that tests the port). The command is "" unless the network may be the cause.
     """
     flags = monitor["sentinels"] if monitor else {}
-    stopped, running, unknown, tests = [], [], [], []
+    running: list[str] = []
+    unknown: list[str] = []
+    stopped, tests = [], []
     for peer in deployment["sentinels"]:
         name, endpoint = peer["host"], peer["endpoint"]
         state = case.get_observed_state(name, "sentinel") if case.is_server_inspected(name, "sentinel") else None
