@@ -128,8 +128,8 @@ def run_operation_and_write_result(operation, main, kind):
 def _wait_for_child_processes():
     """Wait until all child processes in this systemd unit's cgroup have exited.
 
-    restic's ssh child exits slightly after restic. systemd can miss the exit of the last process if the main process
-    has exited first.
+    The ssh process that restic starts exits slightly after restic. If it outlives this process, systemd may not notice
+    that the unit has finished.
     """
     until = time.monotonic() + CHILD_EXIT_TIMEOUT_SECONDS
     with contextlib.suppress(OSError, IndexError):

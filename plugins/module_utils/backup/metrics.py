@@ -42,10 +42,7 @@ def compute_longest_schedule_interval(calendar):
 
 
 def find_last_scheduled_time(calendar, now):
-    """Return the most recent Unix time at which a systemd OnCalendar schedule was due, or None.
-
-    All hosts get the same result.
-    """
+    """Return the most recent Unix time at which a systemd OnCalendar schedule was due, or None."""
     since, last = now - (compute_longest_schedule_interval(calendar) or 366 * 86400) - 1, None
     while True:
         moments = _list_scheduled_times(calendar, f"--base-time=@{int(since)}")

@@ -145,7 +145,7 @@ class Restic:
 def _has_only_ownership_errors(text):
     """Whether `restic restore` failed only to set file owners, in which case the restored data is complete.
 
-    The UIDs of another host are not mapped in the unit's user namespace.
+    This happens with another host's backup, whose UIDs do not exist in this systemd unit's user namespace.
     """
     found = re.findall(r"^ignoring error for .*$", text, re.MULTILINE)
     count = re.search(r"^Fatal: There were (\d+) errors$", text, re.MULTILINE)

@@ -22,13 +22,14 @@ def find_size_drop(before, after):
 
 
 def find_backups_after_size_drop(backups, compare, key="id"):
-    """Find the backups taken after a sharp drop in data size, and the backups that must not be expired.
+    """Detect backups that are much smaller than an earlier one, and choose the backups to keep for recovery.
 
-    Return ({backup name: drop}, names to keep). `backups` are dicts, newest first, with the name under `key` and the
-    time under "at". `compare(older, newer)` returns a drop as find_size_drop() does. Each drop in the result also has
-    "from", the last backup before it. A drop is reported until the data has grown back to half or the operator has
-    accepted it. Three backups are kept: the last one before the drop, the first one after it (its log covers the time
-    of the loss), and the last one that is still too small (the grace period counts from it).
+    Return ({backup name: drop in size}, names to keep). `backups` are dicts, newest first, with the name under `key`
+    and the time under "at". `compare(older, newer)` returns the drop in size or None; the older backup's name is added
+    to it as "from".
+
+    For each drop, keep the last large backup and the first and last small ones, until a week after the last small one.
+    A backup that the operator has accepted becomes the new reference size.
     """
     shrunk: dict = {}
     candidates: list = []

@@ -38,9 +38,9 @@ def find_keys(client, target):
 
 
 def count_keys(client, target, earlier=()):
-    """Count the keys that match a cache invalidation pattern but none of the `earlier` patterns, already counted.
+    """Count the keys that a cache invalidation pattern matches. Return (count, up to three example keys).
 
-    Return (count, up to three example keys).
+    Keys that also match a pattern in `earlier` are skipped, so that they are not counted twice.
     """
     excluded = [Pattern(each["pattern"]).build_matcher(each["values"])[1] for each in earlier]
     examples: list = []

@@ -38,7 +38,7 @@ class Pattern:
                 )
 
     def build_regex(self):
-        """Return the source of a regular expression that matches the keys, as bytes."""
+        """Convert this key pattern into a regular expression, returned as uncompiled bytes."""
         renderers = {"text": lambda value: re.escape(value), "name": lambda _: "[^:]+", "any": lambda _: ".*"}
         return "".join(renderers[kind](value) for kind, value in self.parts).encode()
 

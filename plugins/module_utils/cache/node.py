@@ -7,7 +7,7 @@ from ..redis.connection import redis
 
 
 def query_slot_ownership(client):
-    """Return the node's slot ownership, or None if cluster mode is disabled."""
+    """Return the hash slots that a node owns, is migrating and is importing, or None if cluster mode is disabled."""
     if not int(client.info("cluster").get("cluster_enabled", 0)):
         return None
     return nodes.parse_slot_ownership(client.execute_command("CLUSTER", "NODES").decode())

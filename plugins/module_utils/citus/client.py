@@ -68,7 +68,7 @@ def strip_public_schema(name):
 def connect_to_local_server(params):
     """Open an autocommit connection to the local PostgreSQL server over its Unix socket.
 
-    `params` are options.CONNECTION, optionally with a `timeout` setting.
+    `params` has socket_dir, port, database and user. Its optional `timeout` is a PostgreSQL setting as "name=value".
     Raises Absent if the driver, server or database is missing.
     """
     if psycopg2 is None:

@@ -105,7 +105,7 @@ def read_metadata_of_all_nodes(
 ) -> dict[str, Metadata]:
     """Read the Citus metadata of every reachable node, through a connection to any one node.
 
-    The result is Cluster["metadata"].
+    Return {"address port": metadata}. The coordinator's key is "coordinator" instead.
     """
     metadata = _try_read_metadata_of_all_nodes(connection, known, answered)
     if not find_nodes_with_lost_or_foreign_data(metadata, {}):
@@ -132,10 +132,10 @@ def _try_read_metadata_of_all_nodes(connection, known, answered) -> dict[str, Me
 
 
 def find_nodes_with_lost_or_foreign_data(metadata: dict[str, Metadata], hosts) -> list[Risk]:
-    """Find the Citus nodes that have lost shards or hold another node's data, and return a data loss risk for each.
+    """Return a data loss risk for each Citus node that has lost shards or holds another node's data.
 
-    `metadata` is Cluster["metadata"]. The operator cannot override these risks with cistern_confirm.
-    `hosts` is {endpoint: inventory name}, with the coordinator first.
+    `metadata` has each node's Citus metadata. `hosts` is {endpoint: inventory name}, with the coordinator first. The
+    operator cannot override these risks with `cistern_confirm`.
     """
     if COORDINATOR not in metadata:
         return []

@@ -47,7 +47,7 @@ class Step(typing.TypedDict):
 
 
 def derive_role_names(role: str) -> list[str]:
-    """Return the names of both application roles, the database owner first."""
+    """Return the two login roles that alternate in password rotations: `role`, which owns the database, and role_b."""
     return [role, f"{role[: MAX_NAME_LENGTH - 2]}_b"]
 
 
@@ -73,9 +73,9 @@ def read_role_login_state(connection, roles: list[str], password: str) -> dict[s
 
 
 def determine_password_rotation_state(roles: list[str], have: dict[str, Role]) -> State | None:
-    """Determine which of the two login roles is active, and which one the next password rotation uses.
+    """Determine which of the application's two login roles is active, and which one gets the next new password.
 
-    Return None if the first role does not exist.
+    `roles` has their names, the database owner first. Return None if the owner role does not exist.
     """
     if roles[0] not in have:
         return None
@@ -92,7 +92,8 @@ def determine_password_rotation_state(roles: list[str], have: dict[str, Role]) -
 def plan_password_changes(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> list[Step]:
     """Return the steps that create the PostgreSQL role `role` if necessary and set its password.
 
-    The application alternates between two login roles. If `alone` is true, the other role's password is removed.
+    `roles` are the two login roles that alternate in password rotations. If `alone` is true, the steps also remove the
+    password of the one that is not `role`.
     """
     steps: list[Step] = [
         {"do": "allow login" if name in have else "make", "role": name}
@@ -106,9 +107,9 @@ def plan_password_changes(roles: list[str], have: dict[str, Role], role: str, al
 
 
 def set_password(connection, roles: list[str], role: str, password: str) -> None:
-    """Set the password of one of the two application roles, and remove the password of the other.
+    """Set the password of `role`, one of the application's two login roles, and remove the other role's password.
 
-    An empty `role` means the active role.
+    If `role` is "", use the role that has this password, or else one that has any password.
     """
     have = read_role_login_state(connection, roles, password)
     in_use = determine_password_rotation_state(roles, have)

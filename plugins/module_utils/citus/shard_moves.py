@@ -77,10 +77,10 @@ def format_task_error(message):
 
 
 def wait_for_rebalance(connection, job, until, pause, hosts):
-    """Wait for a rebalance job. Return None once it has finished, or its progress if it still runs at `pause`.
+    """Wait for a Citus rebalance job, and return None once it has finished.
 
-    `pause` is a monotonic time.
-    Raises Failed if the job is cancelled, a move fails repeatedly, or the monotonic time `until` is reached.
+    `pause` and `until` are time.monotonic() deadlines. At `pause`, return the job's progress instead. At `until`, raise
+    Failed. Also raises Failed if the job is cancelled or a shard move fails repeatedly.
     """
     while True:
         now = read_rebalance_progress(connection, job, hosts)

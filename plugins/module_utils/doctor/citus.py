@@ -44,7 +44,7 @@ def collect_citus_node_state(want, sockets):
 
 
 def _read_metadata(want, data):
-    """Return the node's Citus metadata, or None if the node has databases that cannot be queried."""
+    """Return the node's Citus metadata, which is empty without Citus. None if a node with data cannot be queried."""
     has_citus = run_json_query(want, "SELECT to_json(EXISTS (SELECT FROM pg_extension WHERE extname = 'citus'))")
     if has_citus:
         return run_json_query(want, membership.METADATA_QUERY)
@@ -54,7 +54,8 @@ def _read_metadata(want, data):
 def run_json_query(want, statement):
     """Run an SQL query with psql and return its JSON result, or None after an error or timeout.
 
-    citus/client.py changes the effective user ID to connect, which would affect the probe's other threads.
+    psql runs in its own process because peer authentication needs the OS user postgres, and switching this process's
+    user would affect all its threads.
     """
     psql = ["psql", "-XAtqw", f"--port={want['port']}", f"--dbname={want['database']}", f"--command={statement}"]
     options = f"PGOPTIONS=-c search_path=pg_catalog -c statement_timeout={logs.SECONDS}s"

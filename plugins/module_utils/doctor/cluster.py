@@ -10,10 +10,10 @@ CHUNK = 1024
 
 
 def collect_cluster_node_state(connection: redis_queries.Connection):
-    """Return a node's view of the Redis Cluster, its unanswered pings, and its keys in slots that it does not own.
+    """Return the state of the Redis Cluster as one node reports it, or {} if cluster mode is off.
 
-    The result is a NodeView (redis/cluster/contract.py), or {} if cluster mode is off. It adds `unanswered`, which is
-    {node ID: seconds since an unanswered cluster bus ping}, and `stray`, the slot ranges with such keys.
+    In the result, `unanswered` is {node ID: seconds that a cluster bus ping has gone unanswered}. `stray` lists the
+    slot ranges in which this node has keys although it does not own them.
     """
     text = connection.call_or_none("CLUSTER", "NODES")
     if not text:

@@ -115,9 +115,9 @@ def _parse_config_with_temporary_server(text, file):
 
 
 def _query_running_server_state(connection: redis_queries.Connection, meaning):
-    """Return a running server's INFO, settings, latency, slow log, cluster view and drift from redis.conf.
+    """Return a running server's INFO, settings, latency, slow log, cluster state and differences from redis.conf.
 
-    `info` and `later` are INFO samples taken SAMPLE_SECONDS apart.
+    INFO is read twice, about a second apart, and returned as `info` and `later`.
     """
     pings = []
     for _number in range(5):

@@ -105,9 +105,9 @@ def describe_error(error):
 def probe_endpoint(state, address, port, passwords, read):
     """Test whether a Redis server or Sentinel accepts a connection and a login at one address and port.
 
-    Returns {connects, login} or {connects, why}. `state` collects the findings for all addresses of the server. After
-    the first successful login, the result of `read(connection)` is added to it. `passwords` contains the inventory's
-    password, then the one in the server's configuration file if it differs.
+    Return {connects, login}, or {connects, why} after an error. `passwords` has the inventory's password and optionally
+    a fallback. The dict `state` is shared by all probes of one server: the first probe that logs in adds the result of
+    `read(connection)` to it.
     """
     connects, users = False, redis_connection.list_usernames_to_try(port)
     try:

@@ -37,9 +37,10 @@ def collect_unit_state_and_logs(unit, log=""):
 
 
 def read_package_versions_and_fixed_cves(name):
-    """Return a package's installed and available versions, and the CVE IDs that its installed changelog lists.
+    """Return a package's installed and available versions, and the CVEs that the installed version fixes.
 
-    The result is {version, offered, security, closed}. `closed` has the CVE IDs.
+    The result has the installed `version`, the apt candidate (`offered`), whether a `security` update exists, and the
+    CVE IDs in the package's changelog (`closed`).
     """
     return {**facts.query_package_versions([name])[name], "closed": changelog.read_fixed_cves([name])}
 

@@ -26,10 +26,9 @@ def find_why_start_was_blocked(unit):
 def find_corrupt_data_file_in_log(want, settings, journal):
     """Search the Redis log for a corrupt RDB or AOF file since the last successful start; return details or None.
 
-    The result is {error, format, file, entries, has_guard}.
-
-    `format` ("aof" or "rdb") is that of the damaged part, and `file` is the argument for its redis-check program.
-    `entries` are the RDB and AOF files and directories in the data directory.
+    The details are the log line (`error`), the `format` ("aof" or "rdb"), the `file` to pass to redis-check-aof or
+    redis-check-rdb, all RDB and AOF paths (`entries`), and whether the unit has Cistern's pre-start data check
+    (`has_guard`).
     """
     log = (logs.read_file_tail(want["log"], LOG_BYTES) or "\n".join(journal)).rpartition(STARTED)[2]
     errors = [line for line in log.splitlines() if re.search(f"{AOF_ERRORS}|{RDB_ERRORS}", line)]

@@ -9,7 +9,7 @@ import tempfile
 
 
 def write_atomically(path, text, mode=0o644, errors="strict", **more):
-    """Atomically replace a file with UTF-8 text, keeping line endings. See open_for_atomic_replace() for `more`."""
+    """Atomically replace a file with UTF-8 text. Extra keyword arguments are passed to open_for_atomic_replace()."""
     with open_for_atomic_replace(path, mode, **more) as file:
         file.write(text.encode("utf-8", errors))
 

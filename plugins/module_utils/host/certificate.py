@@ -98,7 +98,10 @@ def find_client_certificate_renewal_reason(tls: Certificate, common_name="") -> 
 
 
 def find_reason_to_renew_client_certificate_now(tls: Certificate | None) -> str:
-    """Return why the mTLS client certificate must be replaced now, or "". A change of CA alone does not count."""
+    """Return why the mTLS client certificate must be replaced now, or "" if it need not be.
+
+    Replacement is not urgent if the only reason is that the certificate is from a previous CA.
+    """
     reason = find_client_certificate_renewal_reason(tls) if tls else ""
     return "" if reason == OTHER_CA else reason
 
@@ -118,10 +121,10 @@ def detect_client_certificate_from_old_ca(tls: Certificate | None) -> str:
 
 
 def check_certificate_files_for_renewal(tls: Certificate | None) -> dict:
-    """Check from the files alone whether the certificates need renewal and the CA bundle is up to date.
+    """Check whether the certificates need renewal and the CA bundle is up to date, without connecting to the server.
 
-    Return {certificate, client_certificate, trusts}, or {} without TLS.
-    An expired certificate or a damaged CA bundle prevents connections, so it must be detected without one.
+    Return the renewal reasons (`certificate`, `client_certificate`) and whether the bundle is up to date (`trusts`), or
+    {} without TLS.
     """
     if not tls:
         return {}
@@ -228,7 +231,7 @@ def _normalize_host_name_or_ip(name):
 
 
 def disable_rotation_unless_allowed(tls, may_rotate):
-    """Return a copy of the TLS options in which certificate rotation is turned off unless `may_rotate` is true."""
+    """Return a copy of the TLS options. If `may_rotate` is false, the copy does not request a certificate rotation."""
     return {**tls, "rotate": tls["rotate"] and may_rotate} if tls else None
 
 

@@ -25,16 +25,16 @@ PROGRAMS = (
 
 
 def gather_host_facts(names, paths, claims=None):
-    """Gather this host's OS release, hardware, and the state of the packages `names` and the files `paths`.
+    """Gather this host's OS release and hardware, and the state of the given packages (`names`) and files (`paths`).
 
-    * distribution, release, memory_mb, cores, container: the system.
+    * distribution, release, memory_mb, cores, container: the OS and hardware.
     * packages: {name: {version, hold}} of the installed packages.
     * files: {path: {owner, group, mode, sha256}} of the existing files.
-    * programs: existing paths that belong to Cistern's services.
-    * closed: CVE IDs in the changelog of the Redis package, or None.
-    * offered: the apt candidate version of the first missing package.
-    * versions_unknown_reason: the reason why check mode cannot determine the versions of missing packages, or "".
-    * host: the current use of the resources in `claims`; see claims/observe.py.
+    * programs: the paths of files that Cistern has installed for its services, such as backup units.
+    * closed: the CVE IDs that the Redis package's changelog lists as fixed, or None.
+    * offered: the version that apt would install for the first missing package.
+    * versions_unknown_reason: why check mode cannot determine the versions of missing packages, or "".
+    * host: what currently uses the ports, directories and units that `claims` lists as required.
     """
     release = _read_os_release()
     installed = packages.query_installed_packages(names)

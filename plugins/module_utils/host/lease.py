@@ -15,10 +15,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 
 
 def acquire_lease(directory: Path, holder: dict, duration: float, replace: str = "") -> dict:
-    """Take or renew the lock unless another holder has it. Return the lease in effect: {holder, renewed, duration}.
+    """Take or renew the expiring lock (lease) that keeps concurrent playbook runs apart, unless another run has it.
 
-    `holder` has an "id". `replace` is the ID of a holder that is known to have exited. Times are seconds of the host's
-    monotonic clock, so the controllers' clocks do not matter.
+    Return the lease now in effect, as {holder, renewed, duration}. `holder` identifies a run by its "id". `replace` is
+    the ID of an exited run whose lease may be taken over. Times are seconds on this host's monotonic clock.
     """
     directory.mkdir(parents=True, exist_ok=True)
     with open(directory / ".mutex", "w", encoding="ascii") as mutex:

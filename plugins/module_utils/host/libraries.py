@@ -9,9 +9,9 @@ PACKAGED, SYSTEM = "/usr/lib/python3/dist-packages", "/usr/bin/python3"
 
 
 def check_python_libraries(names, packages):
-    """Return an error if Python libraries are missing and this interpreter cannot use their apt packages.
+    """Return a list with one error if Python libraries are missing and apt cannot supply them, otherwise [].
 
-    The result is [message] or [].
+    apt can supply them only if Ansible uses a Python interpreter that imports the system's packages.
     """
     if _is_system_python():
         return []
@@ -26,7 +26,7 @@ def check_python_libraries(names, packages):
 
 
 def _is_system_python():
-    """Return whether this interpreter can use apt's packages. Compiled extensions require the same version."""
+    """Return whether this interpreter has the system Python's version and imports libraries installed by apt."""
     own = f"python{sys.version_info[0]}.{sys.version_info[1]}"
     return PACKAGED in sys.path and os.path.basename(os.path.realpath(SYSTEM)) == own
 

@@ -4,7 +4,7 @@ import time
 
 
 def wait_until_no_problems(find_problems, seconds):
-    """Poll until `find_invalid_settings()` returns nothing or the time is up. Return its last result."""
+    """Poll until `find_problems()` returns no problems or `seconds` have passed. Return its last result."""
     deadline = time.monotonic() + seconds
     while (problems := find_problems()) and time.monotonic() < deadline:
         time.sleep(0.5)

@@ -54,11 +54,11 @@ HARMLESS = Hazard(Effect.NONE)
 
 
 def refuse_unconfirmed_risks(steps, hazards: typing.Mapping[str, Hazard], want, have) -> list[Risk]:
-    """Refuse steps that endanger data unless the operator has confirmed them, and return the confirmed risks.
+    """Check planned steps for risks of data loss, and raise LosesData unless the operator has confirmed them all.
 
-    The caller must keep a copy of the affected data.
-    Each step is a dict with its type in "do". `want["confirm"]`, if present, lists the confirmed targets.
-    Raises LosesData with one argument per unconfirmed risk, and KeyError for an unclassified step type.
+    Return the confirmed risks; the caller must keep a copy of the data at risk. `want["confirm"]` lists the names that
+    the operator passed in `cistern_confirm`. `hazards` maps each step type (`step["do"]`) to its risk check; an unknown
+    type raises KeyError.
     """
     risks: list[Risk] = []
     for step in steps:

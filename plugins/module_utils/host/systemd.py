@@ -68,11 +68,10 @@ def read_unit_states(names) -> dict[str, UnitOfAnyKind]:
 
 
 def _query_properties_after_daemon_reload(units):
-    """Read each unit's properties with `systemctl show`, waiting briefly for a pending daemon-reload.
+    """Return {unit: {property: text}} from `systemctl show`, after waiting briefly for NeedDaemonReload to clear.
 
-    Return {unit: {property: text}}.
-    Enabling a unit sets NeedDaemonReload on all units until the next reload (unit_file_state_outdated in systemd's
-    src/core/unit.c). Another instance on the machine may be doing so, so wait briefly for the flag to clear.
+    Enabling any unit sets that flag on all units until the next daemon-reload (unit_file_state_outdated in systemd's
+    src/core/unit.c). A parallel task on this machine may be between those two steps.
     """
     deadline = time.monotonic() + DAEMON_RELOAD_SECONDS
     while True:

@@ -69,15 +69,14 @@ def _format_acl_path_for_message(path):
 def parse_default_user(text, channels=True):
     """Return the passwords and permissions of the user `default` in an ACL file or redis.conf.
 
-    If the user is undefined, it is unrestricted.
-
-    `channels` is whether new users may use all channels (acl-pubsub-default). The state has the keys:
+    If the user is undefined, it is unrestricted. `channels` is whether new users may use all channels
+    (acl-pubsub-default). The result has these keys:
 
     * on, nopass: the ACL flags
     * digests: the password hashes
     * commands: whether the rules start from +@all
-    * denied: the commands and categories removed since then
-    * granted: those added since a category was last removed
+    * denied: the commands and categories that the rules remove after +@all
+    * granted: the commands and categories that the rules add after the last removal of a category
     * channels: the allowed channel patterns
     """
     found = [words[2:] for words in map(_split_line, text.split("\n")) if _is_default_user_line(words)]
@@ -174,10 +173,10 @@ def validate_default_user_password(path, state, password):
 
 
 def has_conflicting_default_user(text, password, default_user=True):
-    """Whether a `user default` line in redis.conf would override the inventory's settings at the next start.
+    """Whether redis.conf would give the ACL user `default` the wrong password or on/off state at the next start.
 
-    The line could change the password, or whether the user is enabled (`default_user`). CONFIG REWRITE adds such a
-    line, and it takes precedence over requirepass. Disabling `default` requires such a line.
+    `default_user` is whether the user should be enabled. CONFIG REWRITE adds a `user default` line, which overrides
+    requirepass. Without such a line, the user is always enabled.
     """
     state = parse_default_user(text)
     if not default_user:
@@ -207,9 +206,10 @@ def validate_rules(wanted, version):
 
 
 def adjust_user_lines_for_acl_file_change(text, previous_path, path):
-    """Return the text of redis.conf with its `user` lines adjusted for enabling or disabling an ACL file.
+    """Return the text of redis.conf, adjusted for switching to or from an ACL file.
 
-    With an ACL file (`path`), the lines are removed. Without one, those of the previous ACL file are appended.
+    If an ACL file will be used (`path` is set), remove all `user` lines. Otherwise, append the `user` lines of the ACL
+    file that was used before (`previous_path`).
     """
     if path:
         return redis_conf.remove_directives(text, ("user",))
@@ -247,7 +247,10 @@ def check_file_mode(path):
 
 
 def make_default_user_unrestricted(text):
-    """Return an ACL file for a temporary validation server: `default` is unrestricted, line numbers are kept."""
+    """Return a copy of an ACL file in which `default` needs no password, so that a test server can be queried.
+
+    The original `default` line is renamed instead of removed, so that errors have the original line numbers.
+    """
     lines = []
     for line in text.split("\n"):
         words = _split_line(line)

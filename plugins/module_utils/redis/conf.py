@@ -103,13 +103,11 @@ def get_replicaof(text):
 
 
 def preserve_lines_written_by_redis(text, on_disk, follow=None, ours=()):
-    """Return the generated redis.conf plus the replicaof and user lines that Redis wrote to the existing file.
+    """Return the new redis.conf (`text`) plus the `replicaof` and `user` lines of the existing one (`on_disk`).
 
-    `text` is the generated configuration, and `on_disk` is the existing one.
-
-    The line for `default` is dropped: CONFIG REWRITE adds it, and its old password hash would override a new
-    requirepass. The lines of the users in `ours` are dropped because `text` contains them. `follow` overrides the
-    file's replicaof with an endpoint, or with "" for a primary.
+    Redis writes these lines itself. Lines for the users in `ours` are skipped, because `text` defines them. So is the
+    line for `default`, whose old password would override a new requirepass. If `follow` is given, it replaces the
+    `replicaof` line: "address port" for a replica, or "" for a primary.
     """
     if follow is not None:
         text += f"replicaof {follow}\n" if follow else ""
@@ -123,7 +121,7 @@ def preserve_lines_written_by_redis(text, on_disk, follow=None, ours=()):
 
 
 def resolve_paths_redis_writes_to(text):
-    """Map each file and directory that a redis.conf makes the server write to its path with symlinks resolved."""
+    """Return {path: path with symlinks resolved} for the data, log, socket and ACL paths in a redis.conf."""
     found = {name: get_directive_value(text, name) for name in ("dir", "logfile", "unixsocket", "aclfile")}
     files = [get_directive_value(text, name) for name in ("dbfilename", "appenddirname", "appendfilename")]
     written = [path for path in found.values() if path]

@@ -68,8 +68,8 @@ class RedisError(RuntimeError):
 def import_redis():
     """Import and return redis-py, which takes about 0.1 s. Raises LibraryMissing.
 
-    The library is pure Python, so the distribution's package also works in an interpreter that does not normally
-    search it: a virtual environment, or the start guard's `python3 -S`.
+    The import also searches the directory of apt's Python packages, so it works in a virtual environment and under
+    `python3 -S`.
     """
     with _IMPORT_LOCK:
         is_searched = libraries.PACKAGED in sys.path
@@ -96,10 +96,10 @@ def __getattr__(name):
 
 
 def list_usernames_to_try(port):
-    """Return the ACL users to try when logging in with redis_password on a port, the more likely one first.
+    """Return the two ACL users that may accept `redis_password`: "" (meaning `default`) and cistern-admin.
 
-    "" is `default`. The order depends on whether the local redis.conf files disable `default`, which avoids failed
-    logins in the ACL log. A server on another machine is assumed to be configured like the local ones.
+    cistern-admin comes first if the local redis.conf for this port disables `default`, to avoid failed logins in the
+    ACL log. If no local file has this port, it comes first if any of them disables `default`.
     """
     is_default_off = {}
     for path in glob.glob(CONFIG_FILES):
@@ -434,10 +434,10 @@ class Client:
 
 
 def connect_to_first_address(addresses, port, password, username=None, db=0, seconds=10):
-    """Return a redis.Redis for the first of the addresses that responds. It returns bytes and retries no command.
+    """Return a redis.Redis client for the first address that responds. Replies are bytes; commands are not retried.
 
-    Without `username`, list_usernames_to_try() are tried. Raises redis.ConnectionError if no address responds, and
-    redis.AuthenticationError or redis.ResponseError if the login fails.
+    Without `username`, try the users `default` and cistern-admin. Raises redis.ConnectionError if no address responds,
+    and redis.AuthenticationError or redis.ResponseError if the login fails.
     """
     redis = import_redis()
     connection_class, _socket = _define_connection_classes(redis)

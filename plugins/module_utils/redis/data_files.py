@@ -112,7 +112,10 @@ def is_persistent(settings) -> bool:
 
 
 def get_path(settings, *directives) -> str:
-    """Return the path of the data directory, or of the file in it that `directives` such as dbfilename name."""
+    """Return the path of the Redis data directory, or of a file in it.
+
+    For example, get_path(settings, "dbfilename") returns the path of the RDB file.
+    """
     return os.path.join(*(settings.get(name) or DEFAULTS[name] for name in ("dir", *directives)))
 
 

@@ -112,7 +112,10 @@ def has_restarted_since_copy_was_made(server: DataSet, copy: DataSet) -> bool:
 
 
 def has_less_than_half_the_keys(source: DataSet, copy: DataSet) -> bool:
-    """Whether the data set `source` has fewer than half as many keys as `copy`, not explained by expiry or eviction."""
+    """Whether the data set `source` has fewer than half as many keys as `copy`.
+
+    Keys that have expired or been evicted from `source` are counted as still present.
+    """
     if not source.exact and not source.keys:
         return False
     return copy.has_data and 2 * (source.keys + source.expired) < max(copy.keys, 1)
@@ -154,7 +157,10 @@ def determine_which_has_newer_data(primary: DataSet, replica: DataSet) -> Newest
 def select_replicas_by_data_recency(
     primary: DataSet, replicas: typing.Mapping[str, DataSet], verdict: Newest
 ) -> dict[str, DataSet]:
-    """Return the replicas whose data, compared with the primary's, gives the result `verdict` (which one is newer)."""
+    """Compare each replica's data with the primary's, and return the replicas for which the result is `verdict`.
+
+    For example, Newest.REPLICA selects the replicas that have newer data than the primary.
+    """
     return {name: data for name, data in replicas.items() if determine_which_has_newer_data(primary, data) is verdict}
 
 

@@ -42,11 +42,11 @@ def select_shard_nodes(nodes, shard):
 
 
 def elect_instance_to_scan(replication, me, nodes, in_sync=None, is_up=None):
-    """Decide whether the instance on the host `me` is the one whose keys are scanned, and return an Election.
+    """Decide whether the instance on the host `me` runs the key scan, and return the decision with its reason.
 
-    `replication` is its INFO replication, and `nodes` is the deployment's [{host, address, port}].
-
-    `in_sync(node)` returns whether a node is a synchronized replica. Pass None if no password is available.
+    Replicas are preferred, in order of host name. `replication` is this instance's INFO replication, and `nodes` lists
+    the deployment's {host, address, port}. `in_sync(node)` returns whether a node is a synchronized replica; omit it if
+    no password is available to query the nodes.
     """
     others = sorted((node for node in nodes if node["host"] != me), key=lambda each: each["host"])
     if replication["role"] == "master":

@@ -77,8 +77,8 @@ def query_version_and_settings(text, users=()):
 def _expand_includes(text):
     """Return the configuration with each include line replaced by the content of the included file.
 
-    After an include, each save line replaces the previous ones (Redis 7, setConfigSaveOption in src/config.c), and
-    CONFIG REWRITE appends such lines. An empty include has the same effect on the temporary server.
+    `include /dev/null` is added after the last included file, because Redis 7 parses `save` lines differently after any
+    include: each replaces the previous ones (setConfigSaveOption in src/config.c).
     """
     lines = [f"{line}\n" for line in redis_conf.split_lines(text)]
     end = max(
@@ -92,7 +92,7 @@ def _expand_includes(text):
 def _query_settings_cached(text, rules, acl):
     """Start a temporary server with this configuration, and return its (version, settings).
 
-    The result is cached, because the observation repeats after a change.
+    The result is cached, because the module parses the same configuration again after applying changes.
     """
     directory = tempfile.mkdtemp(prefix="cistern-shadow-")
     try:

@@ -38,7 +38,10 @@ def detect_tls_migration_level(settings):
 
 
 def map_tls_and_plaintext_endpoints_to_inventory(nodes) -> dict[str, str]:
-    """For instances with both a plaintext and a TLS port, map the other "address port" to the one in the inventory."""
+    """Map each instance's alternate "address port" to the one in the inventory.
+
+    Only instances with both a plaintext and a TLS port have an alternate: the port that the inventory does not use.
+    """
     return {
         node["other"]: Endpoint(node["address"], node["port"]).format_for_comparison()
         for node in nodes

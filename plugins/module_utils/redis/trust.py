@@ -42,7 +42,10 @@ def find_ca_file(host, port):
 
 
 def _read_tls_endpoints_file(path):
-    """Return [address, port] for each endpoint in a file, or [address, port, machine address] for a loopback one."""
+    """Read the file that lists the endpoints which use TLS, and return [address, port] for each.
+
+    An entry with a loopback address has a third element: the address of the machine that it belongs to.
+    """
     try:
         with open(path, encoding="utf-8") as file:
             return [line.split() for line in file if line.strip() and not line.startswith("#")]
@@ -62,9 +65,10 @@ def _is_local_address(address):
 
 
 def find_client_certificate(path):
-    """Return the paths of the mTLS client (certificate, key) for servers that use this CA file, or None if unreadable.
+    """Return the (certificate, key) paths for mTLS connections to servers that use the CA file `path`, or None.
 
-    A Sentinel-only machine has a client certificate for only one of its deployments, which share a CA.
+    Prefer the client certificate next to the CA file. Otherwise, use that of another deployment on this machine: a
+    machine that runs only Sentinel has one client certificate for all its deployments.
     """
     own_directory, credentials = os.path.dirname(path), os.environ.get("CREDENTIALS_DIRECTORY")
     credential_keys = [os.path.join(credentials, KEY_CREDENTIAL)] if credentials else []

@@ -103,7 +103,11 @@ def format_acl_user_line(user):
 
 
 def list_managed_users(names, users, former=()):
-    """Return the names of the ACL users to create, update or remove: all `users`, plus obsolete users among `names`."""
+    """Return the names of the ACL users that Cistern must create, update or remove, never including `default`.
+
+    These are the desired `users`, plus each existing user (`names`) that starts with "cistern-" or is listed in
+    `former`. A "*" in `former` matches every user.
+    """
     removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
     return sorted((removable | {user["name"] for user in users}) - {DEFAULT})
 

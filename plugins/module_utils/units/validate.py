@@ -14,7 +14,10 @@ ROOT = "{root}"
 
 
 def select_validation_commands(want: Want, steps: list[Step]):
-    """Return the validation commands for each file that the plan writes, or that a unit changed by the plan reads."""
+    """Return the validation commands to run before the planned steps are applied.
+
+    A command is selected if the steps write one of the files that it checks, or act on a unit that reads one.
+    """
     read_by = {unit["name"]: unit["files"] + unit["reloads"] for unit in want["units"]}
     paths = [path for step in steps for path in [step.get("path", ""), *read_by.get(step.get("unit", ""), [])]]
     return [check for check in want["checks"] if any(path.startswith(tuple(check["files"])) for path in paths)]

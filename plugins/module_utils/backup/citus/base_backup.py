@@ -13,11 +13,11 @@ def parse_lsn(lsn):
 
 
 def find_base_backup(node, backups, at):
-    """Return the newest backup from which WAL replay reaches the restore point created at `at`, or None.
+    """Return the newest backup from which WAL replay can reach a restore point, or None.
 
-    `node` is [stanza, timeline, LSN, [[timeline, LSN of the switch], ...]]. The backup must become consistent before
-    the point, on the point's timeline or on an ancestor before the switch. A reinstalled node restarts its LSNs, so
-    backups taken after the point are excluded regardless of their LSN.
+    `at` is the time when the point was created. `node` is the point's WAL position on this node: [stanza, timeline,
+    LSN, timeline history]. Later backups are ignored even if their LSN is lower, because LSNs start again on a
+    reinstalled node.
     """
     _stanza, timeline, lsn, history = node
     last_positions = {**{each: parse_lsn(switch_lsn) for each, switch_lsn in history}, timeline: parse_lsn(lsn)}
@@ -28,9 +28,9 @@ def find_base_backup(node, backups, at):
 
 
 def find_restore_points_after_size_drop(points):
-    """Find the restore points created after a sharp drop in database size, and those that must not be expired.
+    """Detect sharp drops in database size, which suggest data loss, among one cluster's restore points.
 
-    `points` belong to one cluster, newest first. See shrink.find_backups_after_size_drop() for the result.
+    `points` are ordered newest first. Return ({point name: drop in size}, names of the points to keep for recovery).
     """
     return shrink.find_backups_after_size_drop(
         points,

@@ -42,8 +42,8 @@ def open_repository(job, request):
 def list_restore_points(found):
     """Return the restore points recorded in the output of `pgbackrest info`, newest first.
 
-    Each is {name, at, of, nodes}.
-    `of` is the coordinator's stanza. See point.create_restore_point() for `nodes`.
+    Each has its `name`, its creation time (`at`), the coordinator's stanza (`of`) and each node's WAL position
+    (`nodes`).
     """
     records = {
         (stanza, name.removeprefix(PREFIX)): json.loads(value)

@@ -21,7 +21,7 @@ REQUIRED_POINTS = "cistern_required_points.json"
 def write_restore_points_to_keep(job):
     """Write the list of restore points that must stay restorable to the coordinator's data directory.
 
-    Return the newest point's drop in data size (see shrink.find_backups_after_size_drop()), or None.
+    If the database was much smaller at the newest restore point than before, return that drop in size, otherwise None.
     """
     listed = [each for each in listing.list_restore_points(job.pgbackrest.info()) if each["of"] == job.stanza]
     unlisted = [{"name": name, **record} for name, record in job.load_state().get("points", {}).items()]
@@ -43,10 +43,9 @@ def format_size_drop_warning(job, name, drop):
 
 
 def expire_old_backups(job):
-    """Run `pgbackrest expire` to delete this node's old backups according to the retention setting `keep`.
+    """Delete this node's old backups with `pgbackrest expire`, and return ''.
 
-    Return '', or a warning if nothing was deleted because the coordinator has not yet listed the restore points to
-    keep.
+    If the coordinator has not yet listed the restore points to keep, delete nothing and return a warning.
     """
     required = _read_restore_points_to_keep(job)
     if not required:
@@ -60,9 +59,9 @@ def expire_old_backups(job):
 
 
 def build_retention_options(keep, backups, required, stanza):
-    """Return pgBackRest retention options that keep enough backups to reach every required restore point.
+    """Return pgBackRest retention options that keep enough backups to reach every restore point in `required`.
 
-    The counts are at least those in `keep`. `backups` are ordered oldest first.
+    `keep` has the minimum numbers of full and differential backups. `backups` are ordered oldest first.
     """
     full, differential = int(keep["full"]), int(keep.get("differential", 0))
     for point in required:

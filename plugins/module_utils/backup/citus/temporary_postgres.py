@@ -170,7 +170,8 @@ class TemporaryServer:
 def _disable_subscriptions(connection):
     """Disable all logical replication subscriptions in the restored database.
 
-    Their slots are on other servers, and those of shard moves no longer exist.
+    Otherwise, the restored copy would read from replication slots that belong to the original database or no longer
+    exist.
     """
     in_db = "subdbid = (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database())"
     query = f"SELECT subname, pg_catalog.quote_ident(subname) AS name FROM pg_catalog.pg_subscription WHERE {in_db}"

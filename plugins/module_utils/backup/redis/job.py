@@ -36,9 +36,9 @@ class Job(job.Job):
         return _RemoteNodeJob({**self.declared, **there}, self._credentials, self.state)
 
     def open_source_repository(self, request):
-        """Return the restic client for the repository to restore from, and the restic host name of its snapshots.
+        """Return (restic client, host name under which restic stored the snapshots) for the repository to restore from.
 
-        The repository is the one that the restore request names, by default the deployment's own.
+        This is the repository in request["source"] if that is set, otherwise this deployment's backup repository.
         """
         source = request.get("source")
         if not source:

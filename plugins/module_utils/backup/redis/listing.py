@@ -28,10 +28,10 @@ def main(job):
 
 
 def select_backup(found, wanted):
-    """Select a backup by `latest`, an ID prefix or a timestamp. Raises BackupFailed if none matches.
+    """Return the backup that `wanted` selects: "latest", an ID prefix or a timestamp. Raises BackupFailed.
 
-    If a backup's AOF covers the timestamp, return that backup with the timestamp in `moment`. Otherwise, return the
-    newest backup taken up to that time. See timestamps.parse_timestamp() for the timestamp syntax.
+    For a timestamp, prefer a backup whose AOF covers that time, and add the time to the result as `moment`. Otherwise,
+    return the newest backup taken up to that time.
     """
     until = None if wanted == "latest" else parse_timestamp(wanted)
     named = [each for each in found if wanted and (each["id"].startswith(wanted) or each["was"].startswith(wanted))]
@@ -64,9 +64,9 @@ def select_backup(found, wanted):
 
 
 def _find_last_backup_before_size_drop(earlier):
-    """Return {id, keys} of the newest backup that was not taken after a sharp drop in data size, or None.
+    """Return the ID and key count of the newest backup that shows no sign of data loss, or None.
 
-    A point-in-time restore compares its key count with this backup's, to detect data loss.
+    A backup shows such a sign if it is much smaller than an earlier one.
     """
     good = [each for each in earlier if not each.get("shrunk") and "keys" in each]
     return {"id": good[0]["id"], "keys": good[0]["keys"]} if good else None
@@ -75,9 +75,9 @@ def _find_last_backup_before_size_drop(earlier):
 def list_backups(snapshots):
     """Convert restic snapshots into a list of Redis backups, newest first.
 
-    Each is {id, was, at, verified, kept, host, redis} plus the statistics in NUMBERS. `was` is the original snapshot
-    ID. `kept` marks a safety backup taken before a restore, which can be selected only by ID. `shrunk` is set after a
-    sharp drop in data size. The shard snapshots of a Redis Cluster are combined into one backup.
+    Each backup has its ID, time and statistics. `was` is its snapshot ID before restic changed it for a new tag. `kept`
+    marks a safety backup taken before a restore. `shrunk` is set if the backup is much smaller than an earlier one. The
+    shard snapshots of a Redis Cluster are combined into one backup.
     """
     return _sort_backups_and_flag_size_drops(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
 
@@ -100,9 +100,9 @@ def _sort_backups_and_flag_size_drops(backups):
 
 
 def find_backups_with_size_drop(found):
-    """Find the backups taken after a sharp drop in data size, and the backups that must not be expired.
+    """Detect Redis backups that are much smaller than an earlier one, which suggests data loss.
 
-    See shrink.find_backups_after_size_drop() for the result.
+    Return ({backup ID: drop in size}, IDs of the backups to keep for recovery).
     """
     return shrink.find_backups_after_size_drop(filter_usable_backups(found), _find_size_drop_between_backups)
 

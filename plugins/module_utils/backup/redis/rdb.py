@@ -18,11 +18,10 @@ SPARE_BYTES = 256 << 20
 
 
 def download_rdb(job, client, path):
-    """Download an RDB snapshot of the instance with `redis-cli --rdb`, and return the PING latency meanwhile.
+    """Download an RDB snapshot with `redis-cli --rdb`, and return the server's PING latency during the download.
 
-    The result is {mean, worst, answers}: two latencies in seconds, and the number of PINGs.
-    redis-cli uses SYNC, so the file is a consistent snapshot. With repl-diskless-sync (the default since 7.0), the
-    server writes nothing to its disk. Use validate_rdb() to validate the file.
+    The result has the `mean` and `worst` latency in seconds, and the number of PING replies (`answers`). The file is
+    not validated.
     """
     host = client.connection_pool.connection_kwargs["host"]
     authorities = trust.find_ca_file(host, job.port)

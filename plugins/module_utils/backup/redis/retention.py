@@ -7,8 +7,8 @@ from .listing import filter_usable_backups, find_backups_with_size_drop
 def build_restic_keep_options(found):
     """Return `restic forget` options that keep the backups from before and after a sharp drop in data size.
 
-    `found` is the result of listing.list_backups(). The newest backup whose drop the operator marked as intended is
-    also kept. Without it, the same drop would be reported again for later backups.
+    `found` lists all backups. If the operator has accepted a smaller backup as intended, the newest such backup is kept
+    too, so that later backups are not reported as data loss.
     """
     protected = find_backups_with_size_drop(found)[1]
     accepted = [each for each in filter_usable_backups(found) if each.get("accepted")][:1]

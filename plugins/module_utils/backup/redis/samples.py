@@ -11,11 +11,10 @@ MAX_VALUE_BYTES = 1 << 20
 
 
 def sample_keys(connect, keyspace):
-    """Pick about COUNT random keys, in proportion to the database sizes, and return their digests and expiry times.
+    """Pick about 200 random keys, and return {(database number, key): (hash of the value, expiry time)}.
 
-    The result is {(database, key): (digest, expires)}.
-    `connect(number)` returns a client for a database, and `keyspace` is {number: key count}. `expires` is a Unix time
-    on this host's clock, or 0 for no expiry.
+    Larger databases contribute more keys. `keyspace` is {database number: key count}, and `connect(number)` returns a
+    client for a database. The expiry time is a Unix time on this host's clock, or 0 for no expiry.
     """
     total = sum(keyspace.values())
     found = {}

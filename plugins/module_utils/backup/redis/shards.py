@@ -59,7 +59,7 @@ def elect_backup_source(job, client):
 def query_slot_assignment(job):
     """Query CLUSTER NODES on all nodes, and return the slot assignment and the hosts with migrating slots.
 
-    Unreachable nodes are skipped, because a promoted replica has no open migrations.
+    Other nodes that are unreachable are skipped. Raises BackupFailed if the local node is unreachable or a login fails.
     """
     moving, texts = [], {}
     for node in job.nodes:
@@ -124,7 +124,7 @@ def copy_shard_and_retry_if_slots_moved(job, client, copy):
 
 
 def find_primaries(job):
-    """Return the inventory's Redis Cluster nodes that own hash slots. Raises BackupFailed if an owner is not listed."""
+    """Return the Redis Cluster nodes that own hash slots. Raises BackupFailed if one is not in the inventory."""
     known_nodes = cluster_nodes.parse_cluster_nodes(wait_for_slot_migrations(job).text.splitlines())[0]
     serving = {each["endpoint"] for each in known_nodes.values() if each["slots"]}
     found = [node for node in job.nodes if normalize_endpoint(node["address"], node["port"]) in serving]

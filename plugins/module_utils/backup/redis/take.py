@@ -67,9 +67,9 @@ def _choose_cluster_backup_time(job, request):
 
 
 def _find_unused_cluster_backup_id(job, moment):
-    """Return a Unix time at or just after `moment` that is not yet the ID of a complete Redis Cluster backup.
+    """Return an unused ID for a new Redis Cluster backup. IDs are Unix times; this one is at or just after `moment`.
 
-    With a used ID, the new snapshots would replace those of the existing backup.
+    Reusing the ID of a complete backup would replace that backup's snapshots.
     """
     complete = [
         int(each["id"], 16)
@@ -178,7 +178,8 @@ def _collect_server_metadata(client):
 def write_manifest(job, client, path, at, keys, drawn, **more):
     """Write and return the backup's manifest: a JSON file of key counts and value hashes that a test restore checks.
 
-    `keys` are the key counts before and after the download. `drawn` are the sampled keys that did not change meanwhile.
+    `keys` has the key counts before and after the RDB download. `drawn` has the hashes of randomly chosen keys that did
+    not change during the download.
     """
     manifest = {
         "deployment": job.deployment,

@@ -29,7 +29,8 @@ class Tally:
     def summary(self):
         """Return the key counts and memory use of the database, in total and per cache key family.
 
-        The result is {keys, bytes, without_ttl, families: {name: statistics}, unknown}, with key names as text.
+        The totals are `keys`, `bytes` and `without_ttl`. `families` has the statistics of each family, and `unknown`
+        those of the keys that match no family's pattern.
         """
         families = {name: family.summary() for name, family in self._families.items()}
         parts = [*families.values(), unknown := self._unknown.summary()]

@@ -89,7 +89,10 @@ def _get_keyspace_entries(info):
 
 
 def count_hits(info):
-    """Return keyspace_hits minus the number of PTTL and TYPE calls, so that key scans do not inflate the hit rate."""
+    """Return the number of cache hits (keyspace_hits), without those caused by Cistern's own key scans.
+
+    The scans run PTTL and TYPE, so the calls of these two commands are subtracted.
+    """
     by_scans = sum(info.get(f"cmdstat_{name}", {}).get("calls", 0) for name in ("pttl", "type"))
     return max(0, info.get("keyspace_hits", 0) - by_scans)
 
@@ -100,9 +103,9 @@ def compute_hit_rate(found, missed):
 
 
 def select_command_stats(info):
-    """Return the call count and total time of the most expensive commands, from INFO commandstats.
+    """Return {command: {calls, usec}} from INFO commandstats for the commands that took the most total time.
 
-    The result is {command: {calls, usec}}. It also has the commands that the cache report's advice needs.
+    Some commands, such as KEYS, FLUSHALL, GET and SET, are included regardless of their time.
     """
     found = {
         name[8:]: {"calls": each["calls"], "usec": each["usec"]}

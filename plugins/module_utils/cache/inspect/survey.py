@@ -8,8 +8,9 @@ from .key_stats import Tally
 def scan_databases(connect, policy, rate, by="script"):
     """Scan the keys of all non-empty databases, and return statistics per database and cache key family.
 
-    The result is {scan: scan statistics, databases: [key statistics]}.
-    `connect(number)` returns a client for a database. `rate` is in keys per second. `by` is "script" or "commands".
+    The result is {scan: scan statistics, databases: [key statistics]}. `connect(number)` returns a client for a
+    database. `rate` is in keys per second. `by` selects how keys are inspected: with a Lua "script" or with plain
+    "commands".
     """
     client = connect(0)
     scan = Scan(client, rate, by)

@@ -15,7 +15,8 @@ def write_json_file(path, positions):
 def write_text(path, text, mode=0o644):
     """Atomically replace a file with text.
 
-    A private file written by root gets the directory's owner, so that the systemd services can read it.
+    If root writes a file that is not world-readable, the file gets the same owner as its directory, so that the cache
+    warming services can read it.
     """
     owner = None
     if not mode & 0o004 and os.geteuid() == 0:
@@ -52,9 +53,9 @@ class Checkpoint:
         return tuple(positions["position"]) if positions and self._now() - positions["began"] <= shortest else None
 
     def get_first_warmed_keys(self, name):
-        """Return the first keys that were warmed for a cache key family, to check that the cache still has them.
+        """Return the first keys that an earlier warming run wrote for a cache key family.
 
-        If one is missing, the saved position cannot be trusted.
+        If Redis no longer has all of them, warming must start over instead of resuming.
         """
         return read_json_file(self._path).get(name, {}).get("first", [])
 

@@ -94,10 +94,7 @@ class Packer:
 
 
 def _make_key_builder(pattern):
-    """Return a function that builds the Redis key for a source row.
-
-    A pattern that is a prefix and one placeholder has a fast path.
-    """
+    """Return a function that builds a Redis key by filling the pattern's placeholders from a source row."""
     if len(pattern.names) == 1 and len(pattern.parts) == 2 and pattern.parts[0][0] == "text":
         head, name = pattern.parts[0][1], pattern.names[0]
 
@@ -174,7 +171,7 @@ class RateLimiter:
         self._began, self._count = now(), 0
 
     def compute_batch_size(self, most=1000):
-        """Return the batch size, which is at most a tenth of the keys allowed per second."""
+        """Return how many keys to send per batch: a tenth of the keys-per-second limit, but no more than `most`."""
         return max(1, min(most, self._rate // 10)) if self._rate else most
 
     def throttle_after_send(self, count):

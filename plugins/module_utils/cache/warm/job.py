@@ -83,8 +83,9 @@ def make_cancel_and_timeout_check(job, stops=None):
 def warm_all_key_families(job, directory, on_report=None, stops=None, probe=False):
     """Warm all cache key families of a job and return a report for each. Does nothing on a replica.
 
-    The result is {reports, evicted, primary}, with `slots` on a primary.
-    `on_report` receives the result whenever it changes. With `probe`, families that are already warm are skipped.
+    The result has the `reports`, the number of `evicted` keys, whether the server is a `primary`, and if so its hash
+    `slots`. `on_report` receives the result whenever it changes. With `probe`, families that are already warm are
+    skipped.
     """
     reports = [warm.create_progress_report(name) for name in job["families"]]
     result = {"reports": reports, "evicted": 0, "primary": True}
@@ -123,8 +124,9 @@ def warm_all_key_families(job, directory, on_report=None, stops=None, probe=Fals
 def preview_warming(job, samples):
     """Estimate for check mode how many rows each cache key family would load, and how many keys are missing.
 
-    Return [{family, rows, certain, probed, missing, why}], or None on a replica.
-    `samples` is {family: {rows, keys}} for source files that are not on this host.
+    Return one dict per family, or None on a replica. `certain` is whether `rows` is exact, `missing` counts the absent
+    keys among the `probed` ones, and `why` is any error. For source files that are not on this host, `samples` supplies
+    {family: {rows, keys}}.
     """
     connection, found = connect_to_instance(job), []
     try:

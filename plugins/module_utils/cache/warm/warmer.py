@@ -131,7 +131,10 @@ class FamilyWarmer:
         self._read_replies()
 
     def _find_resume_position(self):
-        """Return the source position at which warming resumes, or None to start over (as after FLUSHDB)."""
+        """Return the position in the data source at which an interrupted warming resumes, or None to start over.
+
+        Warming starts over if keys that it wrote earlier are gone, for example after FLUSHDB.
+        """
         checkpoints, name = self._checkpoint, self.report["family"]
         if not checkpoints:
             return None

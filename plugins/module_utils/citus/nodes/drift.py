@@ -34,8 +34,8 @@ def read_nodes_and_shard_balance(connection, want: Want) -> Have:
 def detect_membership_drift(params):
     """Check whether the cluster's nodes differ from the inventory, and report their health.
 
-    Return {differs, notes, health, refused}. Any error except a data loss refusal is treated as a difference, so that
-    the citus_node module runs and reports it.
+    Return {differs, notes, health}. If a change would lose data, `refused` lists the reasons. An error sets `differs`
+    instead of raising, so that the citus_node module runs later and reports the error.
     """
     want = typing.cast("Want", {**params, "check": True})
     try:

@@ -53,7 +53,7 @@ class Restore:
         return self.journal.get("state", "")
 
     def _is_in_progress(self):
-        """Whether this node has started restoring the requested restore point, and some node has yet to finish."""
+        """Whether this node has begun restoring the requested restore point, and some node has not finished yet."""
         ended = self._restore_state == "done" and not self.plan.get("is_resumed")
         return not ended and self.journal.get("point") == self.plan["point"]
 
@@ -95,10 +95,7 @@ class Restore:
         return [f"[RESTORE_ROW_COUNT] restored {len(found['tables'])} tables with {sum(found['tables'].values())} rows"]
 
     def _find_previous_data_directory(self):
-        """Return the path of the data directory that the last restore replaced.
-
-        Older directories would not match the other nodes.
-        """
+        """Return the path of the data directory that the last restore replaced. Raises Refused if it is gone."""
         candidates = glob.glob(f"{glob.escape(self.node['data_dir'].rstrip('/'))}.before-*")
         former = self.journal.get("former") or max(candidates, default="")
         if not os.path.isdir(former):
@@ -175,10 +172,10 @@ class Restore:
         return []
 
     def finish(self, password):
-        """Let clients connect again and resume backups after a restore.
+        """Complete a restore: set the application's password, let clients connect again and resume backups.
 
-        Return messages about the replaced data directory and about any failure to resume backups.
-        The restored data has old credentials, so the application's current role and `password` are set first.
+        The password must be set because the restored data contains the old one. Return messages that state where the
+        previous data is kept and whether resuming backups failed.
         """
         with self._connect_to_database("postgres") as connection:
             role = self.plan.get("role") or self.journal.get("role", "")

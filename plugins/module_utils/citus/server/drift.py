@@ -69,7 +69,8 @@ def _find_settings_needing_restart(want: Want, running: Running, text) -> list[s
 def detect_server_drift(params):
     """Check whether the node's PostgreSQL server differs from the inventory, and gather the node's facts.
 
-    Return {differs, notes, facts, tls, database, free_bytes, metadata, replaces_data, refused}.
+    In the result, `differs` is whether changes are needed, `notes` has warnings, and `refused` has any reasons why the
+    changes cannot be made. The other keys describe the node.
     """
     want, have = inspect_node({**params, "phase": "observe", "upgrades": {}})
     try:

@@ -87,7 +87,7 @@ def read_server_state(want: Request) -> Have:
 
 
 def find_host_problems(want: Request) -> list[str]:
-    """Return an error if postgres cannot access the data directory, and one if Python libraries are missing."""
+    """Check that the OS user postgres can reach the data directory and Python has its libraries. Return the errors."""
     text = directories.explain_inaccessible_parent(want["data_dir"], USER)
     found = (
         [f"[CITUS_DATA_DIR_INACCESSIBLE] citus_data_dir: {text}; grant access (chmod o+x), or set another path"]
@@ -123,7 +123,7 @@ def read_installed_version(major) -> tuple[int, int] | None:
 
 
 def find_current_port(want: Request, have: Have) -> int:
-    """Return the server's current port, which differs from the requested one until a restart."""
+    """Return the port that the server uses now. A new port in the inventory takes effect only after a restart."""
     on_disk = have["files"].get(want["conf"]["path"])
     text = (on_disk["text"] if on_disk else None) or ""
     for line in _read_postmaster_port(want):
@@ -161,8 +161,8 @@ def _inspect_running_server(connection) -> Running:
 def _inspect_database(connection, want: Database) -> FoundDatabase:
     """Return whether the application's database exists, its owner, and the state of its login roles.
 
-    The result is {exists, owner, role, observers}.
-    `role` is the result of roles.determine_password_rotation_state(). `observers` are Cistern's monitoring roles.
+    In the result, `role` has the password rotation state of the application's roles, and `observers` lists Cistern's
+    monitoring roles.
     """
     databases = citus_sql.fetch_rows(
         connection, "SELECT pg_get_userbyid(datdba) AS owner FROM pg_database WHERE datname = %s", [want["name"]]

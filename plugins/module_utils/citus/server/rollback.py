@@ -17,9 +17,9 @@ def _get_backup_path(want: Want) -> str:
 
 
 def back_up_settings(want: Want, have: Have) -> None:
-    """Back up the PostgreSQL settings file for a rollback, before it is replaced.
+    """Copy the PostgreSQL settings file before it is replaced, so that the change can be rolled back.
 
-    An existing backup is overwritten only if the current file's settings are in effect.
+    An existing copy is kept unless the running server has applied every setting in the current file.
     """
     current, running = have["files"][want["conf"]["path"]], have["running"]
     is_in_effect = running and not any(row["pending_restart"] for row in running["settings"].values())
@@ -35,7 +35,8 @@ def discard_settings_backup(want: Want) -> None:
 def restore_previous_settings(want: Want, have: Have) -> bool:
     """Roll back the PostgreSQL configuration files. Return whether any file was restored.
 
-    The settings file is restored from its backup copy. The others get the content observed before the change (`have`).
+    The file with the server settings is restored from its backup copy. Other files, such as pg_hba.conf, get the
+    content that was recorded in `have` before the change.
     """
     restored = False
     for file in want["files"]:

@@ -93,10 +93,10 @@ def _compute_memory_settings(total, clients):
 
 
 def compute_connection_limits(cluster):
-    """Return the connection limits for the cluster's size.
+    """Return max_connections and the related PostgreSQL settings for the number of nodes and clients.
 
-    Any node can accept clients and open a connection pool to every node. Each node therefore needs connections for its
-    own clients, for the pools of all nodes including itself, and for operators.
+    Every Citus node opens connections to every node, including itself. max_connections must cover these internal
+    connections, the node's own clients and a reserve for superusers.
     """
     nodes, clients = round_up_node_count(cluster["nodes"]), cluster["clients"]
     pool = max(MIN_POOL_SIZE, min(clients, MAX_INTERNAL_CONNECTIONS // nodes))

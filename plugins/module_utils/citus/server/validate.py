@@ -37,7 +37,10 @@ def _query_setting(command, name):
 
 @contextlib.contextmanager
 def _stage_new_config(want: Want):
-    """Yield a postgres command line that uses temporary copies of the new configuration and the control files."""
+    """Yield a postgres command line for testing the new configuration without touching the live server.
+
+    The command uses a temporary copy of the configuration and a minimal temporary data directory.
+    """
     work = tempfile.mkdtemp(prefix="cistern-postgres-")
     try:
         shutil.copytree(get_config_dir(want), f"{work}/conf")

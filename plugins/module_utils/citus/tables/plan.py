@@ -51,9 +51,10 @@ def _validate_tables_and_apply_defaults(want: Want) -> dict[str, Table]:
 
 
 def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, Group]:
-    """Assign each distributed table to its Citus colocation group. Return {table: {head, default, shards}}.
+    """Assign each distributed table to its Citus colocation group. Return {table: group}.
 
-    `head` is the table or group name that identifies the colocation group.
+    A group has an identifying name (`head`), whether it uses Citus' default colocation (`default`), and its shard count
+    or None (`shards`).
     """
     distributed = {name: table for name, table in tables.items() if table["type"] == "distributed"}
     heads = {name: _resolve_colocation(name, distributed, tables, have) for name in distributed}
@@ -221,7 +222,11 @@ def describe_step(step: Step) -> str:
 
 
 def collect_table_warnings(want: Want, have: Have) -> list[str]:
-    """Return warnings about missing tables, replica identities, blocked writes and leftover local rows."""
+    """Return warnings about the tables in the inventory.
+
+    They cover tables that do not exist, lack a replica identity, will block writes while being distributed, or have
+    left unused rows on the coordinator.
+    """
     tables = _validate_tables_and_apply_defaults(want)
     to_copy: list = []
     leftovers: list = []

@@ -11,11 +11,11 @@ ENABLED = "/etc/systemd/system/*.wants/*.service"
 
 
 def list_unmanaged_redis_units_enabled_at_boot(ours, directories, pattern=ENABLED):
-    """List the enabled Redis systemd units that Cistern does not manage, with their ports and data directories.
+    """List the Redis and Sentinel systemd units that start at boot but are not managed by Cistern.
 
-    Return [{unit, program, conf, port, addresses, directory}] for the units that are not in `ours`.
-    Units with an unreadable configuration file are omitted. "directory" is the data directory, or "" for a Sentinel. If
-    it resolves to one of the given directories, that path is returned.
+    Return [{unit, program, conf, port, addresses, directory}]. `ours` names the managed units. Units with an unreadable
+    configuration file are omitted. A data directory that is one of `directories` under another path, such as a symlink,
+    is reported with the path from `directories`.
     """
     found = {os.path.basename(path): path for path in sorted(glob.glob(pattern))}
     units = [_parse_unit(name, path) for name, path in found.items() if name not in ours]

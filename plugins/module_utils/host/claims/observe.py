@@ -33,9 +33,9 @@ SERVERS = ("redis", "valkey", "keydb", "postgres")
 
 
 def inspect_required_host_resources(claims):
-    """Inspect the current use of the ports, directories, units and addresses that a run requires.
+    """Find out what currently uses the ports, directories, units and addresses that the playbook needs on this host.
 
-    Return {listeners, servers, at_boot, units, overrides, unusable, own, lacks, clusters, names}, or {} without claims.
+    `claims` lists these resources. Return the findings by kind, such as `listeners` for ports, or {} without `claims`.
     """
     if not claims:
         return {}

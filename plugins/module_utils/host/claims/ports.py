@@ -15,9 +15,8 @@ LISTENS, CONNECTED = "0A", "01"
 def list_listening_sockets(ports):
     """List the TCP sockets that listen on the given ports, and the processes that own them.
 
-    Return [{port, address, user, process, suspects}].
-    processes.py describes `process`. If it is not visible, it is None and `suspects` lists the units of the socket's
-    user.
+    Return [{port, address, user, process, suspects}]. If the owning process cannot be identified, `process` is None and
+    `suspects` lists the systemd units that run as the socket's user.
     """
     found = [each for table in TABLES for each in _read_listeners(table, set(ports))]
     holders = processes.find_socket_owners({each["inode"]: each["uid"] for each in found}) if found else {}

@@ -10,10 +10,7 @@ HARMLESS = {"--supervised": None, "--daemonize": "no"}
 
 
 def find_override_conflicts(claims, found):
-    """Yield an error for each custom systemd drop-in whose ExecStart or User conflicts with the inventory.
-
-    See observe.py for the shapes.
-    """
+    """Yield an error for each custom systemd drop-in whose ExecStart or User conflicts with the inventory."""
     for claim in claims["units"]:
         overrides = found.get("overrides", {}).get(claim["unit"]) or {}
         commands = overrides.get("ExecStart") or []

@@ -19,8 +19,8 @@ KNOWN = {"path": "", "value": ""}
 def find_custom_unit_overrides(name, directories=DIRECTORIES):
     """Find the custom unit files and drop-ins that override a systemd unit's ExecStart or User.
 
-    Return {setting: [{path, value}]} with the effective User and each effective ExecStart.
-    Settings without a custom value are omitted. Values from the package or from Cistern appear as KNOWN.
+    Return {setting: [{path, value}]} with the values in effect. Settings that are not overridden are omitted. For a
+    value from the package or from Cistern, `path` and `value` are "".
     """
     found = {key: [KNOWN] for key in KEYS}
     for path in _find_unit_file(name, directories):
@@ -62,7 +62,7 @@ def _list_drop_in_directory_names(unit):
 
 
 def _find_unit_file(unit, directories):
-    """Return [path] of the unit file that overrides the packaged one, or []."""
+    """Return a one-element list with the path of the custom unit file that overrides the packaged unit, or []."""
     names = [unit, *(name for name in _list_drop_in_directory_names(unit) if "@." in name)]
     found = [
         f"{directory}/{name}" for name in names for directory in directories if os.path.isfile(f"{directory}/{name}")

@@ -62,7 +62,7 @@ class Run:
         return handlers[step["do"]](step)
 
     def _mark_pending_migrations_on_targets(self, steps: list[Step]):
-        """Set one slot to IMPORTING on each migration target, so a later run can detect an interrupted migration."""
+        """Set one slot to IMPORTING on each node that will receive slots, so a rerun detects unfinished migrations."""
         # Skip nodes that are still replicas: they reject SETSLOT, and a failover would leave a marked slot without an
         # owner.
         replicas = {step["at"] for step in steps if step["do"] in ("fail over", "detach")}
@@ -174,11 +174,10 @@ class Run:
     # -- Slots
 
     def _wait_until_ready_to_migrate(self, source, target):
-        """Wait until both nodes of a migration accept writes and know which slots the source owns.
+        """Wait until both nodes of a slot migration accept writes and know which slots the source node owns.
 
-        That takes a new node a few seconds.
-
-        A node ignores ownership updates for a slot that it imports, so a slot marked too early stays unassigned there.
+        A new node needs a few seconds to learn the slot owners. It would never learn the owner of a slot that is set to
+        IMPORTING before then.
         """
         until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
         for endpoint in (source, target):

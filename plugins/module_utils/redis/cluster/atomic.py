@@ -60,9 +60,9 @@ class AtomicMigrator(SlotMigrator):
         self.chunk = max(1, int(len(remaining) * min(4.0, TARGET_TASK_SECONDS / (time.monotonic() - began))))
 
     def _find_partly_migrated_slots(self, slots: list[int]) -> list[int]:
-        """Return the slots of which the target node already holds some keys. An atomic import would delete those keys.
+        """Set the slots to IMPORTING on the target node, and return those in which it already has keys.
 
-        The target counts them only while the slot is importing, and a failover clears that state.
+        An atomic slot migration would delete these keys. Redis counts them only while the slot is IMPORTING.
         """
         self._set_slots_importing([OpenSlot(slot=slot, state="importing", node=self._ids["source"]) for slot in slots])
         counts = self.target.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])

@@ -12,7 +12,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 
 
 def _find_replicas_of_lost_primaries(want: Want, now: Topology) -> dict[str, list[str]]:
-    """Map each lost primary that still owns slots to the replicas that could replace it, all as node IDs."""
+    """Return {primary ID: IDs of replicas that could replace it} for each primary that is permanently lost.
+
+    Such a primary still owns slots, but is unreachable and no longer in the inventory.
+    """
     declared = {now.ids.get(each["endpoint"]) for each in want["nodes"]}
     return {
         name: [each for each, of in now.of.items() if of == name and (each in declared or each not in now.unreachable)]

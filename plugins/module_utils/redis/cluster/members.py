@@ -17,8 +17,8 @@ JOINING_FLAGS = ("handshake",)
 def find_cluster_members(views: dict[str, NodeView]) -> list[str]:
     """Return the endpoints of the nodes that already belong to the Redis Cluster, according to CLUSTER NODES.
 
-    A member lists at least half of the nodes, and at least half of them list it. Both tests are needed: a forgotten
-    node still lists the others, and a node that was reset is still listed by them.
+    A node is a member if it lists at least half of the nodes and at least half of them list it. The first test excludes
+    a node after CLUSTER RESET, and the second excludes one after CLUSTER FORGET.
     """
     groups = _group_nodes_by_gossip_connection(views)
     if not groups:
@@ -41,7 +41,8 @@ def find_cluster_members(views: dict[str, NodeView]) -> list[str]:
 def merge_cluster_nodes_output(views: typing.Iterable[NodeView]) -> dict[str, dict]:
     """Merge the CLUSTER NODES tables of several nodes into one, resolving disagreements by majority.
 
-    The result is {node ID: {endpoint, of, lost, linked, epoch, serves}}.
+    For each node ID, the result has the `endpoint`, config `epoch` and primary (`of`), and whether the node is down
+    (`lost`), is connected (`linked`) and owns slots (`serves`).
     """
     reported = collections.defaultdict(list)
     for view in views:
@@ -79,10 +80,10 @@ def validate_unique_node_ids(views: dict[str, NodeView], hosts):
 
 
 def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endpoints: list[str], hosts, owner, served):
-    """Raise Refused unless each joining node is empty and belongs to no other cluster.
+    """Raise Refused if a joining node belongs to another cluster, or if adding it could lose keys.
 
-    A node may also join with keys if it keeps its slots: as a previous member, or because they have no other owner.
-    `owner` has each slot's owner after the nodes have met, and `served` its current owner according to the members.
+    A node with keys may join only if it keeps all its slots, and either was a member before or has only slots that no
+    member owns. `served` has each slot's current owner, and `owner` its owner after the join.
     """
     # Match by ID, because a new node does not know its own address.
     member_ids = {name for endpoint in member_endpoints for name in views[endpoint]["knows"]} | {

@@ -22,10 +22,11 @@ class Move(typing.NamedTuple):
 
 
 def plan_slot_migrations(want: Want, have: Have, now: Topology, chosen: list[str], settled: set[int]) -> list[Step]:
-    """Return the migrations that give slots to new primaries and move all slots off those that are no longer needed.
+    """Return the slot migrations that fill new primaries and empty the primaries that are no longer needed.
 
-    No other slots move, because the operator may have balanced them by memory. An interrupted migration is completed.
-    The slots in `settled` are already being migrated. Updates the topology `now`.
+    `chosen` lists the nodes that should be primaries. An interrupted rebalance is completed. Other imbalances are left
+    alone, because the operator may have balanced the slots by memory. Slots in `settled` already have a migration and
+    are skipped. The planned owners are recorded in `now`.
     """
     serving = now.list_primaries()
     is_empty = any(name not in serving for name in chosen)

@@ -114,7 +114,10 @@ class Nodes:
             each["slot_keys"] = dict(zip(slots, map(int, counts)))
 
     def _count_keys_in_open_slots(self, have: Have):
-        """Count each node's keys in migrating, importing and unassigned slots, and store the counts in `held`."""
+        """Count each node's keys in migrating, importing and unassigned slots.
+
+        The counts are stored as {slot: count} in have["nodes"][endpoint]["held"].
+        """
         views = {endpoint: each for endpoint, each in have["nodes"].items() if each["answers"]}
         missing = list_unassigned_slots(have)
         # If no slot is assigned, the cluster is new and has no keys.

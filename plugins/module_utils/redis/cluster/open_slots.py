@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 def plan_open_slot_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> list[Step]:
     """Return the steps that complete or roll back each interrupted slot migration.
 
-    A migration is completed if its target is one of the `chosen` primaries.
+    `chosen` lists the nodes that should be primaries. A migration to any other node is always rolled back.
     """
     # Replicas only mirror their primaries.
     views = {view["id"]: view for view in select_reachable_nodes(have).values() if not now.of.get(view["id"])}
@@ -58,9 +58,10 @@ def plan_open_slot_repairs(want: Want, have: Have, now: Topology, chosen: list[s
 
 
 def _find_migration_target(slot: int, owner: str, views: dict[str, NodeView], chosen: list[str]) -> str | None:
-    """Return the ID of the primary in `chosen` that was receiving a slot when its migration was interrupted, or None.
+    """Return the ID of the node that was receiving a slot when its migration was interrupted, or None.
 
-    If the nodes disagree, prefer the importing node with the most keys over the target that the slot's owner reports.
+    Only nodes in `chosen` count. Normally this is the node that the slot's owner reports as the target. If only other
+    nodes are importing the slot, it is the one of them with the most keys in that slot.
     """
     importing = {
         name: view.get("held", {}).get(slot, 0)

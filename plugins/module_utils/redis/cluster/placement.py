@@ -44,10 +44,8 @@ def assign_replicas(
 ) -> dict[str, str]:
     """Assign each node that is not a primary to a primary, and return {replica endpoint: primary endpoint}.
 
-    `of` lists the primaries.
-
-    The assignment has the lowest cost: each primary gets `wanted` replicas outside its failure domain, and as many
-    replicas as possible keep their `present` primary.
+    `of` lists the primaries, and `present` is the current assignment. Where possible, each primary gets `wanted`
+    replicas on other machines and in other zones, and replicas keep their current primary.
     """
     by_endpoint = {each["endpoint"]: each for each in nodes}
     free = [each for each in nodes if each["endpoint"] not in of]

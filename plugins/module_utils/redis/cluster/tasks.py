@@ -53,7 +53,10 @@ def find_active_slot_import(client) -> Task | None:
 
 
 def list_open_slots(client) -> list[OpenSlot]:
-    """Represent the node's running atomic slot import as one IMPORTING slot (its last). Return [] if there is none."""
+    """Return a list that describes the node's running atomic slot import, or [] if there is none.
+
+    The list has one entry: the import's last slot, in the form of an IMPORTING slot from CLUSTER NODES.
+    """
     found = find_active_slot_import(client)
     return [OpenSlot(slot=found.slots[-1], state="importing", node=found.source)] if found else []
 

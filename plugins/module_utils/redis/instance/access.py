@@ -18,8 +18,8 @@ class DefaultUserInUse(Refused):
 def plan_steps_before_tls_change(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that prepare a Redis instance for a TLS change.
 
-    They reload changed certificates and, if replication changes port, stop the Sentinels from reconfiguring replicas.
-    The Sentinels would otherwise point the replica back to the primary's previous port.
+    Changed certificates are reloaded. If replication switches between the plaintext and TLS ports, the Sentinels are
+    stopped from reconfiguring replicas, because they would switch them back to the old port.
     """
     steps: list[Step] = []
     if want["certificate"] and running.get("tls-port", "0") != "0" and not {*CERTIFICATES} & {*drift}:
@@ -36,8 +36,8 @@ def plan_steps_before_tls_change(want: Want, have: Have, running: Settings, drif
 def plan_acl_and_password_changes(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that change the ACL users and passwords of a running server.
 
-    A run that enables `default` again keeps the users that replaced it, because Sentinels, replicas and this connection
-    still use them. The next run removes them.
+    While `default` is disabled, Cistern, replicas and Sentinels log in as dedicated users. When `default` is enabled
+    again, those users are still in use, so they are removed only by the next playbook run.
     """
     found = plan_acl_user_changes(have, running)
     if want["default_user"] and (want["default_returns"] or not have["default_on"]):

@@ -32,7 +32,7 @@ def comment_out_defaults_set_by_includes(text: str, baseline: list[str], aliases
 
 
 def find_overridden_defaults(text: str, baseline: list[str], aliases) -> dict:
-    """Return the default (baseline) settings that included files or a custom template override.
+    """Return Cistern's default redis.conf settings that an included file or a custom template overrides.
 
     The result is {directive: effective value, or None if unset}.
     """

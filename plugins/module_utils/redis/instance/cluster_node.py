@@ -17,9 +17,10 @@ CONNECT_TIMEOUT_SECONDS = 2
 
 
 def build_cluster_node_report(want: Want, have: Have) -> dict:
-    """Return this node's view of the cluster and the `cistern_confirm` values, so the controller can plan changes.
+    """Return the data that the Ansible controller needs from this node to plan Redis Cluster changes.
 
-    The result is {node, confirm}, or {} outside cluster mode.
+    `node` is the cluster state that this node reports, and `confirm` lists the names that the operator passed in
+    `cistern_confirm`. Return {} outside cluster mode.
     """
     if not want["deployment"] or not modes.get_deployment_mode(want["deployment"]).has_slots:
         return {}

@@ -39,8 +39,8 @@ FAILURES = (Refused, ConfigRejected, redis_server.WrongPassword, redis_server.Re
 def detect_instance_drift(want: Want) -> dict:
     """Report whether a Redis instance differs from the inventory, with its health, role and configuration errors.
 
-    The result is {differs, notes, health, role, paths, wrong, ...}. `paths` are the paths that the server writes.
-    `wrong` lists the errors that must stop the playbook. Other errors are reported later, when the changes are applied.
+    In the result, `differs` is whether changes are needed, `notes` has warnings, and `wrong` has the errors that must
+    stop the playbook before it changes anything.
     """
     errors = want["template_errors"] + check_path_access(want)
     found = {"differs": True, "notes": [], "paths": redis_conf.resolve_paths_redis_writes_to(want["conf"]["content"])}
@@ -106,9 +106,9 @@ def _get_settings_if_written_by_cistern(want: Want, have: Have):
 
 
 def summarize_replication_role(have: Have) -> dict[str, typing.Any]:
-    """Return the instance's replication role and whether its link is up, or {} if its state is unknown.
+    """Return the instance's replication `role` and whether its link is up, or {} if its state is unknown.
 
-    The result is {role, follows}. `follows` is false only for a disconnected replica.
+    The link state is under the key `follows`, and is always true for a primary.
     """
     state = have["state"]
     return {"role": state["role"], "follows": state["role"] == "primary" or state["link"]} if state else {}

@@ -268,12 +268,10 @@ def _list_plaintext_clients(client, running):
 
 
 def _read_acl_user_rules(want: Want, have: Have, text, link: Link):
-    """Record each managed ACL user's desired, configured and active rules in the observed state `have`.
+    """Record in `have` each managed ACL user's rules: as desired, as in redis.conf and as on the running server.
 
-    "" means that the user does not exist.
-
-    If the running version differs from the installed one, it normalizes rules differently, so only the file is
-    compared.
+    The rules are "" if the user does not exist. While an upgrade awaits a restart, existing users on the running server
+    are assumed to be correct, because Redis versions format the same rules differently.
     """
     running = redis_users.read_users(link.client) if link.client else {}
     if running:
@@ -307,7 +305,7 @@ def _read_acl_user_rules(want: Want, have: Have, text, link: Link):
 def get_immutable_directives(by_series, version):
     """Return the directives that CONFIG SET cannot change in this Redis version.
 
-    If `by_series` lacks the version's release series, the closest older series applies.
+    `by_series` is {"major.minor": directives}. For a version that it lacks, the closest older entry is used.
     """
     known = [
         series

@@ -22,7 +22,7 @@ DATA_DIRECTIVES = (
 
 
 def find_data_settings_of_stopped_server(have: Have, text) -> Settings:
-    """Return the settings with which a stopped server loads its data. `text` is its redis.conf, or None."""
+    """Return the settings that locate a stopped server's RDB and AOF files. `text` is its redis.conf, or None."""
     settings = _detect_persistence_format(have["on_disk"] or _read_data_directives(text) or have["wanted"])
     moved = _override_data_paths(settings, have["wanted"])
     if moved and not data_files.inspect_rdb_and_aof_files(settings, count_keys=True)["has_data"]:
@@ -39,7 +39,7 @@ def has_data_at_new_data_path(have: Have) -> bool:
 
 
 def _override_data_paths(settings, wanted):
-    """Return the settings with the data directory and file names taken from `wanted`, or None if they are the same."""
+    """Return `settings` with the data directory and file names from `wanted`, or None if that changes nothing."""
     paths = {name: wanted[name] for name in data_files.DEFAULTS if name in wanted and name in settings}
     return None if paths.items() <= settings.items() else _detect_persistence_format({**settings, **paths})
 

@@ -170,7 +170,7 @@ def _needs_restart(name, pair, want: Want, have: Have):
 def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that restart Redis, with the reasons, or [] if no restart is needed.
 
-    Before the playbook reaches its rolling restart, the step only reports that a restart is pending.
+    If restarts are not allowed yet (want["restart"] is false), return a step that only reports the pending restart.
     """
     why = [
         name
@@ -204,10 +204,10 @@ def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step
 
 
 def select_restart_steps(steps: list[Step], want: Want, with_file=True) -> list[Step]:
-    """Return the planned steps that must run together with the restart of Redis, or [] if no restart is planned.
+    """Return the planned steps that belong to the restart of Redis, or [] if no restart is planned.
 
-    They include writing redis.conf, because a preceding switchover runs CONFIG REWRITE, which writes the old values
-    back. A forced restart does not write the file.
+    Writing redis.conf is one of them, because a switchover before the restart runs CONFIG REWRITE and would undo an
+    earlier write. It is left out if the operator requested the restart or `with_file` is false.
     """
     if not any(step["do"] in RESTART for step in steps):
         return []

@@ -54,10 +54,10 @@ def find_risks_of_reconnecting_replica(_step: Step, want: Want, have: Have):
 
 
 def _find_risks_of_starting_primary(want: Want, have: Have):
-    """Yield a risk for each replica whose data may be newer than that of the stopped primary that is about to start.
+    """Yield a data loss risk for each replica whose data may or may not be newer than the stopped primary's.
 
-    A replica that is certainly newer is not at risk, because the primary copies its data before starting. If the order
-    is unclear, the primary does so only when the operator names the primary in `cistern_confirm`.
+    Starting the primary would overwrite one of the two data sets. A replica that is certainly newer is no risk, because
+    the primary copies that replica's data before it starts.
     """
     files, (source, own) = _summarize_local_data(have), _find_replica_to_recover_from(want, have)
     replicas, me = _summarize_data_of_replicas(want, have), want["host"]
@@ -118,11 +118,12 @@ def _build_unverified_replica_keys_risk(want: Want, have: Have, primary) -> Risk
 
 
 def summarize_primary_candidate(want: Want, have: Have) -> dict:
-    """Describe an instance that has data and could become primary, for a deployment that has no primary yet.
+    """Describe this instance as a candidate for primary in a deployment that has no primary yet.
 
-    The result is {"candidate": {data, running, is_elected, is_hidden, confirmed}}, or {} for any other instance.
-    `is_elected` means that the instance is running and found no other with keys. `is_hidden` means that it is also
-    unreachable with the inventory's address and password. plugin_utils/redis/candidates.py evaluates the result.
+    Return {"candidate": {data, running, is_elected, is_hidden, confirmed}}, or {} if it is no candidate, for example
+    because it has no data. `is_elected` means that it is running and found no other instance with keys. `is_hidden`
+    means that, in addition, the inventory's address and password do not reach it. `confirmed` means that the operator
+    accepted the loss of its data.
     """
     deployment, decision, data = want["deployment"], have["decision"], _summarize_local_data(have)
     if not decision or decision.why not in (topology.ONLY_ONE_WITH_KEYS, topology.NEW_DEPLOYMENT):
@@ -144,11 +145,11 @@ def summarize_primary_candidate(want: Want, have: Have) -> dict:
 
 
 def summarize_stopped_instance(want: Want, have: Have) -> dict:
-    """Summarize the role and data of a stopped instance, so that the controller can compare stopped instances.
+    """Describe a stopped instance, so that the Ansible controller can compare the data of all stopped instances.
 
-    The result is {"stopped": {primary, data, unit, confirmed}}, or {} if the instance is running or not replicated.
-
-    `primary` is the host that this member would replicate from, or its own name. `data` is what it would start with.
+    Return {"stopped": {primary, data, unit, confirmed}}, or {} if the instance is running or has no replication.
+    `primary` is the host that would be its primary after a start, possibly its own host. `data` has the key count and
+    replication position that it would start with.
     """
     if (
         have["running"] is not None
@@ -174,10 +175,10 @@ def describe_recovery_from_replica(want: Want, have: Have) -> list[str]:
 
 
 def select_start_mode(want: Want, have: Have) -> str:
-    """Return how the pre-start check should start Redis: normally, after copying a replica's data, or as confirmed.
+    """Return the start mode to pass to the data safety check that systemd runs before Redis starts.
 
-    "Confirmed" means that the operator accepted a risk of data loss. Call this only after the plan's risks were
-    checked.
+    RECOVER first copies a replica's newer data, CONFIRMED accepts a data loss that the operator has confirmed, and
+    START is a normal start. Call this only after the planned steps were checked for data loss.
     """
     if _find_replica_to_recover_from(want, have)[0]:
         return start_guard.RECOVER

@@ -31,11 +31,10 @@ class StartFailed(RuntimeError):
 
 
 def record_running_config(want: Want, have: Have, client) -> dict:
-    """Record the systemd drop-ins and startup-only directives of the running server, for a later rollback.
+    """Record the parts of a running server's configuration that CONFIG GET omits, for a later rollback.
 
-    Returns {run_id, files, lines}. `lines` are the redis.conf lines that CONFIG GET omits.
-
-    The first call for a process stores them in /run, because its restart may be left to a later run.
+    Return the server's `run_id`, its systemd drop-ins (`files`) and its startup-only redis.conf `lines`. The record is
+    saved in /run and reused until Redis restarts, because a later playbook run may perform the restart.
     """
     path, run_id = os.path.join(systemd.RUNTIME_DIRECTORY, f"{want['unit']}.rollback"), client.info("server")["run_id"]
     with contextlib.suppress(FileNotFoundError, ValueError), open(path, encoding="utf-8") as file:

@@ -20,9 +20,9 @@ FSYNC_POLICIES = ("no", "everysec", "always")
 
 
 def get_settings_after_change(want: Want, have: Have) -> Settings:
-    """Return the Redis settings that will apply after the change: the desired ones, or those on disk if forced.
+    """Return the Redis settings that will apply after the change, which are normally those from the inventory.
 
-    A forced restart does not rewrite redis.conf.
+    A restart that the operator requested does not rewrite redis.conf, so in that case return the file's settings.
     """
     return (have["on_disk"] if want["force_restart"] else None) or have["wanted"]
 

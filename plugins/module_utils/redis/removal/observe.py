@@ -135,7 +135,7 @@ def _query_instances_and_sentinels(deployment: Deployment, passwords, sentinel_p
 def wait_for_aof_rewrite_before_stop(want: Want) -> None:
     """Wait for any AOF rewrite that would prevent the instance from stopping.
 
-    Does nothing if the instance is unreachable, or if no deployment remains after the removal.
+    Does nothing if the instance is unreachable or its whole deployment is being removed.
     """
     if want["deployment"]:
         with contextlib.suppress(*ERRORS):

@@ -16,9 +16,10 @@ ROLE_REFRESH_TIMEOUT_SECONDS = 30
 
 
 def read_state_before_restore(servers, me, state, seconds=30) -> Have:
-    """Return the state that a restore depends on: the primary, its settings, Sentinel timeouts and the journal.
+    """Return the state that a restore needs: the primary, local settings, Sentinel timeouts and saved progress.
 
-    `servers` is a switchover Servers object, and `state` is the backup state directory.
+    `servers` holds the connections to the instances and Sentinels, `me` is the local endpoint, and `state` is the
+    directory in which an interrupted restore saved its progress.
     """
     seen, decision = redis_topology.wait_for_primary(servers.query_deployment_state, servers.deployment, seconds)
     local = seen["nodes"][me]

@@ -165,7 +165,7 @@ def _list_drop_ins(want: Want) -> list[str]:
 def _back_up_drop_in(step: Step, want: Want, have: Have):
     """Back up a systemd drop-in before it is replaced, so that a failed Sentinel start can be rolled back.
 
-    Only the version in use at the last start is copied: it allows access to the previous log file and hook scripts.
+    A drop-in that has changed since the Sentinel last started is not backed up, because it is not known to work.
     """
     found, started = have["files"].get(step["path"]), have["unit"]["started"]
     is_in_use = found and (not started or found["mtime"] <= started)

@@ -83,7 +83,10 @@ def is_password_safe_without_quotes(password):
 
 
 def _parse_lines(text):
-    """Yield (name, arguments, line) for each directive in sentinel.conf. Sentinel's are named `sentinel OPTION`."""
+    """Yield (name, arguments, line) for each directive in sentinel.conf.
+
+    For lines that start with `sentinel`, the name has two words, such as "sentinel monitor".
+    """
     for name, args, line in redis_conf.parse_directives(text):
         args = line.split()[1:] if args is None else args
         if name == "sentinel" and args:
@@ -93,9 +96,10 @@ def _parse_lines(text):
 
 
 def parse_config(text):
-    """Parse sentinel.conf into server directives, global Sentinel options, monitors and password hashes.
+    """Parse sentinel.conf into a dictionary.
 
-    The result has the keys settings, own, monitors and passwords, in that order.
+    It has the server directives (`settings`), the global Sentinel options (`own`), the options of each monitor
+    (`monitors`) and the password hashes of the user `default` (`passwords`).
     """
     found: dict = {"settings": {}, "own": {}, "monitors": {}, "passwords": []}
     users = None
@@ -174,10 +178,10 @@ def build_initial_config(content, monitors, hooks):
 
 
 def update_config(text, content, deployments, hooks):
-    """Return sentinel.conf (`text`) with the managed settings replaced by `content`, keeping Sentinel's saved state.
+    """Return sentinel.conf (`text`) with Cistern's settings replaced by `content`, keeping Sentinel's saved state.
 
-    The monitors of `deployments` get the `hooks`, and their members get their current plaintext or TLS port. Write the
-    result only while Sentinel is stopped, or Sentinel overwrites it.
+    For the monitors of `deployments`, also set the notification and reconfiguration scripts (`hooks`) and update the
+    saved server ports after a TLS change. Write the result only while Sentinel is stopped, or Sentinel overwrites it.
     """
     names = {each["name"]: each["settings"] for each in deployments}
     current_endpoints = redis_tls.map_tls_and_plaintext_endpoints_to_inventory(
@@ -211,7 +215,7 @@ def update_config(text, content, deployments, hooks):
 
 
 def _replace_endpoint_in_config_line(name, args, line, current_endpoints):
-    """Return a sentinel.conf line with the server's endpoint replaced by its current plaintext or TLS endpoint."""
+    """Return a sentinel.conf line with the server's port updated after a switch between plaintext and TLS."""
     endpoint = current_endpoints.get(Endpoint(args[1], int(args[2])).format_for_comparison())
     return " ".join([name, args[0], *endpoint.split(), *args[3:]]) if endpoint else line
 

@@ -89,7 +89,7 @@ def do_steps_revoke_password(steps: list[Step]) -> bool:
 
 
 def list_operator_warnings(want: Want, have: Have) -> list[str]:
-    """Return notices about monitors and members that are not in the inventory, and about unsupported users."""
+    """Return warnings about monitors and servers outside the inventory, and users that this Sentinel cannot create."""
     found = [
         f"[SENTINEL_UNMANAGED_MONITOR] the monitor {name} is not in the inventory and is left unchanged"
         for name in list_unmanaged_monitors(want, have)

@@ -27,7 +27,8 @@ FAILURES = (Refused, redis_server.WrongPassword, redis_server.RedisError, OSErro
 def detect_sentinel_drift(want: Want) -> dict:
     """Report whether a Sentinel differs from the inventory, with its health and configuration errors.
 
-    The result is {differs, notes, health, ...}. `wrong` lists the errors that must stop the playbook.
+    In the result, `differs` is whether changes are needed, `notes` has warnings, and `wrong`, if present, has the
+    errors that must stop the playbook.
     """
     try:
         have = redis_sentinel_state.read_sentinel_state(want, redis_server.Link())

@@ -96,7 +96,7 @@ def _plan_steps(want: Want, have: Have) -> list[Step]:
 
 
 def list_monitors_to_query(want: Want, have: Have) -> list[str]:
-    """Return the Sentinel monitors that the plan affects. Their current primaries must be looked up first."""
+    """Return the names of the Sentinel monitors whose current primary must be looked up before applying changes."""
     names = _list_monitors_without_failures(want)
     steps = plan_sentinel_changes(want, have)
     if any(step["do"] in ("restart", "write") for step in steps):

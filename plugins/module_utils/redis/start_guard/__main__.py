@@ -155,8 +155,8 @@ class Guard:
     def make_safety_copy(self, is_confirmed=False):
         """Make a safety copy of the local data files before they are overwritten.
 
-        Unless `is_confirmed`, the copy is an automatic one, and all earlier automatic copies except the largest are
-        deleted.
+        `is_confirmed` means that the operator approved the overwrite. Without such approval, first delete the earlier
+        copies that were also made without approval, except the largest one.
         """
         if not is_confirmed:
             pattern = f"{glob.escape(data_files.get_path(self.settings))}/{data_files.COPY_PREFIX}automatic-*"

@@ -128,9 +128,10 @@ def _decide_whether_primary_may_start(situation: Situation) -> Decision:
 
 
 def _decide_start_as_primary(situation: Situation, followers) -> Decision:
-    """Decide how a primary starts when no replica has newer data.
+    """Decide whether a stopped primary may start, given that no replica has newer data.
 
-    If the Sentinels have elected another primary, they will make the local server its replica.
+    If the Sentinels have promoted another instance meanwhile, they will make this server a replica. Its data files are
+    then copied first, or the start is blocked if most of its keys would be lost.
     """
     rivals = [peer for peer in situation.peers if peer.is_primary and not peer.is_loading]
     if not situation.has_sentinels or not rivals:
@@ -184,8 +185,7 @@ def _decide_whether_to_wait_for_replicas(situation: Situation, followers) -> typ
 def _is_replica_newer(situation: Situation, replica: DataSet) -> bool:
     """Whether a replica has newer data than the local RDB or AOF files.
 
-    If replication IDs are inconclusive, key counts and offsets decide. No confirmation is needed, because the server
-    whose data is overwritten keeps a copy of its files.
+    If the replication IDs do not show which is newer, key counts and replication offsets may decide.
     """
     own = situation.data
     newest = data_sets.determine_which_has_newer_data(own, replica)

@@ -117,10 +117,10 @@ class Peers:
             connection.call("CLUSTER", "FAILOVER", "TAKEOVER" if without_vote else "FORCE")
 
     def download_rdb(self, host, file):
-        """Write a replica's data to a binary file in RDB format.
+        """Download a replica's data into `file` in RDB format.
 
-        A replica without a link refuses SYNC, so it is a primary for the duration of the transfer. If Sentinel promotes
-        it in the meantime, Sentinel also closes the control connection: the replica then stays primary and this fails.
+        A replica whose primary is down refuses SYNC, so it is made a primary during the download and a replica again
+        afterwards. If Sentinel promotes it meanwhile, the download fails and the server stays a primary.
         """
         with self._connect_to_host(host) as control, self._connect_to_host(host) as transfer:
             role, *upstream = control.call("ROLE")

@@ -167,8 +167,8 @@ class Run(TemporaryChanges):
     def _demote_old_primary_early(self):
         """If writes are not paused (Redis 6.0), demote the old primary as soon as a replica has been promoted.
 
-        Sentinel's hello messages advance its replication offset. If that passes the new primary's offset, every replica
-        needs a full synchronization.
+        Otherwise, Sentinel's hello messages could push the old primary's replication offset past the new primary's, and
+        every replica would need a full synchronization.
         """
         if not self.paused and not self.early:
             self.early = next((endpoint for endpoint in self.waiting["among"] if self._is_primary(endpoint)), None)

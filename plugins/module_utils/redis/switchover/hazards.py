@@ -43,7 +43,7 @@ def _find_risks_of_attaching_replica(step: Step, want: Want, have: Have):
 def _has_diverged_writes(state: NodeState, source: NodeState) -> bool:
     """Whether an instance has received writes since its replication history diverged from that of `source`.
 
-    `shared` (second_repl_offset) of the promoted server is the first offset at which the histories differ.
+    The point of divergence is the second_repl_offset of whichever server was promoted.
     """
     if state["history"][0] == source["history"][0]:
         return False

@@ -82,7 +82,10 @@ class TemporaryChanges:
         self.change_settings_temporarily(endpoint, {REPLICAS: required, LAG: settings[LAG] or 10})
 
     def disable_replication_pings(self, endpoint):
-        """Stop the primary's replication pings. One that the new primary missed would force a full synchronization."""
+        """Stop the primary from pinging its replicas during a switchover.
+
+        Pings advance the replication offset. If the new primary missed one, a full synchronization would be needed.
+        """
         self.change_settings_temporarily(
             endpoint, {PING: TEMPORARY_OFFSET + self.have["nodes"][endpoint]["settings"][PING] % TEMPORARY_OFFSET}
         )
@@ -105,10 +108,10 @@ class TemporaryChanges:
     # -- Pausing writes
 
     def _delay_pause_to_match_sentinel_poll(self, moment):
-        """Time the start of the failover to Sentinel's INFO polling, so that writes are paused as briefly as possible.
+        """Delay the failover until shortly before Sentinel's next INFO poll, to keep the write pause short.
 
-        Sentinel detects the promotion at its next poll: every 10 s, or 1 s after the previous poll during a failover.
-        It promotes the replica after 0.2 s, so the pause starts when that poll is due just afterwards.
+        Writes stay paused until a poll shows Sentinel that the replica was promoted. During a failover, Sentinel polls
+        every second, and the promotion takes 0.2 s. The best start is thus 0.6 to 0.7 s after the previous poll.
         """
         until = time.monotonic() + REFRESH_TIMEOUT_SECONDS
         while moment and time.monotonic() < until:

@@ -146,7 +146,7 @@ def _plan_write_pause(have: Have, primary: str, candidates, moment=None) -> list
 
 
 def supports_client_pause_write(version):
-    """Whether CLIENT PAUSE WRITE is available. Before Redis 6.2, a pause blocks all commands and only delays writes."""
+    """Whether this Redis version has CLIENT PAUSE WRITE, which was added in 6.2."""
     return [int(part) for part in version.split(".")[:2]] >= [6, 2]
 
 

@@ -31,7 +31,7 @@ class WriteBlock:
         self._for_each_node(self._revoke_writes)
 
     def restore_write_permissions(self) -> list[str]:
-        """Restore the original permissions. Return the endpoints of unreachable nodes."""
+        """Give the ACL users their original permissions back on every node. Return the unreachable nodes' endpoints."""
         return self._for_each_node(self._restore_permissions)
 
     def _for_each_node(self, action):
