@@ -55,7 +55,7 @@ class ActionModule(InventoryCheck):
     def _find_cross_slot_warnings(self, hosts, policies):
         """Yield a warning for each Redis Cluster in which one cache invalidation event deletes keys in several slots.
 
-        The warnings would repeat on every run, so they appear only if the option `hash_tags` is true.
+        It warns only if the task sets `hash_tags: true`, as cache_validate.yml does.
         """
         if not boolean(self._task.args.get("hash_tags", False)):
             return

@@ -84,7 +84,7 @@ class ActionModule(InventoryCheck):
         return errors, warnings, lambda: {**self._describe_cluster(nodes, options, removed, claims), "lost": lost}
 
     def _validate_target_variable(self, nodes, options):
-        """Yield the errors in cistern_target, the host or database to act on. Backup and restore check their own."""
+        """Yield the errors in cistern_target for a Citus removal, password rotation, upgrade or rebalance."""
         database = nodes[0].get("citus_database", options) if nodes else ""
         is_required = self.operation in ("citus_rotate", "citus_upgrade")
         if self.operation == "citus_remove":
@@ -125,7 +125,8 @@ class ActionModule(InventoryCheck):
     def _select_health_check_host(self, nodes):
         """Return the host that runs the final health check of the Citus cluster, or "" to skip the check.
 
-        In check mode or with tags that skip repairs, it runs only for problems that a full run would not fix.
+        A run that applies no Citus changes (--check, --tags) skips it, unless a node has a problem that the role cannot
+        repair.
         """
         hosts = self.vars["ansible_play_hosts_all"]
         observed = [self.inventory.get_registered_result(name, self._get_observation_variable_name()) for name in hosts]

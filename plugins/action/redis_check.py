@@ -149,7 +149,7 @@ class ActionModule(InventoryCheck):
         return self._task.args.get("observed", "__redis_observed")
 
     def _collect_observed_host_states(self):
-        """Return {host: inspection result of the observe module} for the hosts that run the role or have failed."""
+        """Return {host: its current state, as read by the observe module}, omitting hosts that skipped the role."""
         active = {*self.vars["ansible_play_hosts"]}
         results = {
             name: self.inventory.get_registered_result(name, self._get_observation_variable_name())

@@ -111,9 +111,9 @@ SPEC = {
 
 
 def select_restart_steps(steps: list[Step], reports_only) -> list[Step]:
-    """Select the planned steps to run when PostgreSQL is restarted, or [] if no restart is planned.
+    """Return the planned steps that accompany a PostgreSQL restart, including the restart, or [] without one.
 
-    In check mode (`reports_only`), return only the restart itself: the other steps were already reported.
+    If `reports_only` is true (check mode), return the restart alone.
     """
     if not any(step["do"] == "restart" for step in steps):
         return []

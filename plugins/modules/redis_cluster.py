@@ -160,7 +160,10 @@ class Convergence:
         return steps
 
     def apply_cluster_changes(self) -> None:
-        """Apply the planned cluster changes until none is left or it is time to report slot migration progress."""
+        """Plan and apply changes until the Redis Cluster matches the inventory.
+
+        During a long slot migration, return early with the progress. The action plugin then calls the module again.
+        """
         total = self.options["total"]
         deadline = time.monotonic() + min(self.options["poll"], self.options["timeout"])
         if total and not self.running.exists():
@@ -252,7 +255,7 @@ class Convergence:
 
 
 def count_moved_slots(steps) -> int:
-    """Return how many slots the steps move."""
+    """Return the number of Redis Cluster slots that the planned `steps` migrate."""
     return sum(len(redis_slots.expand_ranges(step["slots"])) for step in steps if step["do"] == "move")
 
 

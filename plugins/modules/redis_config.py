@@ -166,7 +166,10 @@ def copy_data_files_before_change(module, have, link):
 
 
 def apply_instance_changes_for_phase(module, want: Want):
-    """Apply the Redis instance changes that belong to the requested `phase`, and fail if any remain afterwards."""
+    """Bring the Redis instance to its desired state, then exit the module.
+
+    Changes that need a restart are applied only if the module option `phase` is "restart".
+    """
     link = redis_server.Link()
     have, steps = read_state_and_plan_changes(want, link)
     if want["restart"]:
@@ -219,9 +222,9 @@ def apply_instance_changes_for_phase(module, want: Want):
 
 
 def wait_for_replication(module, want: Want):
-    """Wait until the replica has synchronized with its primary.
+    """Wait until this replica has synchronized with its primary.
 
-    If the option `phase` is "verify", also test new connections to the deployment's other servers.
+    If the module runs with `phase: verify`, also test that this server can connect to its peers.
     """
     link = redis_server.Link()
     have = read_instance_state(want, link)

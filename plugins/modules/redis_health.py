@@ -59,7 +59,10 @@ REPLICA_TIMEOUT_SECONDS = 15
 
 
 def check_deployment_health(params):
-    """Poll the deployment until it settles or the timeout expires. Return (critical problems, {host: state})."""
+    """Poll a Redis deployment until it is healthy or the timeout expires.
+
+    Return (critical problems, {host: state}).
+    """
     states: dict = {}
     problems: list = []
     replica_deadline = time.monotonic() + (REPLICA_TIMEOUT_SECONDS if params["wait_for_replicas"] else 0)

@@ -106,7 +106,10 @@ def connect_with_old_or_new_password(params, text):
 
 
 def list_inventory_users(params):
-    """Return the ACL users whose passwords come from the inventory, not the generated users of local services."""
+    """Return the Redis ACL users whose passwords are set in the inventory.
+
+    Service users with generated passwords, such as the exporter's, are omitted.
+    """
     default = {"name": redis_users.DEFAULT, "rules": "", "digests": [redis_acl_file.hash_password(params["password"])]}
     users = redis_users.remove_unsupported_acl_rules(params["users"], redis_server.read_installed_version())
     return [*([default] if params["default_user"] else []), *(user for user in users if not user["path"])]

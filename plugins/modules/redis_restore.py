@@ -207,9 +207,10 @@ def select_backup_from_all_hosts(params, selector, hosts):
 
 
 def make_key_count_drop_check(planner, want, have):
-    """Return a callback that refuses an unconfirmed point-in-time restore that would yield far fewer keys.
+    """Return a callback that guards a point-in-time restore against restoring far fewer keys than expected.
 
-    It runs after the download, when the key count is known. Return None if there is no count to compare with.
+    The callback takes the restored key count. It refuses the restore if the count is far below that of an earlier
+    backup, unless the operator has confirmed the restore. Return None if there is no such backup.
     """
     baseline = want["snapshot"].get("baseline")
 

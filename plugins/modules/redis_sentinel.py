@@ -144,16 +144,19 @@ STEP_FAILURES = (redis_server.RedisError, OSError, RuntimeError)
 
 
 def select_steps_for_phase(steps: list[Step], phase) -> list[Step]:
-    """Select the planned steps of one phase, deferring file removals while a Sentinel restart is pending.
+    """Return the planned Sentinel changes that belong to `phase`, such as "change" or "restart".
 
-    The running Sentinel may still execute those files.
+    File removals are left out while a restart is pending, because the running Sentinel may still use the files.
     """
     is_restart_pending = any(step["do"] == "restart" for step in steps)
     return [step for step in steps if step["phase"] == phase and not (is_restart_pending and step["do"] == "remove")]
 
 
 def apply_sentinel_changes_for_phase(module, want: Want):
-    """Apply the Sentinel changes that belong to the requested `phase`, and fail if any remain afterwards."""
+    """Apply the Sentinel changes that the module option `phase` selects, such as "change" or "restart".
+
+    Fail if the same changes are still needed afterwards.
+    """
     phase = want["phase"]
     link = redis_server.Link()
     have, steps = read_state_and_plan_changes(want, link)

@@ -5,13 +5,10 @@ RESTART_REGISTER = "__app_env_restarted"
 
 
 def check_env_files_are_deployed(inventory, deployments=None):
-    """Report which application hosts lack their new .env file, and whether all applications were restarted.
+    """Check that the application hosts received their .env file in this run and were restarted.
 
-    Return {missing, restarted}. With `deployments`, only the applications that use one of these Redis deployments
-    count.
-
-    `missing` lists the hosts that have not received their .env file in this run. `restarted` is true if every
-    application was restarted after it received the file. `inventory` is a hostvars.Inventory.
+    Return {missing: the hosts that did not receive the file, restarted: whether all applications were restarted}. If
+    `deployments` is given, check only the applications that use these Redis deployments.
     """
     hosts = inventory.groups["app"]
     if deployments is not None:

@@ -16,7 +16,10 @@ PLAIN = re.compile(r"[A-Za-z0-9_.:/@%+,=-]+")
 
 
 def format_lines(values):
-    """Return the KEY=value lines of an .env file, preceded by helper variables that hold hard-to-quote characters."""
+    """Return the KEY=value lines of an .env file.
+
+    Values refer to hard-to-quote characters through variables, such as CISTERN_DOLLAR for $. These are defined first.
+    """
     quoted = {key: quote_value(format_value(value)) for key, value in values.items()}
     used = [
         char

@@ -81,13 +81,10 @@ def _group_hosts_by_env_file(hosts, inventory):
 
 
 def build_env_file(host, inventory, deployments, baseline, cluster=None, policies=None):
-    """Return the location and the values of an application host's .env file. Raises InvalidVariables.
+    """Return the location and contents of an application host's .env file. Raises InvalidVariables.
 
-    The result is {path, owner, group, values, notes, ca, policy}.
-
-    `deployments`, `cluster` and `policies` come from redis_check, citus_check and cache_check, and may be empty. `ca`
-    is the path for the Citus CA certificate, or "" if the application does not verify the server. `policy` is {path,
-    content} for the cache policy file, or {} without key families.
+    The result is {path, owner, group, values, notes, ca, policy}. `ca` is the path for the Citus CA certificate, or "".
+    `policy` is {path, content} of the cache policy file, or {}.
     """
     variables = read_role_variables(inventory, host)
     messages, results = list(find_unknown_variables(inventory[host], "app_env")), []

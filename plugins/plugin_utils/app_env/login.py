@@ -15,10 +15,10 @@ CREDENTIAL_KEYS = ("REDIS_USERNAME", "REDIS_PASSWORD")
 
 
 def select_credentials(name, node, inventory, values):
-    """Return REDIS_USERNAME and REDIS_PASSWORD for the ACL user `name` in redis_users, or {} if `name` is empty.
+    """Return REDIS_USERNAME and REDIS_PASSWORD for the application's ACL user `name`, or {} if `name` is empty.
 
-    `values` are the .env values so far. For a user who authenticates by certificate, both results are None, because a
-    client with a user name would send AUTH with an empty password. Raises InvalidVariables if the user is unusable.
+    Both are None for a user who logs in with a client certificate, so that the client sends no AUTH. Raises
+    InvalidVariables if the application cannot log in as this user.
     """
     if not name and boolean(read_host_variable(inventory, node["host"], "redis_default_user", True), strict=False):
         return {}

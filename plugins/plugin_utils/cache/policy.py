@@ -49,12 +49,10 @@ class Host(typing.NamedTuple):
 
 
 def resolve_and_validate_policies(hosts, options, baseline, cluster=None):
-    """Build and validate each deployment's cache policy, and return ({deployment: policy}, errors).
+    """Build and validate each Redis deployment's cache policy: its key families, TTLs and invalidation events.
 
-    A deployment whose cache_families is null has no policy.
-
-    `baseline` has the defaults of cache_families, cache_ttls and cache_events. `cluster` is {host, port, name, ca} of
-    the inventory's Citus cluster, if any.
+    Return ({deployment: policy}, errors), omitting deployments with `cache_families: null`. `baseline` contains the
+    default policy. `cluster` is {host, port, name, ca} of the Citus cluster, if any.
     """
     found: dict = {}
     policies = {}
@@ -139,7 +137,7 @@ def _get_mapping_or_empty(value):
 
 
 def _drop_nulls(merged):
-    """Return the entries that are not null."""
+    """Return a copy of a dictionary without the keys whose value is None."""
     return {name: value for name, value in merged.items() if value is not None}
 
 

@@ -7,9 +7,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 
 
 def select_scanned_hosts(reported):
-    """Choose one host's key scan per shard, so that no key counts twice. `reported` is {host: cache_report result}.
+    """Return one host per Redis shard that scanned its keys, so that the cache report counts no key twice.
 
-    A shard is scanned twice if its instances cannot reach each other. Without Redis Cluster there is one shard.
+    `reported` is {host: result of the cache_report module}. A deployment that is not a Redis Cluster is one shard.
     """
     found: dict = {}
     for host, each in reported.items():
@@ -19,10 +19,7 @@ def select_scanned_hosts(reported):
 
 
 def combine_key_scan_statistics(reported, hosts):
-    """Combine the key scan statistics of all shards: sum the counts and take the longest durations.
-
-    The result also names where and why the scan ran, in `host`, `role` and `reason`.
-    """
+    """Combine the key scan statistics of all shards: sum the counts and take the longest durations."""
     first = reported[hosts[0]]
     if "shard" not in first:
         return {"host": hosts[0], "role": first["role"], "reason": first["reason"], **first["keyspace"]["scan"]}

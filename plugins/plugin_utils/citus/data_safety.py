@@ -16,10 +16,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
 
 
 def check_for_lost_data(nodes, observed, operation, confirm):
-    """Check the Citus nodes for lost data, and return (errors, hosts whose loss is confirmed and that need a restore).
+    """Check whether any Citus node has lost its data, and return (errors, hosts to restore from a backup).
 
-    `nodes` are {host, address, port, state}, with the coordinator first. `observed` maps hosts to results of the
-    observe module. `operation` is a key of STEP_HAZARDS, and `confirm` lists the confirmed targets.
+    A loss is an error unless the operator has accepted it through `confirm` (cistern_confirm). `operation` is
+    "converge" (provisioning) or "maintenance", in which no loss can be accepted. `nodes` lists the coordinator first.
     """
     if nodes[0]["state"] == "absent":  # The whole cluster is being removed.
         return [], []
@@ -75,9 +75,9 @@ def _describe_unverifiable_empty_node(host, peers):
 
 
 def _find_risks_blocking_provisioning(_step, want, reports):
-    """Return the data-loss risks that block a normal provisioning run.
+    """Return the signs of lost Citus data that must stop a provisioning run.
 
-    A missing shard is not among them: it only fails the health check, so settings can still be changed.
+    Missing shards do not stop the run, so that the operator can still change settings.
     """
     return [
         risk
@@ -87,9 +87,9 @@ def _find_risks_blocking_provisioning(_step, want, reports):
 
 
 def _find_risks_blocking_maintenance(_step, want, reports):
-    """Return the data-loss risks that block a removal, upgrade or password rotation. They cannot be overridden.
+    """Return the signs of lost Citus data that must stop a node removal, upgrade or password rotation.
 
-    Lost data must be restored first, because a restore needs the nodes and versions of the backup.
+    The operator cannot override them: a restore needs the same nodes and versions as the backup, so it comes first.
     """
     return [risk._replace(target=None) for risk in _find_data_loss_risks(want["nodes"], reports)]
 

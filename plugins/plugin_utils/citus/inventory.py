@@ -63,7 +63,7 @@ SHARED = (
 def validate_inventory(nodes, options, known):
     """Validate the Citus inventory and return (errors, warnings). A message shared by several hosts appears once.
 
-    `options` is the role's argument spec, and `known` is {Citus setting: {since, until}}.
+    `options` is the role's argument spec. `known` maps each Citus setting to the versions that support it.
     """
     errors: dict = {}
     warnings: dict = {}

@@ -4,9 +4,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering impo
 
 
 def build_citus_server_args(action, task_vars, args):
-    """Render a node's configuration files, and return the arguments of the citus_server module.
-
-    Each file in `args` has a `template` or `content`.
-    """
+    """Render a Citus node's configuration templates, and return the arguments of the citus_server module."""
     [conf] = render_file_templates(action, task_vars, [args["conf"]], "citus")
     return {**args, "conf": conf, "files": render_file_templates(action, task_vars, args["files"], "citus")}

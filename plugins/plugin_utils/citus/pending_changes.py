@@ -24,10 +24,9 @@ def has_database_drift(database, role, observers):
 
 
 def needs_changes(observed, args):
-    """Whether the node needs changes. For the coordinator, this includes cluster-wide changes.
+    """Whether the Citus node differs from its desired state (`args`) or has a health problem.
 
-    `args` is {state, start_file, apt, role, observers, backup}. `backup` is the prefix of the backup units to remove if
-    backups are disabled, otherwise ''.
+    On the coordinator, differences in cluster membership and distributed tables also count.
     """
     node = observed["node"]
     if args["state"] == "absent":

@@ -29,11 +29,10 @@ PREVIOUS = "previous"
 
 
 def plan_cluster_restore(to, found, nodes, journals, source="", database="", confirm=None):
-    """Plan a cluster restore: select the restore point for the target `to`, and each node's base backup.
+    """Plan a Citus restore: select the restore point that `to` specifies, and each node's base backup.
 
-    Return {errors, point, nodes: {host: Plan}}.
-
-    `found` is {points, backups, disks, repository_error}, and `journals` is {host: Journal}.
+    Return {errors, point, nodes: {host: Plan}}. `found` describes the available restore points, backups and disk space.
+    `journals` contains each host's saved progress from an earlier restore.
     """
     to = str(to)  # YAML parses a timestamp into a datetime.
     if to == FORMER:
@@ -105,9 +104,9 @@ def plan_cluster_restore(to, found, nodes, journals, source="", database="", con
 
 
 def _find_data_safety_errors(plans, want, found, journals, cluster):
-    """Return the data-safety errors that block the restore.
+    """Return the errors that make a restore unsafe, such as insufficient disk space.
 
-    Nodes that already have the restored data need no disk space.
+    Disk space is not checked on nodes that are resuming an interrupted restore.
     """
     steps = [{**each, "do": phase, "host": host} for phase in PHASES for host, each in plans.items()]
     disks = {

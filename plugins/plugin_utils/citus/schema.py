@@ -29,7 +29,7 @@ def extract_major_minor_version(version):
 
 
 def format_package_name(pattern, postgresql, version):
-    """Return the name of the Citus package. `pattern` is citus_package."""
+    """Return the Citus package name: `pattern` (citus_package) with {postgresql} and {citus} replaced by versions."""
     return pattern.replace("{postgresql}", postgresql).replace("{citus}", extract_major_minor_version(str(version)))
 
 

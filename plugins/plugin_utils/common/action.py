@@ -8,7 +8,7 @@ OBSERVATIONS = ("__observed", "__redis_observed", "__redis_sentinel_observed", "
 
 
 def select_unreported_notices(notes, task_vars):
-    """Return the informational messages in `notes` that an earlier inspection of this host has not reported."""
+    """Return the messages in `notes` that earlier tasks have not already shown for this host."""
     parts = [part for name in OBSERVATIONS for part in task_vars.get(name, {}).values() if isinstance(part, dict)]
     reported = {note for part in parts for note in part.get("notes", [])}
     return [note for note in notes if note not in reported]

@@ -2,10 +2,9 @@
 
 
 def select_affected_hosts(hosts):
-    """Return the hosts that need changes, and all hosts linked to them by a machine, deployment or cluster.
+    """Return the hosts that need changes, plus the hosts that share a machine, deployment or cluster with them.
 
-    `hosts` is {name: {needs_changes, shares}}. `shares` identifies its machine,
-    deployment and cluster, on which a change by one role may affect another role.
+    `hosts` is {name: {needs_changes, shares}}, where `shares` identifies the host's machine, deployment and cluster.
     """
     found = {name for name, host in hosts.items() if host["needs_changes"]}
     while True:

@@ -23,9 +23,9 @@ VAULT_HEADER = b"$ANSIBLE_VAULT"
 
 
 def get_default_ca_dir(inventory_dir, *names):
-    """Return the default CA directory under `inventory_dir`. `names` is ("citus",) or ("redis", deployment).
+    """Return the default CA directory, <inventory_dir>/.cistern-pki/<names>.
 
-    The previous default remains in use while it contains files, so that an upgrade does not create a second CA.
+    If the older location, <inventory_dir>/pki/<names>, contains files, return it instead, to keep the existing CA.
     """
     previous, current = (
         pathlib.Path(str(inventory_dir), parent, *map(str, names)) for parent in (PREVIOUS_PARENT, DEFAULT_PARENT)
@@ -44,10 +44,8 @@ def read_ca_settings(variables, role):
 def check_controller_has_ca(directory, variable, reports, host_copy, certificate=""):
     """Check that the controller has the CA that signed the hosts' certificates, and return (errors, warnings).
 
-    A lost CA is an error. A CA that the run would create is a warning.
-
-    `reports` are (host, reason for a new certificate) for all servers that use the CA. The reason is None for a host
-    that was not observed. `host_copy` is the path of ca.crt on the hosts.
+    A lost CA is an error. If no CA exists yet, warn that provisioning creates one. `reports` lists (host, why it needs
+    a new certificate), with None as the reason if the host was not inspected.
     """
     holders = ", ".join(dict.fromkeys(host for host, reason in reports if reason in (CA_MISSING, UNTRUSTED)))
     unchecked = ", ".join(dict.fromkeys(host for host, reason in reports if reason is None))
@@ -106,9 +104,9 @@ def read_trusted_cas(directory):
 
 
 def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
-    """Yield the errors in the files and variables of a CA. `variable` is the name of the directory's variable.
+    """Yield the errors in a CA's certificate and key, whether they come from `directory` or from variables.
 
-    A server with a corrupt CA file rejects all clients. Missing files are not errors here.
+    Missing files are not errors. `variable` (redis_ca_dir or citus_ca_dir) is named in the messages.
     """
     own, key_file = pathlib.Path(directory, "ca.crt"), pathlib.Path(directory, "ca.key")
     if pathlib.Path(directory).is_file():
@@ -246,9 +244,9 @@ def _warn_of_deprecated_ca_dir(directory, variable):
 
 
 def check_ca_change_includes_all_hosts(variable, reasons, left_out):
-    """Yield an error if servers would switch to a new CA while --limit excludes their peers (`left_out`).
+    """Yield an error if this run switches servers to a new CA while --limit excludes their peers (`left_out`).
 
-    New connections between them would fail. `reasons` lists why the hosts in the run need new certificates.
+    The excluded peers may not trust the new CA. `reasons` lists why the included hosts need new certificates.
     """
     if OTHER_CA in reasons and left_out:
         yield (

@@ -98,16 +98,16 @@ class InventoryCheck(ActionBase):
             )
 
     def will_apply_tagged_tasks(self, tags):
-        """Whether tasks with these `tags` will make changes in this run: they are selected, and check mode is off.
+        """Whether this run applies the tasks that have these `tags` or the current task's tags.
 
-        The current task's tags are added to `tags`, because those tasks inherit them too.
+        It does not if --tags or --skip-tags excludes them, or in check mode.
         """
         return health.will_apply_tagged_tasks(self.vars, {*tags, *self._task.tags} - {"always"})
 
     def find_hosts_that_skipped_role(self, members, register):
-        """Yield an error if some hosts of the play skipped the role, but are assumed to be deployment members.
+        """Yield an error if a host of the play skipped the role, although Cistern counts it as a server.
 
-        All hosts of the play are assumed to be members if the inventory has no group for the role.
+        If the inventory has no group for the role, Cistern counts every host of the play as a server.
         """
         batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
         if skipped := [
@@ -120,7 +120,10 @@ class InventoryCheck(ActionBase):
             )
 
     def find_observed_host_state(self, name, register):
-        """Return a host's inspection result from the variable `register` or from site.yml, or None if unreachable."""
+        """Return a host's state as inspected earlier in this run, or None if it was unreachable or not inspected.
+
+        The state comes from the registered variable `register`, or else from the inspection at the start of site.yml.
+        """
         results = (self.inventory.get_registered_result(name, each) for each in (register, "__observed"))
         return next((result for result in results if result and not result.get("unreachable")), None)
 

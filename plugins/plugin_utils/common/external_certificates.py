@@ -31,8 +31,8 @@ def parse_common_name(text):
 def find_certificate_errors(directory, host, address, role, values, is_shown=False):
     """Yield the errors in a host's externally issued certificate and in its CA.
 
-    `directory` is the CA directory, `address` is where clients connect, `role` is "redis" or "citus", and `values` are
-    the host's variables. `is_shown` is true if the server also presents the certificate to its peers as a client.
+    `directory` is the CA directory, and `address` is the address that clients connect to. If `is_shown` is true, the
+    certificate must also be valid for client authentication.
     """
     given = {name: str(values.get(f"{role}_ca_{name}") or "") for name in ("passphrase", "certificate", "key")}
     ca_errors = [*certificates.find_ca_errors(directory, f"{role}_ca_dir", **given)]

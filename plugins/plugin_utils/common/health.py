@@ -89,9 +89,9 @@ def build_health_check_result(hosts, strict):
 
 
 def _find_quorum_errors_in_sentinel_only_run(hosts):
-    """Return the errors about a lost Sentinel quorum when the run includes only Sentinel hosts.
+    """Return the errors about a lost Sentinel quorum, for a run that includes only Sentinel hosts.
 
-    If it includes a Redis instance, return []: the redis_health module then checks the quorum.
+    Return [] if the run includes a Redis instance, because that instance's health check covers the quorum.
     """
     if any(
         "instance" in (each.get(name) or {}) for each in hosts.values() for name in ("__redis_observed", "__observed")

@@ -50,9 +50,9 @@ def resolve_host_variables(templar, task_vars, role=""):
 
 
 def _find_calling_role(task_vars):
-    """Return the name of the collection's role that includes the firewall role, or None.
+    """Return the name of the running Redis, cache, Citus or application role, or None.
 
-    That role's hosts need firewall rules even if they are in no inventory group.
+    Parent roles count too, so that the firewall role can find out which role included it.
     """
     paths = [task_vars.get("role_path"), *task_vars.get("ansible_parent_role_paths", [])]
     ours = [path.name for path in map(Path, filter(None, paths)) if path.resolve().parent == role_files.ROLES]
@@ -137,14 +137,12 @@ class Inventory(Mapping):
         return (str(normalize_ip(address) or normalize_host_name(address)), int(port) if str(port).isdigit() else port)
 
     def read(self, name, role, prefixes, layers):
-        """Read a host's operator-defined variables that start with `prefixes`, for validation.
+        """Read and evaluate a host's inventory variables whose names start with `prefixes`, for validation.
 
-        Return {values, origins, broken}.
-
-        `origins` is {variable: "file:line"}, and {(layer, key): "file:line"} for the settings in `layers`. `broken` is
-        {variable: error} for values that cannot be evaluated, that YAML has misread, or that have the wrong type.
-        Values of the wrong type are omitted from `values`. Variables that `role` lacks are never evaluated: they are
-        None in `values` if validation must reject their names, and omitted otherwise.
+        Return {values: {variable: value}, origins: {variable: "file:line"}, broken: {variable: error}}. For the
+        dictionary variables named in `layers`, `origins` also has an entry for each (variable, key). A misspelled or
+        obsolete variable has the value None. Other variables that `role` does not define are omitted, as are values of
+        the wrong type.
         """
         host, options = self[name], role_files.load_role_argument_spec(role)
         values: dict = {}
@@ -172,10 +170,9 @@ class Inventory(Mapping):
         return {"values": values, "origins": origins, "broken": {**wrong_types, **broken}}
 
     def find_global_variable_errors(self, includes_monitoring=True):
-        """Return the errors in the cistern_* variables of the hosts that have been read so far.
+        """Return the errors in the cistern_* variables of the hosts that this object has loaded.
 
-        `includes_monitoring` adds the old names of monitoring variables, which also control other roles' users and
-        firewall rules.
+        If `includes_monitoring` is true, also report obsolete monitoring_* variable names.
         """
         errors, is_operation = [], "__cistern_operation" in self.source.current
         renamed = [name for name in REPLACED_VARIABLES if includes_monitoring and name.startswith("monitoring_")]
@@ -274,14 +271,17 @@ class HostVariables(Mapping):
         return False
 
     def get_optional_boolean(self, variable):
-        """Return an opt-in variable such as cistern_firewall as a boolean, or None if it is unset or not a boolean."""
+        """Return a variable, such as cistern_firewall, as a boolean, or None if it is unset or not a boolean."""
         try:
             return boolean(self.get(variable))
         except TypeError:
             return None
 
     def describe_unknown_variable(self, variable, known):
-        """Return the error for a variable name that is not in `known`, or None if it is an ignored or foreign name."""
+        """Return the error for a misspelled or obsolete variable name, or None. `known` lists the valid names.
+
+        Names listed in cistern_ignore_variables are never errors.
+        """
         problem = describe_unknown_variable(variable, tuple(known))
         ignored = self.get("cistern_ignore_variables") if problem else None
         if isinstance(ignored, str):  # From -e or an INI inventory.
@@ -299,7 +299,7 @@ class HostVariables(Mapping):
 
 
 def _is_role_default(variable, raw):
-    """Whether a variable's unevaluated value equals the role default. The number 0 does not count as false."""
+    """Whether a variable, before templating, has the same value as in the role defaults. 0 differs from false."""
     default = DEFAULTS.get(variable)
     return variable in DEFAULTS and raw == default and isinstance(raw, bool) == isinstance(default, bool)
 

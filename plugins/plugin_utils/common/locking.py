@@ -12,12 +12,10 @@ POLL_SECONDS = 3
 
 
 def list_hosts_that_can_store_lock(members, product, targets):
-    """Return the hosts that can store the lock of each targeted deployment, as [{name, host}] in locking order.
+    """Return the hosts that can store the locks against concurrent playbook runs, as [{name: lock name, host}].
 
-    `targets` names deployments, directly or by one of their hosts.
-
-    `members` is {deployment: {instances, sentinels}}; only instances store leases. All runs use the same order, so
-    one of two simultaneous runs always wins.
+    Each deployment has one lock. `targets` selects the deployments, by name or by host. The list is sorted, so that all
+    runs take the locks in the same order and cannot deadlock.
     """
     return [
         {"name": f"{product}-{deployment}", "host": host}
@@ -54,13 +52,14 @@ def is_lock_holder_running(holder):
 
 
 def acquire_deployment_lock(request, holder, on_wait):
-    """Try to acquire a deployment lock, taking it over if the run that holds it has ended.
+    """Try to acquire the lock that keeps concurrent playbook runs off a deployment.
 
-    Return the result of the last `request(replace)`. Its "lease" belongs to `holder` or to an active run.
+    `request(replace)` makes one attempt, and the last attempt's result is returned. The lock of a run that has ended is
+    taken over. If a run on another controller holds the lock, call `on_wait(lease)` and poll until that run renews or
+    releases the lock, or the lock expires.
 
-    A lease from another controller is polled until it is renewed, released or expires, after `on_wait(lease)`.
-    The result has "overlapped", the other holder, if that run was active, even if it has finished since: the state
-    that this run observed is then out of date.
+    If another run was active, the result names it in "overlapped". The hosts may then have changed since this run
+    inspected them.
     """
     first, replace = None, ""
     while True:

@@ -8,7 +8,7 @@ HIDDEN_DIRECTORIES = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
 
 
 def normalize_path(path, real=()):
-    """Return a normalized path. `real` is {path: path with symlinks resolved}, as reported by the host."""
+    """Return `path` normalized, with symlinks resolved if `real`, {path: resolved path}, has an entry for it."""
     plain = posixpath.normpath("/" + path.lstrip("/")) if path.startswith("/") else path
     return dict(real).get(plain, plain)
 

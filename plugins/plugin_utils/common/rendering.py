@@ -9,13 +9,11 @@ OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}
 
 
 def render_file_templates(action, task_vars, files, role=None):
-    """Render the templates of file specifications on the controller, and return the specifications with `content`.
+    """Render each file's template on the controller, and return copies of `files` with `content` filled in.
 
-    See model.base.build_file_spec(). `content` replaces `template`, `vars` and `source`.
-
-    `template` is relative to the templates/ of `role`, or else of the task's role, and may include files from there
-    or from the collection's templates/. `vars` are additional variables for it. `source` is a file on the controller.
-    A `secret` file gets `secret_content`, which no diff shows.
+    `files` are results of model.base.build_file_spec(). A file's content comes from its `template`, rendered with its
+    `vars`, or from the controller file `source`. Both are looked up in `role`, by default the task's role. A file
+    marked `secret` gets `secret_content` instead of `content`, which keeps it out of diffs.
     """
     templars: dict = {}
 

@@ -41,7 +41,10 @@ def load_vars(role):
 
 @functools.cache
 def load_role_argument_spec(role):
-    """Return {variable: option} from meta/argument_specs.yml. Variables of other entry points become optional."""
+    """Return {variable: option} from a role's meta/argument_specs.yml.
+
+    Variables that only entry points other than `main` declare are marked as optional.
+    """
     specs = read_role_file(role, "meta/argument_specs.yml")["argument_specs"]
     operations = [spec["options"] for name, spec in specs.items() if name != "main"]
     optional = {name: {**option, "required": False} for operation in operations for name, option in operation.items()}

@@ -90,7 +90,7 @@ def _is_secret(name):
 def _has_example_password(name, value):
     """Whether a value contains one of the publicly known passwords from the collection's examples.
 
-    Variables for previous passwords and restore sources are exempt, so that such a password can be replaced.
+    Variables named *previous_password or *_restore_backup are exempt, because they describe existing credentials.
     """
     if str(name).endswith(("previous_password", "_restore_backup")):
         return False

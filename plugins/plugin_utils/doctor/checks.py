@@ -39,7 +39,7 @@ CHECKS = (
 def collect_findings(want, evidence):
     """Run all diagnostic checks and return their findings, sorted by severity and then by host.
 
-    See context.py for `want` and `evidence`.
+    `want` is the state that the inventory specifies. `evidence` is {host: result of the doctor_probe module}.
     """
     case, order = Diagnosis(want, evidence), list(evidence)
     redundant = replication.find_replica_hosts(case)

@@ -37,9 +37,10 @@ class Finding(typing.NamedTuple):
 
 @functools.cache
 def load_finding_definitions():
-    """Return the definitions of all finding types from findings.yml, as {id: {severity, part, means}}.
+    """Return the problem types that the doctor playbook can report, from findings.yml: {id: definition}.
 
-    `warning_on_replica` marks findings that are only warnings on a replica.
+    A definition has the severity, the component (`part`) and an explanation (`means`). With `warning_on_replica`, the
+    severity is lowered to a warning if the host is a replica.
     """
     return role_files.load_yaml_file(DATA)["__doctor_findings"]
 
@@ -65,9 +66,9 @@ class Diagnosis:
                 yield host, want, state[part]
 
     def iter_machines(self, *parts):
-        """Yield (host, machine state) once per machine, even if several inventory hosts share the machine.
+        """Yield (inventory host, machine state) once per machine, even if several inventory hosts share the machine.
 
-        `parts` limits this to hosts that run one of these components, such as "redis", in order of preference.
+        If `parts` names components, such as "redis", only hosts that run one of them are used.
         """
         seen = set()
         for part in parts or (None,):

@@ -21,7 +21,7 @@ def format_summary(findings, evidence):
 
 
 def format_report(findings, evidence):
-    """Return the report, grouped by severity and host."""
+    """Return the lines of the doctor playbook's text report, with the findings grouped by severity and host."""
     output = [format_summary(findings, evidence)]
     for severity in SEVERITIES:
         severity_findings = [each for each in findings if each.severity == severity]

@@ -114,12 +114,10 @@ def _find_machines_with_two_ansible_hosts(machines):
 
 
 def build_port_rules(hosts, options, play_hosts):
-    """Return the firewall rules of each host's machine: the protected ports and their allowed networks.
+    """Return the firewall rules for each inventory host's machine, as {host: {is_owner, protected_ports}}.
 
-    The result is {host: {is_owner, protected_ports}}. The owner applies the rules for its machine.
-
-    `protected_ports` lists the machine's protected ports as {port, description, networks}.
-    `networks` is {nftables address family: [allowed network]}.
+    If hosts share a machine, `is_owner` marks the one that applies the rules. `protected_ports` is [{port, description,
+    networks}], where `networks` lists the allowed sources by address family.
     """
     machines, found = group_hosts_by_machine(hosts), {}
     for members in machines.values():

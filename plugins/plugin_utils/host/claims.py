@@ -44,10 +44,7 @@ def is_host_name(address):
 
 
 def list_required_redis_resources(instances, sentinel_hosts, deployments, options):
-    """Return {host: required ports, directories, units and addresses} for the Redis instances and Sentinels.
-
-    A host of redis_sentinel may have only a Sentinel.
-    """
+    """Return {host: the ports, directories, systemd units and addresses that its Redis and Sentinel need}."""
     hosts = {each.name: each for each in [*sentinel_hosts, *instances]}
     sentinels = {each["host"] for deployment in deployments.values() for each in deployment["sentinels"]}
     managed_units: dict = {}
@@ -183,7 +180,7 @@ def _describe_required_bind_addresses(label, variable, addresses, is_list=True):
 
 
 def _list_dns_names_by_machine(everyone, deployments):
-    """Return {machine: the DNS names in the deployments that have an instance or a Sentinel on it}."""
+    """Return {machine: DNS names}: the server names that each machine must resolve to reach its Redis peers."""
     found: dict = {}
     for deployment in deployments.values():
         members = [*deployment["nodes"], *deployment["sentinels"]]

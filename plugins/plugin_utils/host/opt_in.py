@@ -7,9 +7,9 @@ FEATURES = {"cistern_firewall": facts.FIREWALL, "cistern_monitoring": facts.EXPO
 
 
 def find_installed_service_paths(inventory, host, registers):
-    """Return the paths that show which Cistern services (firewall, exporters) a host has, or None if unknown.
+    """Return the paths of the Cistern service files (firewall, exporters) found on a host, or None if unknown.
 
-    The paths come from `facts.programs` in the first of the registered results `registers` that has them.
+    `registers` names the registered variables that may contain the host's inspection result.
     """
     for register in registers:
         result = inventory.get_registered_result(host, register)
@@ -20,7 +20,10 @@ def find_installed_service_paths(inventory, host, registers):
 
 
 def find_services_installed_without_opt_in(inventory, hosts, registers):
-    """Return an error if the firewall or exporters are installed but cistern_firewall/cistern_monitoring is unset."""
+    """Return errors for hosts that have Cistern's firewall or exporters installed, but do not declare them.
+
+    The firewall requires cistern_firewall to be set to true or false. The exporters require cistern_monitoring.
+    """
     programs = {host: find_installed_service_paths(inventory, host, registers) or [] for host in hosts}
     firewall, exporters = (
         [host for host in hosts if path in programs[host] and inventory[host].get_optional_boolean(variable) is None]

@@ -102,10 +102,7 @@ class Application(Client):
         return files
 
     def describe_client_certificate(self):
-        """Return the options for issuing the application's Redis client certificate, or {} if Redis requires none.
-
-        The result is {server, authority, issuer, rotate}.
-        """
+        """Return the options for issuing the application's Redis client certificate, or {} if Redis requires none."""
         values = self.env["values"]
         if "REDIS_TLS_KEY" not in values:
             return {}

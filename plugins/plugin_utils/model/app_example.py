@@ -43,7 +43,10 @@ class Example(Application):
         return validation.find_errors(self.list_enabled_hosts() or self.groups["app"], self.inventory)
 
     def describe_installation(self):
-        """Return the systemd_units arguments that check the host for conflicts and install the example application."""
+        """Return the systemd_units module's arguments for installing the example application.
+
+        They include the port and the unit names that must be free on the host.
+        """
         units = {"chat.service": "uvicorn", "chat.socket": "systemd"}
         port = {"label": "app_example_port", "variable": "app_example_port", "port": self.port}
         claims = {

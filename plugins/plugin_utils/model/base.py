@@ -84,12 +84,10 @@ class Model:
 
 
 def build_file_spec(path, mode="0644", owner="root", group=None, **options):
-    """Return the specification of a file to manage on a host: path, ownership, mode and content source.
+    """Return a dictionary that describes a file to manage on a host: path, owner, group, mode and `options`.
 
-    rendering.render_file_templates() takes these specifications. The group defaults to the owner.
-
-    `options` are `template` and `vars`, `source` or `content`, and those of the modules, such as `absent`.
-    Without `template`, `source` and `content`, the entry describes a directory.
+    The content comes from the option `template` (with `vars`), `source` or `content`. Without any of these, the
+    dictionary describes a directory. The group defaults to the owner.
     """
     return {"path": path, "owner": owner, "group": group or owner, "mode": mode, **options}
 
@@ -118,9 +116,9 @@ def build_python_package_file_specs(directory, package):
 
 
 def build_release_file_specs(directory, sources):
-    """Return the file specifications that install `sources` in a release directory named after their content hash.
+    """Describe how to copy `sources` (controller files and directories) to `directory`/<content hash> on a host.
 
-    The result is {path: the release directory, files}. `sources` are files and directories on the controller.
+    Return {path: that subdirectory, files: one file specification for each file}.
     """
     files = {}
     for source in map(Path, sources):

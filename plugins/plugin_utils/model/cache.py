@@ -41,7 +41,7 @@ class Cache(Model):
 
     @functools.cached_property
     def instance(self):
-        """This host's Redis instance as {deployment, name, addresses, port, at}, or {} if the host has none."""
+        """The deployment, name and addresses of this host's Redis instance, or {} if the host has no instance."""
         return self.check["instances"].get(self.host, {})
 
     @property
@@ -95,7 +95,7 @@ class Cache(Model):
         return ""
 
     def is_cache_role_needed(self):
-        """Whether the cache role must run: the host has cache key families, or may have obsolete cache services."""
+        """Whether the cache role has work on this host: cache key families to set up, or old services to remove."""
         observed = self.get_registered_result("__redis_observed") or self.get_registered_result("__observed")
         programs = observed.get("facts", {}).get("programs", ["unknown"])
         return bool(self.instance and (self.families or any("redis-backup" not in path for path in programs)))
@@ -270,10 +270,9 @@ class Operations(Cache):
         return deployments.resolve_cache_warming_request(self.check["policies"], deployment, names)
 
     def describe_cache_warming_request(self):
-        """Return the validated cache warming request: the deployment, key families, data files and locks.
+        """Return the validated cache warming request, as {errors, deployment, families, files, locks, applies}.
 
-        The result is {errors, deployment, families, files, locks, applies}. `applies` is true on that deployment's
-        hosts.
+        `applies` is true if this host belongs to the Redis deployment to warm.
         """
         deployment = self._request["deployment"]
         return {

@@ -18,7 +18,7 @@ def get_node_endpoint(node):
 
 
 def find_failed_hosts(hosts, variables):
-    """Return the members of `hosts` that the play has dropped, usually because they failed or were unreachable."""
+    """Return the `hosts` that Ansible has removed from the play, usually because they failed or were unreachable."""
     dropped = {*variables["ansible_play_hosts_all"]} - {*variables["ansible_play_hosts"]}
     return [host for host in hosts if host in dropped]
 
@@ -105,15 +105,19 @@ class ClusterModel(Model):
         return self.get_registered_result(OBSERVED, host).get("node") or {}
 
     def list_application_database_role_states(self):
-        """Return the state of the application's PostgreSQL login on each existing Citus node, coordinator first.
+        """Return the password rotation state of the application's PostgreSQL login on each node, coordinator first.
 
-        Each state is {name, next, whole}. The application alternates between two roles at each password rotation.
+        Each rotation switches between two login roles. A state is {name: the active role, next: the role for the next
+        password, whole: whether no role or password change is pending}.
         """
         roles = ((self.get_observed_node_state(host).get("database") or {}).get("role") for host in self.present_hosts)
         return [role for role in roles if role]
 
     def is_citus_role_needed(self):
-        """Whether the Citus role must run its remaining tasks on this node. True on all nodes if any needs changes."""
+        """Whether to run the Citus role's provisioning tasks on this node.
+
+        If any node needs changes, the tasks run on all nodes. If any node has failed, they run on none.
+        """
         hosts = self.play_hosts
         if self.host not in hosts or find_failed_hosts(hosts, self.variables):
             return False
@@ -157,9 +161,9 @@ class ClusterModel(Model):
         }
 
     def build_topology_args(self):
-        """Return the citus_node module arguments that add and remove workers to match the inventory.
+        """Return the citus_node module's arguments for adding and removing workers to match the inventory.
 
-        The module also tests the connections between nodes if a node was reconfigured.
+        If this run reconfigured a node, the arguments also request a test of the connections between nodes.
         """
         reports = {format_endpoint(node): self.get_observed_node_state(node["host"]) for node in self.nodes}
         return {

@@ -93,11 +93,10 @@ class RestoreModel(ClusterModel):
         }
 
     def describe_restore_status(self):
-        """Return the restore's errors and progress, or the available restore points if citus_restore_to is unset.
+        """Return the status of the Citus restore, as {errors, has_previous_data, problems}.
 
-        The result is {errors, has_previous_data, problems} or {points}.
-
-        `errors` prevent the restore. `problems` occurred in its phases, on any node, and cause a rollback.
+        `errors` prevent the restore from starting. `problems` are failures during the restore, and cause a rollback. If
+        citus_restore_to is unset, return {points: the available restore points} instead.
         """
         if not self.variables.get("citus_restore_to"):
             return {"points": restore.format_restore_points(self.repository)}
@@ -131,9 +130,10 @@ class RestoreModel(ClusterModel):
         return next((result["role"] for result in (*results, *self.journals.values()) if result.get("role")), "")
 
     def _render_source_repository_config(self, paths):
-        """Return the pgBackRest configuration, SSH key and known hosts for restoring another environment's backup.
+        """Return the pgBackRest configuration, SSH key and known_hosts for restoring another environment's backup.
 
-        An unset file is "", not a newline: Ansible would mask that secret value everywhere in the module's result.
+        An unset key or known_hosts is "". A lone newline would make Ansible mask every newline in the result as a
+        secret.
         """
         key, known_hosts = self.source.get("ssh_key"), self.source.get("known_hosts")
         return {
@@ -171,10 +171,10 @@ class RotationModel(ClusterModel):
         return ""
 
     def plan_password_rotation(self):
-        """Return the database role that receives the new password, and the conditions for revoking the old password.
+        """Return the plan for rotating the application's PostgreSQL password.
 
-        With `ends_early`, the grace period ends once no client uses the old password. That requires that every
-        application was restarted and that the operator did not set citus_rotate_grace_seconds.
+        `next_role` receives the new password. The old password stays valid for `seconds`. If `ends_early` is true, it
+        is revoked as soon as no client uses it.
         """
         seconds, delivery = (
             self.variables.get("citus_rotate_grace_seconds"),

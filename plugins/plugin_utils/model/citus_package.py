@@ -64,7 +64,10 @@ class PackageModel(ClusterModel):
 
     @property
     def apt(self):
-        """The packages to install and to hold, as {packages, held, hold} for pending_changes.has_package_drift()."""
+        """The APT packages of a Citus node: {packages: all to install, held: the server packages, hold: a boolean}.
+
+        `hold` (citus_package_hold) selects whether `apt-mark hold` applies to the server packages.
+        """
         packages = [*self.server_packages, "python3-psycopg2", "python3-cryptography"]
         if self.is_backed_up:
             packages += ["pgbackrest", "acl", "python3-prometheus-client"] if self.is_monitored else ["pgbackrest"]

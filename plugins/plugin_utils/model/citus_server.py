@@ -67,7 +67,7 @@ class ServerModel(ClusterModel):
     def describe_hba_file(self, is_restoring=False):
         """Return the file specification of pg_hba.conf.
 
-        A node that is being removed keeps its access until it is deleted from the inventory.
+        It admits every Citus node in the inventory, including nodes marked for removal.
         """
         return self._describe_config_file(
             "pg_hba.conf",
@@ -128,7 +128,7 @@ class ServerModel(ClusterModel):
         }
 
     def build_citus_server_args(self):
-        """Return the citus_server module arguments that are the same in every call for this node. They have secrets."""
+        """Return the citus_server module arguments that all tasks for this node share. They include passwords."""
         return {
             "host": self.host,
             "confirm": self.confirmations,

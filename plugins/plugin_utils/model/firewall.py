@@ -34,14 +34,17 @@ class Firewall(Model):
         }
 
     def find_missing_opt_in_error(self):
-        """Return an error message if the firewall or the exporters are installed but their opt-in is unset, or ""."""
+        """Return an error if Cistern's firewall or exporters are installed but not declared, otherwise "".
+
+        The variables that declare them are cistern_firewall and cistern_monitoring.
+        """
         return "\n".join(opt_in.find_services_installed_without_opt_in(self.inventory, [self.host], OBSERVATIONS))
 
     def elect_host_to_apply_rules(self):
-        """Choose one inventory host to apply the firewall rules when several share a machine.
+        """Choose which inventory host applies the firewall rules when several hosts share a machine.
 
-        Return {ticket, is_winner}. `ticket` is a hash of the machine and its rules, which the caller stores in the fact
-        __firewall_ticket. The first host with that ticket wins, so hosts that skip the role never do.
+        Return {ticket, is_winner}. `ticket` is a hash of the machine and its rules. Each host that runs the role stores
+        its ticket in the fact __firewall_ticket, and `is_winner` is true for the first host with that ticket.
         """
         ticket = hashlib.sha256(
             json.dumps([self.inventory.get_ssh_address_and_port(self.host), self.ports]).encode()

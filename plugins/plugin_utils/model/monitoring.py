@@ -67,9 +67,9 @@ def _bracket_ipv6(address):
 
 
 def _build_unit_removal_options(units, *paths):
-    """Return the systemd_units options that remove these units and then delete `paths` in order.
+    """Return the systemd_units module's options for removing `units` and then deleting `paths` in order.
 
-    Nothing is removed unless the last path exists: it shows that the role installed the units.
+    The last path marks an installation by this role. If it does not exist, the module removes nothing.
     """
     return {
         "units": [{"name": name, "absent": True} for name in units],
@@ -119,9 +119,9 @@ class Monitoring(Model):
         return {"is_owner": self.machine.get("is_owner", False)}
 
     def describe_prerequisites(self):
-        """Return the systemd_units options that list the packages, free ports and unit names that monitoring needs.
+        """Return the systemd_units module's options for checking that a machine is ready for monitoring.
 
-        The module changes nothing while a package is missing, and fails if a port or unit is taken.
+        They list the packages that must be installed, and the ports and unit names that must be free.
         """
         packages = {
             "prometheus-node-exporter": True,

@@ -9,10 +9,9 @@ GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "app", "monitoring")
 
 
 def check_groups_and_list_hosts_needing_facts(variables):
-    """Check that the playbook's groups have hosts, and return the hosts whose variables need facts to be gathered.
+    """Check the inventory groups, and return the hosts whose variables use Ansible facts not yet gathered.
 
-    Raises:
-        AnsibleError: The groups in __cistern_groups are all empty, or cistern_groups hides hosts from the playbook.
+    Raises AnsibleError if the playbook's groups are empty, or lack a host from the groups named in cistern_groups.
     """
     inventory, names = variables["hostvars"], variables["__cistern_groups"]
     actual = inventory.source.current["groups"]

@@ -43,7 +43,7 @@ def build_host_inspection_options(variables):
 
 
 def build_firewall_inspection_options(variables):
-    """Return the observe action's options for inspecting the firewall, or {} if site.yml has applied the rules."""
+    """Return the options for inspecting this host's firewall, or {} if this play does not manage the firewall."""
     is_validated = "machines" in RedisHost(variables).get_registered_result("__firewall_check")
     return firewall.SPECS["observation"](variables) if is_validated and "__cistern_in_site" not in variables else {}
 
@@ -78,10 +78,7 @@ def describe_switchover(variables):
 
 
 def build_uninstall_options(variables):
-    """Return the task conditions and module options for removing this host's instance, backup jobs and Sentinel.
-
-    tasks/remove.yml reads them. `deployments` lacks the members that are being removed.
-    """
+    """Return the task conditions and module options for removing this host's Redis, backup jobs and Sentinel."""
     instance, sentinel = Backup(variables), Sentinel(variables)
     leaving, deployment = instance.check["leaving"], instance.deployments.get(instance.deployment_name)
     affected = {node["deployment"] for node in leaving["instances"].values()}

@@ -58,7 +58,7 @@ class Backup(RedisInstance):
 
     @property
     def nodes(self):
-        """The instances that share a backup history: the whole deployment, or only this one if it is standalone."""
+        """All Redis instances of this host's deployment, or only this host's instance in standalone mode."""
         return self.deployment["nodes"] if self.mode.linked else [self.node]
 
     @property

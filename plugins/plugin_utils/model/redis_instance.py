@@ -54,10 +54,7 @@ class RedisHost(Model):
 
     @functools.cached_property
     def plan(self):
-        """The result of validating the inventory against the inspected hosts (redis_check) in this play.
-
-        It is {} until that validation has run.
-        """
+        """The result of comparing the inventory with the hosts' current state (redis_check), or {} before that task."""
         result = self.get_registered_result("__redis_plan")
         return result if result.get("id") == self.check.get("id") else {}
 
@@ -67,9 +64,9 @@ class RedisHost(Model):
 
     @property
     def deployments(self):
-        """All Redis deployments by name, each with the TLS setup that this run applies.
+        """All Redis deployments by name, each with the TLS settings that this playbook run applies.
 
-        Enabling or disabling TLS takes several runs, so this may differ from redis_tls.
+        Enabling or disabling TLS takes several runs, so these settings may not match redis_tls yet.
         """
         return self.plan.get("deployments", self.check["deployments"])
 
@@ -254,7 +251,10 @@ class RedisHost(Model):
 
 
 def describe_local_service_acl_user(name, rules):
-    """Return the ACL user of a local service. The module generates its password in a file owned by root."""
+    """Return the Redis ACL user for a service on this host, such as the exporter, as {name, rules, path}.
+
+    `path` is the file that stores the user's generated password.
+    """
     return {"name": name, "rules": rules, "path": f"/etc/cistern/{name}.password"}
 
 
@@ -328,7 +328,7 @@ class RedisInstance(RedisHost):
 
     @property
     def baseline(self):
-        """The default redis.conf directives that the inventory does not set. An include or template may change them."""
+        """The role's default redis.conf directives, excluding those that the inventory overrides."""
         configured = {name for layer in self.validated.get_directives_by_config_variable().values() for name in layer}
         return {name: value for name, value in self.validated.get_merged_directives().items() if name not in configured}
 
@@ -445,7 +445,10 @@ class RedisInstance(RedisHost):
 
     @property
     def users(self):
-        """All ACL users of this instance: local service users, redis_users, and internal users if `default` is off."""
+        """All ACL users of this Redis instance: those in redis_users, and those of services such as the exporter.
+
+        If the `default` user is disabled, the users for administration, replication and Sentinel are added.
+        """
         is_cluster, families = self.mode.has_slots, self["cache_families"]
         rules = {}
         if self.is_monitored:
@@ -507,11 +510,9 @@ class RedisInstance(RedisHost):
         )
 
     def list_service_files(self, max_clients=None, restart_seconds=None):
-        """Return the file specifications of this instance's systemd drop-ins, pre-start data check and log rotation.
+        """Return the specifications of this instance's systemd drop-ins, pre-start data check and logrotate rule.
 
-        No other instance shares these files. Removal needs only their paths.
-
-        A change to a `unit` file requires a restart. A `manager` file takes effect at the next start or failure.
+        Changing a file marked `unit` requires a Redis restart. Changing a file marked `manager` does not.
         """
         return [
             self._build_systemd_drop_in_spec("cistern.conf", unit=True, vars={"max_clients": max_clients}),
@@ -658,9 +659,11 @@ class RedisInstance(RedisHost):
         }
 
     def plan_rolling_restart(self):
-        """Return the batches of the rolling restart (replicas first), and this host's batch number.
+        """Plan the rolling restart, which restarts one instance per deployment at a time, replicas first.
 
-        The result is {batches, batch, reverts, balances_cluster}. `batch` is -1 if this host does not restart.
+        Return {batches, batch, reverts, balances_cluster}. `batch` is this host's position in the order, or -1 if it
+        does not restart. `reverts` is true if it must undo its pending changes, because another instance failed to
+        start.
         """
         if self.variables.get("__redis_forces_restart"):
             nodes = self.deployments[self["cistern_target"]]["nodes"]

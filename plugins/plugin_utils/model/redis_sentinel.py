@@ -52,10 +52,7 @@ class Sentinel(RedisHost):
 
     @property
     def tls_deployments(self):
-        """The deployments that this Sentinel monitors and that have TLS enabled, even partly.
-
-        The Sentinel gets its certificate one run before it starts to use TLS.
-        """
+        """The Redis deployments that this Sentinel monitors and that use TLS or are migrating to or from it."""
         return [deployment for deployment in self.monitored if deployment["tls"] != tls.OFF]
 
     @property
@@ -152,7 +149,10 @@ class Sentinel(RedisHost):
         }
 
     def _list_monitors_to_remove(self):
-        """Return [{name: Sentinel master name, endpoint}] for the instances that this Sentinel must not monitor."""
+        """Return the Sentinel monitors that must not exist on this host, as [{name: master name, endpoint}].
+
+        They belong to deployments that were removed or are assigned to other Sentinels.
+        """
         nodes = [{**node, "monitor": each["monitor"]} for each in self.deployments.values() for node in each["nodes"]]
         wanted = {deployment["monitor"] for deployment in self.monitored}
         return [

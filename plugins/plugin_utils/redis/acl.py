@@ -109,7 +109,7 @@ def validate_rename_command_lines(lines: list[list[str]], series: Series) -> str
 def validate_user_lines(lines: list[list[str]], series: Series, channels: bool, modules: bool) -> str | None:
     """Return the first error in the `user` (ACL) lines of redis.conf, or None.
 
-    `channels` is true if new users may access all channels. `modules` is true if modules may be loaded.
+    `channels` is true if acl-pubsub-default is allchannels. `modules` is true if the server may load Redis modules.
     """
     seen: set[str] = set()
     for line in lines:

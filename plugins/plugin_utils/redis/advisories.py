@@ -26,9 +26,9 @@ def load_advisories():
 
 
 def find_unfixed_vulnerabilities(version, closed, bus=True):
-    """Return the advisories that a package has not fixed. `closed` contains the CVE IDs in its changelog.
+    """Return the known vulnerabilities of a Redis package version, except the CVE IDs in `closed` (already fixed).
 
-    If `bus` is false, the cluster bus is not exposed, and advisories that require it are omitted.
+    Pass `bus=False` if the cluster bus is protected, to omit vulnerabilities that need access to it.
     """
     known = [each for each in load_advisories()["advisories"] if bus or each["needs"] != PEER]
     return vulnerabilities.find_unfixed_vulnerabilities(known, version, closed)
@@ -44,10 +44,8 @@ def list_hosts_with_exposed_cluster_bus(deployments):
 def find_vulnerabilities(host, buses=()):
     """Yield (is_error, message, hosts) if a host's Redis package has known vulnerabilities.
 
-    It is an error if enabling TLS would expose a vulnerability, and otherwise a warning.
-
-    If Redis is not installed, the TLS check uses the apt candidate. `host` is an Instance, possibly with only a
-    Sentinel. `buses` is the result of list_hosts_with_exposed_cluster_bus().
+    A vulnerability that this run would expose by enabling TLS is an error. All others are warnings. `buses` lists the
+    hosts whose cluster bus is unprotected.
     """
     facts = host.facts or {}
     name, version = get_installed_package(facts)
@@ -71,7 +69,7 @@ def find_vulnerabilities(host, buses=()):
 
 
 def needs_vulnerability_check_after_install(host):
-    """Whether the TLS vulnerability check must wait until Redis is installed, for lack of package details."""
+    """Whether to check Redis for TLS vulnerabilities after installing it, because APT gave no details beforehand."""
     facts = host.facts
     if facts is None or host.get_tls_setting() == "off" or get_installed_package(facts)[1]:
         return False
@@ -93,7 +91,10 @@ def get_installed_package(facts):
 
 
 def _get_installed_or_candidate_version(facts):
-    """Return (Redis version, message template), for the installed package or else the one that APT would install."""
+    """Return the installed Redis version, or else the version that APT would install, as (version, phrase).
+
+    The phrase describes the package in messages, with {} in place of the version.
+    """
     name, version = get_installed_package(facts)
     if version:
         return version, f"the installed {name} {{}}"

@@ -16,14 +16,16 @@ CHANNEL_COMMANDS = {"publish", "spublish", "subscribe", "ssubscribe", "psubscrib
 
 
 def combine_audits(deployments, audited):
-    """Merge the ACL audits of each deployment's instances: users, denied requests, commands and suggested rules.
+    """Merge the ACL audits of each Redis deployment's instances, and return {deployment: audit}.
 
-    `audited` is {host: result of redis_audit}. Return {deployment: audit}, with these keys in each audit:
+    `audited` is {host: result of the redis_audit module}. Each audit contains:
 
-    * users, denied, calls, would_deny: as in redis_audit, merged. latency: as in redis_audit, by host.
-    * instances: the number of hosts with a result. unresponsive: the hosts without one.
-    * inconsistent_users: the users that differ between instances.
-    * shared_commands: {command: sender} for the commands that clients other than applications also send.
+    * users, denied, calls, would_deny: the module's results, merged across instances.
+    * latency: the module's result for each host.
+    * instances: the number of hosts that responded.
+    * unresponsive: the hosts that did not respond.
+    * inconsistent_users: the ACL users that differ between instances.
+    * shared_commands: {command: sender} for commands that Redis, Sentinel or Cistern may have sent.
     * suggested_rules: {user: ACL rules}.
     """
     found = {}

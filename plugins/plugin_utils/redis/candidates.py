@@ -18,9 +18,9 @@ def find_split_brain_errors(deployments, observed) -> list[str]:
 
 
 def select_primary_to_start_first(deployment, observed) -> str:
-    """Return the host that should become the primary of a deployment that has data but no primary yet.
+    """Return the Redis host to configure before its peers, so that they replicate its data, or "" if there is none.
 
-    The other members must be able to reach it before they are configured. Return "" if none must go first.
+    This applies to a deployment that has data but no established primary yet.
     """
     candidates = _list_primary_candidates(deployment, observed)
     if len(candidates) > 1:

@@ -13,10 +13,10 @@ HEADER = "# Written by Cistern (redis_tls, redis_tls_port): the TLS endpoints of
 
 
 def describe_server_certificate(authority, deployment, server, names, rotate=False, signed="", clients="no"):
-    """Return a server's certificate paths, names and trusted CAs, as options for module_utils/host/certificate.py.
+    """Return a server's certificate paths, host names and trusted CAs, as the modules' `certificate` option.
 
-    `authority` is a result of read_ca_settings(), plus the `host` whose certificate may be in issued/. `signed` is a
-    newly signed PEM certificate. `clients` is the value of tls-auth-clients.
+    `authority` is the result of read_ca_settings() plus the server's `host`. `signed` is a newly signed PEM
+    certificate. `clients` is the value of tls-auth-clients.
     """
     directory = f"{trust.DIRECTORY}/{deployment}"
     external = external_certificates.read_certificate(authority["dir"], authority.get("host", ""))
@@ -102,10 +102,10 @@ def get_client_certificate_paths(deployment, name=trust.CLIENT):
 
 
 def find_client_certificate(host, declared):
-    """Return the path of a host's client certificate and key without the extension, or "" without mTLS.
+    """Return the path, without .crt or .key, of a host's Redis client certificate, or "" without mTLS.
 
-    `declared` contains the deployments. The instance's certificate takes precedence over the Sentinel's, which belongs
-    to the first monitored deployment with TLS.
+    `declared` is {name: deployment}. Use the deployment of the host's Redis instance if it has mTLS, and otherwise the
+    first TLS deployment that the host's Sentinel monitors.
     """
     with_tls = [each for each in declared.values() if each["tls"] != "off"]
     for part in ("nodes", "sentinels"):
@@ -130,12 +130,10 @@ def list_ca_bundle_and_tls_endpoint_files(deployment, authority, at_start=False)
 
 
 def check_controller_has_cas(declared, authorities, observed):
-    """Check that the controller has each TLS deployment's CA, and return (errors, warnings).
+    """Check that the controller has the CA of each Redis deployment with TLS, and return (errors, warnings).
 
-    A lost CA is an error. A CA that the run would create is a warning.
-
-    `authorities` is {instance: Instance.get_ca_directory_and_certificate()}.
-    `observed` is {host: its report}, for reachable hosts.
+    A lost CA is an error. If no CA exists yet, warn that provisioning creates one. `authorities` is {host: (CA
+    directory, CA certificate)}. `observed` is {host: result of the observe module}.
     """
     reports: dict = {}
     host_copies = {}

@@ -26,7 +26,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 
 
 def describe_cluster(members, nodes, options):
-    """Return the Redis Cluster topology, {nodes, replicas, rebalance, leaving, gone}, or {} in other modes."""
+    """Return a Redis Cluster's desired nodes, replica count and rebalance setting, or {} for other Redis modes.
+
+    The result also has the empty lists `leaving` and `gone`, which a node removal fills in.
+    """
     first = members[0]
     if not modes.get_mode_by_name(first.get("redis_mode", options)).has_slots:
         return {}

@@ -49,9 +49,10 @@ def render_template(action, name: str, template_vars: dict) -> str:
 
 
 def find_rendered_conf_errors(text: str, settings: dict, baseline) -> list[str]:
-    """Return an error for each directive in a rendered redis.conf that is missing or conflicts with `settings`.
+    """Return the errors in the redis.conf that a custom template rendered.
 
-    The template may change or omit the directives named in `baseline`, and add any that are not RESERVED.
+    The file must contain all `settings`, except the role's defaults in `baseline`, which the template may change. It
+    must not add directives that the role manages (RESERVED).
     """
     known = schema.load_directives()
     required = {name: value for name, value in settings.items() if name not in baseline}

@@ -17,15 +17,15 @@ LOOPBACK = ("127.0.0.1", "::1")
 
 
 def build_deployments(instances, sentinel_hosts, options):
-    """Group the instances and Sentinels into deployments, and return each deployment's topology by name.
+    """Group the Redis instances and Sentinels into deployments, and return {name: deployment}.
 
-    A topology is {name, monitor, mode, tls, clients, quorum, initial, initial_primary, nodes, sentinels}.
+    Each deployment has these keys, plus those of clusters.describe_cluster() for a Redis Cluster:
 
-    `tls` is the level (see redis/tls.py) that this run applies, and `clients` is the value of tls-auth-clients.
-    `initial` is the endpoint of the host `initial_primary`. redis/clusters.py adds keys for a cluster.
-
-    `sentinel_hosts` are the hosts of the group redis_sentinel. A deployment that none of them monitors gets one
-    Sentinel on each of its own machines.
+    * name, mode, nodes, sentinels, quorum.
+    * monitor: the Sentinel master name.
+    * tls: the stage of the TLS migration that this run applies (see tls.py).
+    * clients: the value of tls-auth-clients.
+    * initial_primary, initial: the host and the endpoint of the first primary.
     """
     declared, members_of = {}, group_by_deployment(instances)
     sentinels_of = _assign_sentinels_to_deployments(instances, sentinel_hosts, members_of, options)
@@ -89,10 +89,11 @@ def _list_tls_endpoints(members, sentinel_hosts, options):
 
 
 def _assign_sentinels_to_deployments(instances, sentinel_hosts, members_of, options):
-    """Return {deployment: hosts whose Sentinels monitor it}.
+    """Return {Redis deployment: the hosts whose Sentinels monitor it}.
 
-    A host in the group redis_sentinel monitors the deployments that it names. If it names none, it monitors those on
-    its machine, or all if there are none. A deployment left over gets a Sentinel on each of its machines.
+    A host in the group redis_sentinel monitors the deployments in its redis_sentinel_deployments. The default is the
+    deployments on the same machine, or all deployments if that machine has none. A deployment that no such host
+    monitors gets a Sentinel on each of its own machines.
     """
     monitored = [
         name
@@ -149,11 +150,11 @@ def list_sentinels(declared):
 
 
 def split_remaining_and_removed_servers(instances, sentinel_hosts, names, options):
-    """Work out which servers remain and which are stopped when the hosts or deployments in `names` are removed.
+    """Split the servers into (remaining, leaving) for the removal of the hosts or deployments in `names`.
 
-    Return (remaining, leaving): {instances, sentinel_hosts, deployments} and {instances, sentinels}. A Sentinel leaves
-    if its machine no longer needs one. A replaced host (redis_cluster_replaces) is in neither result, because it is not
-    stopped.
+    `remaining` is {instances, sentinel_hosts, deployments}, and `leaving` is {instances, sentinels}. A Sentinel leaves
+    if no remaining deployment uses it. Hosts named in redis_cluster_replaces do not remain, but leave only if they are
+    in `names`.
     """
     before = build_deployments(instances, sentinel_hosts, options)
     removed_deployments = [before[name] for name in names if name in before]

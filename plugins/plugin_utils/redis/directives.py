@@ -184,7 +184,7 @@ def _validate_directive(name: str, value: object, spec: dict) -> str | None:
 def _find_invalid_settings_for_version(
     config: dict, schema: dict, text: str, vendor: bool, together: bool
 ) -> list[Problem]:
-    """Return the invalid settings in `config` for the Redis version given by the string `text`."""
+    """Return the redis.conf settings in `config` that are invalid in the Redis version `text`, such as "7.0"."""
     version = Version.parse(text)
     found: list[tuple[str, str]] = []
     valid: dict[str, list[list[str]]] = {}
@@ -236,10 +236,10 @@ def _find_invalid_settings_for_version(
 def find_invalid_settings(
     config: dict, schema: dict, version: str | None, vendor: bool = False, together: bool = True
 ) -> list[Problem]:
-    """Return the settings that the server would reject or silently misinterpret.
+    """Return the redis.conf settings that Redis would reject or silently misinterpret.
 
-    `vendor` is true for packages from packages.redis.io, which support more than the distribution's. `together=False`
-    skips the rules between directives, for a partial configuration.
+    `vendor` is true for packages from packages.redis.io, which support more settings than the distribution's. Pass
+    `together=False` for a partial configuration, to skip the checks for conflicts between directives.
     """
     if version is not None and Version.is_parsable(version):
         return _find_invalid_settings_for_version(config, schema, version, vendor, together)

@@ -12,13 +12,13 @@ SECONDS_AFTER_CHANGE, SECONDS_UNCHANGED = 30, 10
 
 
 def select_hosts_to_change(instances, deployments, observed, clusters=()):
-    """Select the instance and Sentinel hosts that need changes, including the hosts related to them.
+    """Select the Redis and Sentinel hosts that this run must provision.
 
-    Return {instances, sentinels, reached, clusters}.
+    A Redis host is selected if it needs changes, or shares a deployment or machine with a selected host. `clusters`
+    names the Redis Clusters whose topology needs changes.
 
-    `instances` and `sentinels` list the hosts that need changes, and `reached` those that responded. `observed` is
-    {host: result of the observe module} for this run. `deployments` is as redis_check returns it. `clusters` names the
-    clusters whose topology differs from the inventory, and is returned unchanged.
+    Return {instances: selected Redis hosts, sentinels: selected Sentinel hosts, reached: hosts that responded,
+    clusters}.
     """
     differ = {each.name for each in instances if _needs_changes(observed.get(each.name), "instance")}
     differ |= {each.name for each in instances if each.values.get("redis_deployment") in clusters}
@@ -41,10 +41,10 @@ def select_hosts_to_change(instances, deployments, observed, clusters=()):
 
 
 def select_health_check_hosts(deployments, observed, changing, applies):
-    """Choose the hosts that run the final health check, and return {host: timeout in seconds}.
+    """Choose the hosts that run the final Redis health check, and return {host: timeout in seconds}.
 
-    `changing` is the result of select_hosts_to_change(). `applies` is false if check mode or tags prevent changes. In
-    that case, only unavailable deployments without pending changes are checked.
+    A deployment is checked if this run changes it, or if it is unavailable and provisioning cannot repair it.
+    `changing` is the result of select_hosts_to_change(). `applies` is false if --check or tags prevent changes.
     """
     verifiers = {}
     for name, deployment in deployments.items():
@@ -77,7 +77,7 @@ def _needs_changes(found, part):
 
 
 def _add_hosts_sharing_deployment_or_machine(instances, differ):
-    """Return the hosts in `differ`, plus all hosts linked to them through shared deployments or machines."""
+    """Return the hosts in `differ`, plus every host that shares a deployment or machine with them, transitively."""
     found = set(differ)
     while True:
         machines = {each.machine for each in instances if each.name in found}

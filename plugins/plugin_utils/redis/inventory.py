@@ -104,13 +104,14 @@ def list_sentinel_only_hosts(instances, sentinel_hosts, declared):
 
 
 def describe_machine_wide_settings(instances, playing):
-    """Return each host's machine-wide settings, and whether that host applies them for its machine.
+    """Return the Redis settings that apply to a whole machine, for each inventory host on that machine.
 
-    The result is {host: {is_owner, is_first, unnamed, tcp_backlog}}. `playing` contains the hosts of this run.
+    The result is {host: settings}, with these keys:
 
-    One host of the run acts for its machine (`is_owner`), and one for its deployment on that machine (`is_first`).
-    `unnamed` is true if an instance uses the package's default unit, and `tcp_backlog` is the machine's highest. These
-    two cover all instances, regardless of --limit.
+    * is_owner: whether this host applies the machine's settings. It is the machine's first host in `playing`.
+    * is_first: whether this is its deployment's first host in `playing` on the machine.
+    * unnamed: whether any instance on the machine uses the package's default systemd unit.
+    * tcp_backlog: the highest tcp-backlog of the machine's instances.
     """
     declared, playing = {}, set(playing)
     for group in _group_instances_by_machine(instances).values():

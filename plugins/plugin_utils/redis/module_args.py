@@ -5,10 +5,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_tem
 
 
 def build_instance_args(action, task_vars, args):
-    """Render an instance's redis.conf and other templates, and return the complete module arguments.
+    """Render a Redis instance's redis.conf and other templates, and return the redis_config module's arguments.
 
-    `conf` has the default template and `vars: {settings}`. `conf_template` is the operator's template, or "".
-    `baseline` contains the baseline settings whose directives the inventory does not set.
+    If `args["conf_template"]` names a custom template, it replaces the role's redis.conf template.
     """
     [conf] = render_file_templates(action, task_vars, [{**args["conf"], "secret": True}], "redis")
     errors: list[str] = []

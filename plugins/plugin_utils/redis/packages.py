@@ -19,9 +19,9 @@ def find_apt_hold_mismatches(installed, hold):
 
 
 def needs_package_changes(observed, args):
-    """Whether the packages, their hold state, the repository, its key or the version pin need changes.
+    """Whether the Redis packages, their APT hold, or the APT source, key or version pin need changes.
 
-    `args` is {packages, apt: {version, hold}}.
+    `args` is the desired state: {packages, apt: {version, hold}}.
     """
     installed, apt = observed["facts"]["packages"], args["apt"]
     return bool(
@@ -32,7 +32,7 @@ def needs_package_changes(observed, args):
 
 
 def needs_instance_changes(observed, args):
-    """Whether an instance needs changes or is unavailable. `args` is as for needs_package_changes()."""
+    """Whether a Redis instance is unavailable, or its configuration or packages need changes."""
     return (
         observed["instance"]["differs"]
         or bool(observed["instance"].get("unavailable"))
@@ -41,6 +41,6 @@ def needs_instance_changes(observed, args):
 
 
 def needs_sentinel_changes(observed, args):
-    """Whether a Sentinel needs changes or lacks packages. `args` is as for needs_package_changes()."""
+    """Whether a Sentinel's configuration needs changes, or its packages need to be installed."""
     missing = list_packages_to_install(args["packages"], observed["facts"]["packages"], args["apt"]["version"])
     return observed["sentinel"]["differs"] or bool(missing)

@@ -12,9 +12,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidat
 
 
 def find_unsafe_address_changes_and_restarts(instances, deployments, observed, left_out=(), restarted="") -> list[str]:
-    """Return an error for each address change or primary restart that this run could start but not finish.
+    """Return an error for each Redis address change or primary restart that this run cannot complete safely.
 
-    `left_out` contains the hosts that --limit excludes. `restarted` is the target of a forced restart.
+    `left_out` lists the hosts that --limit excludes. `restarted` is the deployment that the operator asked to restart.
     """
     errors = [
         add_context_to_message(host, text)
@@ -37,8 +37,8 @@ def find_unsafe_address_changes_and_restarts(instances, deployments, observed, l
 def find_primaries_with_changed_endpoint(deployments, observed) -> dict[str, str]:
     """Return {deployment: host} for the primaries that must be reconfigured before their replicas.
 
-    These are primaries whose address or port changes in this run, and primaries with data that the other members cannot
-    query yet. Those members would otherwise elect another primary.
+    A primary goes first if its address or port changes, or if it has data and its peers cannot reach it yet. Otherwise
+    the peers would elect another primary.
     """
     found = {}
     for name, deployment in deployments.items():
@@ -87,7 +87,10 @@ class _Rollout:
         self.primary = max(primaries, key=lambda host: primaries[host], default="")
 
     def check_sentinel_primary_and_tls_port(self):
-        """Yield an error if the Sentinels' primary is not in the inventory, or a running Sentinel changes TLS port."""
+        """Yield an error if Sentinel reports a primary that is not in the inventory.
+
+        Also yield an error if this run would change the TLS port of a running Sentinel.
+        """
         monitoring = [state for state in self.sentinels.values() if self.name in state["monitors"]]
         elected = {state["monitors"][self.name]["primary"] for state in monitoring if state["running"]}
         elected |= {endpoint for state in self.instances.values() for endpoint in state["elected"]}

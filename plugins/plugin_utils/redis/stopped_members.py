@@ -9,9 +9,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets impor
 
 
 def find_data_loss_risks_on_start(deployments, observed) -> list[str]:
-    """Return an error for each case in which starting a replicated deployment's stopped members could lose data.
+    """Return an error for each stopped Redis server whose start could lose data through replication.
 
-    `observed` is {host: result of the observe module}; see replication_risks.summarize_stopped_instance().
+    Risks that the operator has confirmed are omitted. `observed` is {host: result of the observe module}.
     """
     refusals = []
     for name, deployment in deployments.items():

@@ -42,11 +42,10 @@ CERTIFICATE_LOGIN_MIN_VERSION = (8, 6)
 
 
 def plan_tls_migration_steps(members_of, sentinel_hosts):
-    """Return {deployment: stage of the TLS migration to apply in this run}: off, both, linked or required.
+    """Return {deployment: the stage of the migration to or from TLS that this run applies}.
 
-    `members_of` is {deployment: instances}, and `sentinel_hosts` is {deployment: hosts whose Sentinels monitor it}. A
-    Sentinel uses TLS for all of its deployments or for none, so deployments that share a Sentinel switch their
-    replication and Sentinel connections to TLS together.
+    The stages are "off", "both" (TLS port added), "linked" (servers use TLS between them) and "required" (TLS only).
+    Deployments that share a Sentinel switch together, because a Sentinel uses TLS for all of them or for none.
     """
     found = {}
     for names in _group_deployments_by_shared_sentinel(
@@ -103,9 +102,10 @@ def _get_tls_migration_step_index(level):
 
 
 def get_next_tls_migration_step(target, found):
-    """Return the next stage of the TLS migration (off, both, linked, required) on the way to `target`.
+    """Return the stage of the TLS migration that brings a deployment one step closer to the stage `target`.
 
-    `found` has the current stage of each server: "" if it does not run yet, and None if it was not inspected.
+    The module docstring lists the stages. `found` has each server's current stage: "" if the server does not run yet,
+    and None if it was not inspected.
     """
     wanted, known = _get_tls_migration_step_index(target), [LEVELS.index(each) for each in found if each]
     if not known or {*known} == {wanted}:

@@ -69,9 +69,9 @@ def list_users_to_remove(declared, policy):
 
 
 def build_user_args(declared, of_cache=""):
-    """Convert redis_users to the modules' [{name, rules, digests}]. Passwords appear only as SHA-256 hashes.
+    """Convert redis_users to [{name, rules, digests}], where `digests` are the SHA-256 hashes of the passwords.
 
-    `of_cache` contains the rules for users with `cache: true`. They precede the user's own rules.
+    For users with `cache: true`, the ACL rules in `of_cache` are placed before the user's own rules.
     """
     return [
         {

@@ -51,9 +51,9 @@ def _select_differing_env_values(state):
 
 
 def _check_sentinel_connections(case, host, state):
-    """Report Sentinels in the .env file that are unreachable, reject the password, or report no common primary.
+    """Report problems with the Sentinels in an application's .env file.
 
-    A Sentinel that is down is reported for its own host instead.
+    They may be unreachable, reject the password, not monitor the primary, or disagree about which server it is.
     """
     sentinels, fix = state["sentinels"], case.format_playbook_command("app_env", limit=host)
     if state.get("kind") != "sentinel":

@@ -49,7 +49,7 @@ def suggest_maxmemory(case, host, may_lower=False):
 
 
 def _get_maxmemory_by_host(case, host):
-    """Return {host: maxmemory} for the instances on a host's machine."""
+    """Return {inventory host: maxmemory} for all Redis instances that run on the same machine as `host`."""
     hosts = case.want["hosts"]
     return {
         other: state.get("info", {}).get("maxmemory", 0)

@@ -29,10 +29,7 @@ def collect_findings(case):
 
 
 def find_replica_hosts(case):
-    """Return the hosts whose instance is a replica, and so is not needed for writes.
-
-    An instance with an unknown role counts as needed.
-    """
+    """Return the hosts whose Redis instance is known not to be a primary, so that writes do not depend on them."""
     redundant = set()
     for deployment in case.want["deployments"].values():
         mode = modes.get_deployment_mode(deployment)

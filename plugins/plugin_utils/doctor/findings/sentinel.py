@@ -204,7 +204,7 @@ def _check_discovered_replicas_and_sentinels(case, host, state, deployment, host
 
 
 def _has_authentication_or_bind_problem(case, host, part):
-    """Whether a server has a login or listening problem, which explains why Sentinels cannot reach it."""
+    """Whether a Redis or Sentinel server refused a login, or refused a connection on one of its addresses."""
     state = case.get_observed_state(host, part) or {}
     connections = state.get("endpoints", {}).values()
     return state.get("login") not in ("accepted", "") or not all(each["connects"] for each in connections)
