@@ -44,7 +44,10 @@ class ActionModule(ReportingAction):
                 for line in lines:
                     self._display.display(line)
                 reason = f"Cannot write {base}.html or {base}.json: {type(error).__name__}: {error}"
-                return {"failed": True, "msg": f"[CACHE_REPORT_WRITE_FAILED] The report is printed above. {reason}"}
+                return {
+                    "failed": True,
+                    "msg": f"[CACHE_REPORT_WRITE_FAILED] The cache report was printed above, but not saved. {reason}",
+                }
             lines += ["", f"[CACHE_REPORT_WRITE] Wrote {base}.html and {base}.json"]
         return {"changed": False, "report": lines}
 

@@ -16,7 +16,10 @@ class ActionModule(ReportingAction):
             args["files"] = [{"family": family, "sha256": hash_file(path)} for family, path in paths.items()]
         except OSError as error:
             problem = f"{error.filename} cannot be read: {error.strerror}"
-            return {"failed": True, "msg": f"[CACHE_WARM_FILE_UNREADABLE] {problem}. No host was touched."}
+            return {
+                "failed": True,
+                "msg": f"[CACHE_WARM_FILE_UNREADABLE] Cache warming cannot start: {problem}. No host was touched.",
+            }
         result = self._execute_module(module_args=args, task_vars=task_vars)
         if result.get("failed") or self._task.check_mode or not result.get("to_transfer"):
             return result

@@ -92,7 +92,10 @@ class ActionModule(InventoryCheck):
             if nodes and self.target == database:
                 yield from self.require_removal_confirmation(database)
         elif (is_required or (self.operation == "citus_rebalance" and self.target)) and self.target != database:
-            yield f"[CITUS_TARGET_REQUIRED] cistern_target: specify the cluster's database, {database}"
+            yield (
+                "[CITUS_TARGET_REQUIRED] cistern_target: must name the database of the Citus cluster. Rerun with "
+                f"-e cistern_target={database}"
+            )
 
     def _check_nodes_for_lost_data(self, endpoints):
         args = self._task.args

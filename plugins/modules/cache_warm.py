@@ -220,7 +220,9 @@ def start_or_poll_warming_job(module, job, directory):
     if any(report["state"] in ("failed", "interrupted") for report in reports):
         names = [report["family"] for report in reports if report["state"] in ("failed", "interrupted")]
         module.fail_json(
-            msg=f"[CACHE_WARM_INCOMPLETE] Warming did not finish for {', '.join(names)}. {'. '.join(steps)}.", **result
+            msg=f"[CACHE_WARM_INCOMPLETE] Warming did not finish for the key families {', '.join(names)}. "
+            f"{'. '.join(steps)}.",
+            **result,
         )
     return result
 

@@ -60,7 +60,10 @@ def main():
     if module.check_mode:
         module.exit_json(
             changed=True,
-            steps=[f"[BACKUP_CREATE] start {unit}, which takes a backup if this instance is selected for backups"],
+            steps=[
+                f"[BACKUP_CREATE] start {unit}, which takes a backup unless another instance of the deployment is "
+                "chosen to take it"
+            ],
         )
     before = _read_backup_result_file(path)
     request = {"set": module.params["timestamp"], "confirm": [target.strip() for target in module.params["confirm"]]}

@@ -158,7 +158,10 @@ FAILURES = (*UNUSABLE, Refused, ConfigRejected, redis_server.WrongPassword, *STE
 def copy_data_files_before_change(module, have, link):
     """Copy the instance's data files before a change that could lose data, and return the messages to report."""
     if module.check_mode:
-        return [f"[REDIS_DATA_KEPT] A copy of the data would be kept below {have['current']['dir']}."]
+        return [
+            "[REDIS_DATA_KEPT] Without check mode, this run would first copy the data files to a directory under "
+            f"{have['current']['dir']}."
+        ]
     if message := persistence.make_safety_copy(have, link.client):
         # Unlike the steps, a warning is also shown if the module fails later.
         module.warn(message)

@@ -169,9 +169,9 @@ def run_password_rotation_phase(module, client):
     is_on = "on" in redis_users.read_users(client)[redis_users.DEFAULT].split()
     if is_on != module.params["default_user"]:
         raise RuntimeError(
-            f"[ACL_DEFAULT_USER_MISMATCH] The default user is {'on' if is_on else 'off'} on the server, which differs "
-            "from redis_default_user. Set the previous passwords again, apply redis_default_user with "
-            "playbooks/redis.yml, then rotate the passwords"
+            f"[ACL_DEFAULT_USER_MISMATCH] The Redis user `default` is {'on' if is_on else 'off'} on the server, which "
+            "differs from redis_default_user. Put the previous passwords back in the inventory, run "
+            "playbooks/redis.yml to apply redis_default_user, then rotate the passwords"
         )
     steps = plan_password_rotation_steps(client, module.params)
     safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, module.params, None)

@@ -140,7 +140,8 @@ def list_or_restore_backups(module):
     if not is_restore_target(params["deployment"]["me"], have):
         hosts = redis_topology.map_endpoints_to_hosts(params["deployment"])
         why = (
-            f"[RESTORE_ON_OTHER_HOST] {hosts.get(have['primary'], have['primary'])} is primary"
+            "[RESTORE_ON_OTHER_HOST] skipped on this host: the restore runs on the primary, "
+            f"{hosts.get(have['primary'], have['primary'])}"
             if have["primary"]
             else have["why"]
         )
@@ -197,8 +198,8 @@ def select_backup_from_all_hosts(params, selector, hosts):
     missing = [host for host in hosts.values() if host not in params["listings"]]
     if missing and (selector == "latest" or parse_timestamp(selector) is not None):
         raise Refused(
-            f"[RESTORE_MEMBER_NOT_LISTED] the repository on {', '.join(missing)} was not listed and may contain a "
-            "newer backup; include all members in the run, or select a backup by its ID"
+            f"[RESTORE_MEMBER_NOT_LISTED] this run did not read the backup repository on {', '.join(missing)}, which "
+            "may contain a newer backup; include all members in the run, or select a backup by its ID"
         )
     snapshot = listing.select_backup(listing.merge_backup_listings(params["listings"], me), selector)
     if snapshot["stored_on"] == me:

@@ -117,7 +117,10 @@ def classify_error(text, command, code=0):
         if re.search(pattern, searchable, re.IGNORECASE):
             return kind(f"{meaning} (pgbackrest {command}: {detail})")
     if re.search("unable to load info file", text):
-        return NoRepository(f"[BACKUP_STANZA_MISSING] the stanza does not exist (pgbackrest {command}: {detail})")
+        return NoRepository(
+            "[BACKUP_STANZA_MISSING] the backup repository has no pgBackRest stanza for this node (pgbackrest "
+            f"{command}: {detail})"
+        )
     found = Failure(f"[BACKUP_PGBACKREST_FAILED] pgbackrest {command}: {detail}")
     found.code = code
     return found

@@ -162,8 +162,10 @@ def _classify_error(text, operation):
         if re.search(pattern, text, re.IGNORECASE):
             return kind(f"{meaning} (restic {operation}: {detail})")
     if UNREACHABLE.search(text) or "unable to open" in text:
-        return NotReachable(f"[BACKUP_REPOSITORY_UNREACHABLE] restic {operation}: {detail}")
-    return BackupFailed(f"[BACKUP_RESTIC_FAILED] restic {operation}: {detail}")
+        return NotReachable(
+            f"[BACKUP_REPOSITORY_UNREACHABLE] cannot reach the backup repository (restic {operation}: {detail})"
+        )
+    return BackupFailed(f"[BACKUP_RESTIC_FAILED] restic {operation} failed: {detail}")
 
 
 def _decode_errors(text):

@@ -33,8 +33,8 @@ class Pattern:
         for one, other in zip(self.parts, self.parts[1:]):
             if "text" not in (one[0], other[0]):
                 raise ValueError(
-                    f"[CACHE_PATTERN_SEPARATOR_MISSING] has no separator between {_format_pattern_part(one)} "
-                    f"and {_format_pattern_part(other)}; add a colon between them"
+                    "[CACHE_PATTERN_SEPARATOR_MISSING] the key pattern has no separator between "
+                    f"{_format_pattern_part(one)} and {_format_pattern_part(other)}; add a colon between them"
                 )
 
     def build_regex(self):
@@ -79,7 +79,8 @@ def _parse_pattern_token(found):
     name = PLACEHOLDER.fullmatch(found)
     if not name:
         raise ValueError(
-            f"[CACHE_PATTERN_INVALID_PLACEHOLDER] has the invalid placeholder {found!r}; use the form {{user_id}}"
+            f"[CACHE_PATTERN_INVALID_PLACEHOLDER] the key pattern has the invalid placeholder {found!r}; use the form "
+            "{user_id}"
         )
     return "name", name[1]
 

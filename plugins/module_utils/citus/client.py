@@ -154,7 +154,10 @@ def acquire_advisory_lock(connection, seconds=60):
                 f" WHERE l.locktype = 'advisory' AND l.granted AND l.objid::bigint = {LOCK} & 4294967295::bigint",
             )
             queries = "; ".join(f"process {each['pid']}, for {each['since']}: {each['query']}" for each in other)
-            raise Busy(f"[CITUS_RUN_IN_PROGRESS] another run is in progress ({queries}); retry when it has finished")
+            raise Busy(
+                f"[CITUS_RUN_IN_PROGRESS] another Cistern run is changing this database ({queries}); retry when it "
+                "has finished"
+            )
         time.sleep(1)
 
 

@@ -313,7 +313,8 @@ def find_shard_move_blockers(have: Cluster, mode, hosts) -> list[str]:
     if not have["local"]["ok"]:
         problems.append(
             "[CITUS_LOCAL_HOSTNAME_UNREACHABLE] shard moves require this server to reach itself at "
-            f"{have['local']['name']} ({have['local']['message']}); set citus.local_hostname to its own address"
+            f"{have['local']['name']}, but the connection fails ({have['local']['message']}); set citus.local_hostname "
+            "to this server's address"
         )
     if mode == "block_writes":
         return problems

@@ -147,8 +147,8 @@ def _describe_node_group_id_mismatch(member: Member, group) -> Risk:
 
 def _describe_worker_of_other_cluster(worker: Member) -> Risk:
     return Risk(
-        f"[CITUS_NODE_FOREIGN] {worker.host} belongs to a cluster that does not match this coordinator's metadata. "
-        f"It holds {count_shards_only_on_group(worker.metadata, worker.metadata['group'])} shards for a coordinator at "
-        f"{_find_endpoint_of_node_group(worker.metadata, 0)}.",
+        f"[CITUS_NODE_FOREIGN] {worker.host} has Citus metadata that differs from the coordinator's, so it may belong "
+        f"to another cluster. It holds {count_shards_only_on_group(worker.metadata, worker.metadata['group'])} shards "
+        f"for a coordinator at {_find_endpoint_of_node_group(worker.metadata, 0)}.",
         "Correct the inventory, or delete the worker's data if it is obsolete; see docs/citus-recovery.md.",
     )

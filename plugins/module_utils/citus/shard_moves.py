@@ -90,7 +90,8 @@ def wait_for_rebalance(connection, job, until, pause, hosts):
             raise Failed(f"[CITUS_MOVE_FAILED] a shard move failed: {now['failed']}")
         if now["state"] in ENDED:
             raise Failed(
-                f"[CITUS_MOVE_CANCELLED] the shard moves were stopped outside this run (job {job} is {now['state']})"
+                "[CITUS_MOVE_CANCELLED] the shard moves were stopped by something other than this playbook run (Citus "
+                f"background job {job} is {now['state']})"
             )
         if time.monotonic() >= until:
             raise Failed(f"[CITUS_MOVE_TIMEOUT] timed out waiting for shard moves: {strip_error_code(now['message'])}")
@@ -108,7 +109,10 @@ def cancel_rebalance(connection, seconds=60):
     until = time.monotonic() + seconds
     while read_rebalance_progress(connection, active_job["id"], {})["state"] not in ENDED:
         if time.monotonic() > until:
-            raise Failed(f"[CITUS_MOVE_CANCEL_TIMEOUT] job {active_job['id']} did not stop within {seconds} s")
+            raise Failed(
+                f"[CITUS_MOVE_CANCEL_TIMEOUT] the cancelled rebalance job {active_job['id']} did not stop within "
+                f"{seconds} s"
+            )
         time.sleep(0.2)
 
 

@@ -45,6 +45,7 @@ def fail_unless_converged(module, remaining, describe, result):
     if remaining:
         pending = "; ".join(map(describe, remaining))
         module.fail_json(
-            msg=f"[HOST_NOT_CONVERGED] Changes are still pending after the run: {pending}",
+            msg="[HOST_NOT_CONVERGED] The changes were applied, but the host still differs from the inventory. Still "
+            f"pending: {pending}",
             **{"changed": True, **result},
         )

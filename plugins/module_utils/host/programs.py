@@ -28,7 +28,10 @@ class BackupJobRunner:
     def run_backup_operation(self, operation, request=None):
         """Run a backup operation in its systemd unit and return the JSON result. Raises Refused if the job fails."""
         if not os.path.isdir(self.state):
-            raise Refused(f"[BACKUP_NOT_INSTALLED] {self.state} does not exist; run playbooks/{self._playbook} first")
+            raise Refused(
+                f"[BACKUP_NOT_INSTALLED] the backup jobs are not installed: {self.state} does not exist; run "
+                f"playbooks/{self._playbook} first"
+            )
         while True:
             is_own_result, result = self._start_backup_unit_once(operation, request)
             if is_own_result:

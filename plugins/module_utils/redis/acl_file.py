@@ -168,8 +168,8 @@ def validate_default_user_password(path, state, password):
     if hash_password(password) not in state["digests"]:
         raise Unusable(
             f"[ACL_FILE_PASSWORD_MISMATCH] The password of the user {USER} in {_format_acl_path_for_message(path)} "
-            "differs from redis_password, and no running server uses the file, so it cannot be changed. "
-            "Add #<sha256 of redis_password> to that line, or set redis_password to the password in the file"
+            "differs from redis_password. Cistern can change it only through a running server that uses this file. "
+            "Add #<sha256 of redis_password> to that user's line, or set redis_password to the password in the file"
         )
 
 
@@ -193,8 +193,8 @@ def validate_no_users_lost(conf, users, path):
     if lost:
         raise Unusable(
             f"[ACL_FILE_USERS_MISSING] {_format_acl_path_for_message(path)} lacks the user{'s' * (len(lost) > 1)} "
-            f"{', '.join(lost)} from {conf}. Redis loads users from only one of these files; "
-            "copy the lines from ACL LIST to the ACL file"
+            f"{', '.join(lost)} defined in {conf}. Redis would load only the ACL file; copy the missing users from the "
+            "output of ACL LIST to the ACL file"
         )
 
 

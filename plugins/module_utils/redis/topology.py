@@ -201,7 +201,10 @@ def _determine_primary_from_sentinels(deployment: Deployment, seen: View, monito
 def _determine_primary_from_instances(deployment: Deployment, seen: View) -> Decision:
     nodes = {endpoint: state for endpoint, state in seen["nodes"].items() if state["answers"]}
     if any(state.get("is_recovery_source") for state in nodes.values()):
-        why = f"[REDIS_RECOVERY_IN_PROGRESS] the primary of {deployment['name']} is copying the data of a replica"
+        why = (
+            f"[REDIS_RECOVERY_IN_PROGRESS] the primary of {deployment['name']} is recovering its data from a replica "
+            "before it starts"
+        )
         return Decision(None, False, why)
     upstreams = {state["of"] for state in nodes.values() if state["role"] == "replica"}
     primaries = [endpoint for endpoint, state in nodes.items() if state["role"] == "primary"]

@@ -36,7 +36,10 @@ def wait_until_responding(unit, address):
             _request_url(address)
             if _stays_running(unit):
                 return
-            message = f"[UNIT_PORT_CONFLICT] another program responds at {address}"
+            message = (
+                "[UNIT_PORT_CONFLICT] the service does not stay running, and another program responds at its address "
+                f"{address}"
+            )
         except (OSError, http.client.HTTPException) as error:
             message = f"[UNIT_NOT_READY] the request to {address} failed: {error}"
         if systemd.read_service_state(unit)["active"] == "failed" or time.monotonic() > deadline:

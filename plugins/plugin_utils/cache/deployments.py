@@ -20,8 +20,8 @@ def select_deployment(name, policies):
     first = next(iter(policies))
     known = ", ".join(policies)
     return None, [
-        f"[CACHE_DEPLOYMENT_REQUIRED] cistern_target: several deployments have key families; select one, "
-        f"for example with -e cistern_target={first} ({known})"
+        "[CACHE_DEPLOYMENT_REQUIRED] cistern_target: several deployments have key families; select one, for example "
+        f"with -e cistern_target={first} (choices: {known})"
     ]
 
 
@@ -41,8 +41,8 @@ def resolve_cache_warming_request(policies, deployment, names):
             )
         elif deployment:
             text = (
-                f"[CACHE_DEPLOYMENT_NOT_WARMED] cistern_target: {deployment} has no family with "
-                f"`warm`{format_spelling_hint(deployment, known)}"
+                f"[CACHE_DEPLOYMENT_NOT_WARMED] cistern_target: {deployment} has no key family with a `warm` setting "
+                f"in cache_families{format_spelling_hint(deployment, known)}"
             )
         else:
             text = f"[CACHE_DEPLOYMENT_REQUIRED] cistern_target: is required; set it to one of {', '.join(known)}"

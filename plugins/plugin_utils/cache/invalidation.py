@@ -104,7 +104,7 @@ def _resolve_key_patterns_for_event(variables, policy):
     ]
     if not errors and not targets:
         errors.append(
-            f"[CACHE_EVENT_NO_TARGETS] cache_event: no invalidation rule for {event} applies with the given event "
-            "arguments"
+            f"[CACHE_EVENT_NO_TARGETS] cache_event: nothing to delete: {event} has no invalidation rule, or each of "
+            "its rules needs an event argument that is empty"
         )
     return targets, errors

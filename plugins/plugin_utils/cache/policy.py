@@ -273,5 +273,8 @@ def _validate_invalidation_pattern(text, arguments, key):
                 f"the event's arguments are {', '.join(arguments)}"
             )
     if key and find_key_matching_both_patterns(pattern, key) is None:
-        return f"[CACHE_RULE_NEVER_MATCHES] cannot match any key of the pattern {key.text}"
+        return (
+            "[CACHE_RULE_NEVER_MATCHES] this invalidation rule can never match a key of its family, whose key "
+            f"pattern is {key.text}"
+        )
     return None

@@ -43,8 +43,8 @@ def _describe_scanned_shards(reported, hosts):
     missing = format_uncovered_slots(reported[host]["shard"]["slots"] for host in hosts)
     if missing:
         return (
-            f"[CACHE_SLOTS_NOT_SCANNED] one instance per shard was scanned, but none for {missing}, so the report "
-            "omits those keys"
+            f"[CACHE_SLOTS_NOT_SCANNED] no instance that serves {missing} was scanned, so the report omits the keys in "
+            "those slots"
         )
     return "one instance per shard"
 

@@ -158,8 +158,8 @@ def _validate_postgresql_settings(node, options, known):
             problem = _validate_postgresql_setting(key, value, known, version)
             if key in ARCHIVE_SETTINGS and node.values.get(citus_backup.NAME):
                 problem = (
-                    f"[CITUS_SETTING_MANAGED_BY_BACKUP] is managed by Cistern when {citus_backup.NAME} is set; remove "
-                    "one of the two"
+                    f"[CITUS_SETTING_MANAGED_BY_BACKUP] this setting is managed by Cistern when {citus_backup.NAME} is "
+                    "set; remove the setting, or disable the backups"
                 )
             if problem:
                 yield add_context_to_message(
@@ -170,7 +170,7 @@ def _validate_postgresql_settings(node, options, known):
 def _validate_postgresql_setting(key, value, known, version):
     """Return the error for one PostgreSQL or Citus setting, or None. PostgreSQL validates the value later."""
     if key in MANAGED_SETTINGS:
-        return f"[CITUS_SETTING_MANAGED] is managed by Cistern; {MANAGED_SETTINGS[key]}"
+        return f"[CITUS_SETTING_MANAGED] this setting is managed by Cistern; {MANAGED_SETTINGS[key]}"
     if not re.fullmatch(r"[a-z_][a-z_0-9]*(\.[a-z_][a-z_0-9]*)?", str(key)):
         lowercase = str(key).lower()
         return (
@@ -269,8 +269,8 @@ def _find_conflicts_between_nodes(nodes, options):
         if port == parse_integer_or_default(other.get("citus_port", options), 0):
             if normalize_host_name(one.get_address()) == normalize_host_name(other.get_address()):
                 yield (
-                    f"[CITUS_ENDPOINT_DUPLICATE] citus_port: two nodes use {one.get_address()} {port}; "
-                    "change the port of one",
+                    f"[CITUS_ENDPOINT_DUPLICATE] citus_port: two nodes use {one.get_address()} port {port}; change "
+                    "the port of one",
                     names,
                 )
             elif is_same_machine:
@@ -308,7 +308,7 @@ def _find_inventory_warnings(nodes):
     if nodes and citus_backup.is_local_repository(nodes[0].values.get(citus_backup.NAME)):
         path = nodes[0].values[citus_backup.NAME]["repository"].get("path")
         text = (
-            f"[BACKUP_REPOSITORY_LOCAL] {citus_backup.NAME}: {path} is on the nodes themselves, unless it is a "
+            f"[BACKUP_REPOSITORY_LOCAL] {citus_backup.NAME}: {path} is a local directory on each node, unless it is a "
             "network mount; "
         )
         if path:

@@ -165,8 +165,8 @@ def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
         )
     if own in files and _load_certificate(files[own]) != first:
         return (
-            f"[TLS_CA_CONFLICT] {name}: differs from the CA in {own}. If hosts still use that CA, move the file to "
-            f"{own.parent}/trusted/. Otherwise remove the file or the variable"
+            f"[TLS_CA_CONFLICT] {name}: differs from the CA in {own}. If hosts still use that CA, move that file to "
+            f"{own.parent}/trusted/. Otherwise remove that file or unset this variable"
         )
     # Hosts receive the variable instead of ca.crt, so ca.crt cannot complete the chain.
     trusted = [certificate, *(text for path, text in files.items() if path != own)]
@@ -196,7 +196,10 @@ def _check_ca_key_variable(prefix, certificate, key, passphrase):
             "including the line breaks"
         )
     if passphrase and not is_encrypted:
-        return f"[TLS_CA_WRONG_PASSPHRASE] {name}: has no passphrase. Remove {prefix}_passphrase"
+        return (
+            f"[TLS_CA_WRONG_PASSPHRASE] {name}: the key is not encrypted, but a passphrase is set. Remove "
+            f"{prefix}_passphrase"
+        )
     if loaded.public_key() != certificate.public_key():
         return f"[TLS_CA_KEY_MISMATCH] {name}: is not the key of the first certificate in {prefix}_certificate"
     return ""

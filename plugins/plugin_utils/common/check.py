@@ -93,8 +93,8 @@ class InventoryCheck(ActionBase):
         """Yield an error unless cistern_confirm names the deployment or database that this run removes entirely."""
         if name not in [str(each).strip() for each in check_type_list(self.vars.get("cistern_confirm") or [])]:
             yield (
-                f"[REMOVAL_UNCONFIRMED] cistern_target: removes every server of {name}. "
-                f"To proceed, rerun with -e cistern_confirm={name}"
+                f"[REMOVAL_UNCONFIRMED] cistern_target: this run would remove every server of {name}. To proceed, "
+                f"rerun with -e cistern_confirm={name}"
             )
 
     def will_apply_tagged_tasks(self, tags):
@@ -114,9 +114,9 @@ class InventoryCheck(ActionBase):
             name for name in members if name in batch and not self.inventory.get_registered_result(name, register)
         ]:
             yield (
-                f"[ROLE_SKIPPED_ON_MEMBERS] {', '.join(skipped)}: skipped the role, but by default Cistern treats "
-                "every host of the play as one of its servers. Put the servers in an inventory group, and name that "
-                "group in cistern_groups"
+                f"[ROLE_SKIPPED_ON_MEMBERS] {', '.join(skipped)}: these hosts skipped the role, but by default Cistern "
+                "treats every host of the play as a database server. Put the servers in an inventory group, and name "
+                "that group in cistern_groups"
             )
 
     def find_observed_host_state(self, name, register):

@@ -75,7 +75,11 @@ def build_health_check_result(hosts, strict):
         if extract_error_code(message) in SYNCHRONIZING and strip_error_code(message).split()[0] in synchronized:
             continue
         if extract_error_code(message) == "SENTINEL_NO_QUORUM":
-            warnings.append(add_context_to_message(scope, f"[SENTINEL_ISOLATED] {strip_error_code(message)}"))
+            warnings.append(
+                add_context_to_message(
+                    scope, f"[SENTINEL_ISOLATED] this Sentinel cannot start a failover: {strip_error_code(message)}"
+                )
+            )
         elif scope not in verified or not is_critical(message):
             warnings.append(add_context_to_message(scope, message))
     found = list(dict.fromkeys(failures + warnings))

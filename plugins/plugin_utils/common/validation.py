@@ -205,7 +205,7 @@ def validate_value(value, option, is_secret=False):
             if REPLACED_KEYS.get(key) in option["options"]:
                 return f"[VAR_REPLACED] no longer has the key '{key}'; use {REPLACED_KEYS[key]}"
             if key not in option["options"]:
-                return f"[VAR_UNKNOWN_KEY] has no key '{key}'{format_spelling_hint(key, option['options'])}"
+                return f"[VAR_UNKNOWN_KEY] has an unknown key '{key}'{format_spelling_hint(key, option['options'])}"
             problem = validate_value(value[key], option["options"][key], is_secret)
             if problem:
                 return add_context_to_message(key, problem)
@@ -218,7 +218,7 @@ def _validate_list_entry(entry, options, is_secret):
         return "[VAR_WRONG_TYPE] must be a list of mappings" + ("" if is_secret else f", not of {entry!r}")
     missing = [key for key, option in options.items() if option.get("required") and key not in entry]
     if missing:
-        return f"[VAR_MISSING_KEY] has an entry without {missing[0]}"
+        return f"[VAR_MISSING_KEY] has an entry without the required key {missing[0]}"
     return validate_value(entry, {"type": "dict", "options": options}, is_secret)
 
 

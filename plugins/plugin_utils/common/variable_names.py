@@ -116,7 +116,7 @@ def describe_unknown_variable(name, known):
         return f"[VAR_REPLACED] no longer exists; use {REPLACED_VARIABLES[name]}"
     remedy = "If another role uses it, add it to cistern_ignore_variables"
     if name in FOREIGN_VARIABLES:
-        return f"[VAR_OF_OTHER_ROLE] has no effect in Cistern; use {FOREIGN_VARIABLES[name]}. {remedy}"
+        return f"[VAR_OF_OTHER_ROLE] this variable has no effect in Cistern; use {FOREIGN_VARIABLES[name]}. {remedy}"
     meant = [each for each in known if name not in UNRELATED_VARIABLES and _is_typo(name, each)]
     if meant:
         nearest = min(meant, key=lambda each: _count_edits(name, each))

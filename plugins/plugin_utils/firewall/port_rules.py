@@ -70,7 +70,8 @@ def validate_firewall_variables(hosts, options):
         found += _find_machines_with_two_ansible_hosts(machines)
     found += [
         f"[FIREWALL_PEER_ADDRESS_MISSING] firewall_source_addresses: {caller[0].name} has only the host name "
-        f"{caller[0].addresses[0]}, but firewall rules need IP addresses. Set this variable to its source addresses"
+        f"{caller[0].addresses[0]}, but firewall rules need IP addresses. Set firewall_source_addresses for that host "
+        "to the IP addresses that it connects from"
         for host in hosts
         for port in _list_protected_ports(host)
         for caller in _list_client_machines(host, port, machines)
@@ -92,7 +93,7 @@ def _find_invalid_networks(host, options):
             if _parse_network(each) is None and each not in EVERYWHERE:
                 yield (
                     f"[FIREWALL_CLIENT_NETWORK_REQUIRED] {port['variable']}: {each} is an allowed client, but firewall "
-                    "rules need IP addresses. Replace it with its network"
+                    "rules need IP addresses. Replace it with a network in CIDR notation"
                 )
 
 
@@ -109,7 +110,8 @@ def _find_machines_with_two_ansible_hosts(machines):
             if other.machine != hosts[0].machine:
                 yield (
                     f"[FIREWALL_HOST_ALIAS_CONFLICT] ansible_host: is {other.machine[0]} for {other.name} and "
-                    f"{hosts[0].machine[0]} for {hosts[0].name}, but both are at {address}. Use the same value for both"
+                    f"{hosts[0].machine[0]} for {hosts[0].name}, but both hosts have the IP address {address}. Use the "
+                    "same ansible_host for both"
                 )
 
 

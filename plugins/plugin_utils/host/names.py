@@ -84,7 +84,11 @@ def _find_loopback_dns_answers(target, answers, observed):
         if observed[host]["machine"] != target["machine"]:
             text = f"{host} resolves {target['name']}, the name of {target['host']}, to the loopback {local[0]}{where}"
             remedy = edit_hosts or "correct the DNS record"
-            yield True, f"[HOST_PEER_NAME_LOOPBACK] {target['label']}: {text}; {remedy}", [host]
+            yield (
+                True,
+                f"[HOST_PEER_NAME_LOOPBACK] {target['label']}: {text}, so it would connect to itself; {remedy}",
+                [host],
+            )
         elif target["shared"]:
             suggestion = _suggest_ip_address(target, answers, observed)
             remedy = edit_hosts or f"make the name resolve to {suggestion} there too"

@@ -37,8 +37,8 @@ def find_services_installed_without_opt_in(inventory, hosts, registers):
     if firewall:
         errors.append(
             "[FIREWALL_OPT_IN_MISSING] cistern_firewall: is not set, but Cistern's firewall is installed. Set it to "
-            "true to keep the rules, or to false to remove them and open the ports. It replaces firewall_enabled "
-            f"[{', '.join(firewall)}]"
+            "true to keep the rules, or to false to remove them and open the ports. cistern_firewall replaces the "
+            f"variable firewall_enabled [{', '.join(firewall)}]"
         )
     if exporters:
         errors.append(

@@ -165,8 +165,9 @@ class RotationModel(ClusterModel):
             host for host in self.groups["redis"] if self._get_cache_warming_database_user(host) in self.check["roles"]
         ]:
             return (
-                "[CITUS_ROTATION_ROLE_SHARED] cache_warm_database: uses the application's role, whose name changes "
-                f"with each rotation. Use a separate role; see docs/cache-warm.md [{', '.join(hosts)}]"
+                "[CITUS_ROTATION_ROLE_SHARED] cache_warm_database: uses the application's PostgreSQL role, whose name "
+                "changes with each password rotation. Use a separate role for cache warming; see docs/cache-warm.md "
+                f"[{', '.join(hosts)}]"
             )
         return ""
 

@@ -212,8 +212,8 @@ class Backup(RedisInstance):
         source, errors = self.variables.get("redis_restore_source"), self._select_key_families_to_restore()["errors"]
         if self["cistern_target"] not in choices:
             errors.append(
-                f"[BACKUP_NOT_CONFIGURED] cistern_target: {self['cistern_target']} has no redis_backup, and a restore "
-                "needs the backup jobs"
+                f"[BACKUP_NOT_CONFIGURED] cistern_target: {self['cistern_target']} has no redis_backup setting. Set it "
+                "and run playbooks/redis_backup.yml, because a restore needs the backup jobs"
             )
         if external and (missing := [key for key in ("repository", "password") if key not in external]):
             errors.append(f"[VAR_MISSING] redis_restore_backup: has no `{'` and no `'.join(missing)}` key")

@@ -200,8 +200,8 @@ class _RuleValidator:
         if keys or (rule[:1] == "&" and self.series >= (6, 2)):
             if self.all_keys if keys else self.all_channels:
                 return (
-                    f"[ACL_PATTERN_AFTER_WILDCARD] has the pattern {rule!r} after a rule that allows everything. "
-                    f"Put {'resetkeys' if keys else 'resetchannels'} before it"
+                    f"[ACL_PATTERN_AFTER_WILDCARD] has the pattern {rule!r} after a rule that allows all keys or all "
+                    f"channels, which Redis rejects. Put {'resetkeys' if keys else 'resetchannels'} before the pattern"
                 )
             return (
                 f"[ACL_PATTERN_HAS_SPACE] has {rule!r}, which must not contain spaces"

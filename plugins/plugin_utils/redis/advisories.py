@@ -57,7 +57,8 @@ def find_vulnerabilities(host, buses=()):
         remedy = f"{upgrade} first" if version else CANDIDATE_REMEDY
         yield (
             True,
-            f"[TLS_VULNERABLE_REDIS] {format_variable_with_location(host, 'redis_tls')}: {tls_vulnerability}; {remedy}",
+            f"[TLS_VULNERABLE_REDIS] {format_variable_with_location(host, 'redis_tls')}: TLS would expose a "
+            f"vulnerability: {tls_vulnerability}; {remedy}",
             [host.name],
         )
     elif found := find_unfixed_vulnerabilities(version, facts.get("closed"), host.name in buses):

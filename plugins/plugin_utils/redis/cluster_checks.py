@@ -140,9 +140,9 @@ def _validate_replica_placement(nodes, wanted, replicas):
     if len(machines) < MIN_PRIMARIES:
         yield (
             True,
-            f"[CLUSTER_TOO_FEW_MACHINES] its {wanted} primaries are on {len(machines)} "
-            f"machine{'s' if len(machines) > 1 else ''}, so no failover is possible if "
-            f"{name} fails. Spread the hosts over at least {MIN_PRIMARIES} machines",
+            f"[CLUSTER_TOO_FEW_MACHINES] the cluster's {wanted} primaries are on {len(machines)} "
+            f"machine{'s' if len(machines) > 1 else ''}, so no failover is possible if {name} fails. Spread the hosts "
+            f"over at least {MIN_PRIMARIES} machines",
         )
         return
     if 2 * most >= wanted:

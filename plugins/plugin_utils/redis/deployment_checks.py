@@ -198,8 +198,8 @@ def _validate_sentinels(deployment, members, by_name):
     elif count % 2 == 0:
         yield (
             False,
-            f"[SENTINEL_COUNT_EVEN] has {count} Sentinels, which tolerate no more failures than {count - 1}. "
-            "Use an odd number",
+            f"[SENTINEL_COUNT_EVEN] {count} Sentinels tolerate no more failures than {count - 1} Sentinels do. Use an "
+            "odd number",
         )
     if len({str(each.get_sentinel_auth_password()) for each in hosts}) > 1:
         yield (

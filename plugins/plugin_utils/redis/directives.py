@@ -149,11 +149,11 @@ def _check_version_support(name: str, schema: dict, version: Version) -> str | N
             for other, facts in schema.items()
             if facts.get("alias") == name and facts.get("valkey") != "only" and "since" not in facts
         ]
-        return f"[REDIS_DIRECTIVE_TOO_NEW] needs Redis {line['since']} or later, {has}" + (
+        return f"[REDIS_DIRECTIVE_TOO_NEW] this directive needs Redis {line['since']} or later, {has}" + (
             f". Use {old[0]} in that version" if old else ""
         )
     if "until" in line and version.series > _parse_major_minor_version(line["until"]):
-        return f"[REDIS_DIRECTIVE_REMOVED] is supported only up to Redis {line['until']}, {has}"
+        return f"[REDIS_DIRECTIVE_REMOVED] this directive is supported only up to Redis {line['until']}, {has}"
     return None
 
 
@@ -206,7 +206,8 @@ def _find_invalid_settings_for_version(
         if not message and same in valid:
             message = (
                 "[REDIS_DIRECTIVE_DUPLICATE] is the same directive as "
-                f"{next(other for other in config if get_canonical_name(other, schema) == same)}"
+                f"{next(other for other in config if get_canonical_name(other, schema) == same)}, which is also set. "
+                "Remove one of them"
             )
         if message:
             found.append((name, message))

@@ -22,7 +22,10 @@ def check_renamed_commands(value, mode):
     for line in redis_text.convert_value_to_conf_lines(value, {"type": "rename", "many": True}):
         name = line[0].lower() if line else ""
         if name in senders:
-            return f"[REDIS_RENAME_REQUIRED_COMMAND] {senders[name]} needs the command {name.upper()}. {ACL_REMEDY}"
+            return (
+                f"[REDIS_RENAME_REQUIRED_COMMAND] {senders[name]} needs the command {name.upper()}, so it must not be "
+                f"renamed. {ACL_REMEDY}"
+            )
     return ""
 
 

@@ -95,11 +95,12 @@ class _Rollout:
         if elected and not elected & self.endpoints:
             monitor = self.deployment["monitor"]
             yield (
-                f"[SENTINEL_PRIMARY_NOT_IN_INVENTORY] the primary of the monitor {monitor} is {min(elected)}, which is "
-                "not in the inventory. To change the primary's address or port, restore the previous value, run "
-                f"playbooks/redis_failover.yml -e cistern_target={self.name}, and change the host as a replica. If the "
-                "monitor belongs to other servers, set another redis_sentinel_master_name. If it is obsolete, run "
-                f"`SENTINEL REMOVE {monitor}` on every Sentinel."
+                f"[SENTINEL_PRIMARY_NOT_IN_INVENTORY] the Sentinels report that the primary of {monitor} is "
+                f"{min(elected)}, which is not in the inventory. If you changed the primary's address or port, undo "
+                f"that change, run playbooks/redis_failover.yml -e cistern_target={self.name}, and repeat the change "
+                "once the host is a replica. If the Sentinels use this name for other servers, set another "
+                f"redis_sentinel_master_name. If those servers no longer exist, run `SENTINEL REMOVE {monitor}` on "
+                "every Sentinel."
             )
         for host, state in self.sentinels.items():
             ports = {endpoint.split()[1] for endpoint in _list_endpoints(self.peers[host])}
@@ -124,9 +125,10 @@ class _Rollout:
             is_followed = host == self.primary and len(self.nodes) > 1
             if self.instances[host]["listens_after_restart"] and (is_followed or others_restart):
                 yield (
-                    f"[REDIS_ADDRESS_CHANGE_NEEDS_RESTART] this Redis version must restart to change the address or "
-                    f"port of {host}. Change one replica per run, with no other restart pending. To change the "
-                    "primary, first make it a replica with playbooks/redis_failover.yml."
+                    "[REDIS_ADDRESS_CHANGE_NEEDS_RESTART] this Redis version must restart to change the address or "
+                    f"port of {host}. Change the address or port of only one replica per run, while no other restart "
+                    "is pending. If the host is the primary, first make it a replica with "
+                    "playbooks/redis_failover.yml."
                 )
 
     def check_switchover_before_primary_restart(self, variables, restarted):

@@ -83,7 +83,7 @@ def _check_port_and_bind_directives(config: Rows) -> list[tuple[str, str]]:
     if config.get("bind") == [[""]] and not _get_directive_value(config, "unixsocket"):
         return [("bind", "[REDIS_NO_LISTENER] must not be empty without unixsocket: nothing would listen")]
     if ports["port"] and ports["port"] == ports["tls-port"]:
-        return [("tls-port", f"[TLS_PORT_CONFLICT] is {ports['port']}, which is also the plain port")]
+        return [("tls-port", f"[TLS_PORT_CONFLICT] the TLS port is {ports['port']}, which is also the plain port")]
     return []
 
 
@@ -97,7 +97,7 @@ def _check_tls_files(config: Rows) -> list[tuple[str, str]]:
     if not reason:
         return []
     out = [
-        (reason, f"[TLS_DIRECTIVE_MISSING] needs {name} to be set as well")
+        (reason, f"[TLS_DIRECTIVE_MISSING] this TLS setting needs {name} to be set as well")
         for name in ("tls-cert-file", "tls-key-file")
         if not _get_directive_value(config, name)
     ]
@@ -120,4 +120,9 @@ def _check_io_threads(config: Rows, series: Series) -> list[tuple[str, str]]:
     )
     if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:
         return []
-    return [("maxclients", f"[REDIS_MAXCLIENTS_TOO_LOW] must be at least {3 * threads - 64} with {threads} io-threads")]
+    return [
+        (
+            "maxclients",
+            f"[REDIS_MAXCLIENTS_TOO_LOW] maxclients must be at least {3 * threads - 64} with {threads} io-threads",
+        )
+    ]

@@ -236,7 +236,7 @@ def _check_default_tls_ports(instance, options):
     for name, port in ports.items():
         if port > HIGHEST_PORT and name not in instance.values:
             reason = f"{name.replace('_tls', '')} plus {TLS_PORT_OFFSET}, but the highest port is {HIGHEST_PORT}"
-            yield f"[TLS_DEFAULT_PORT_INVALID] {name}: defaults to {port}, {reason}. Set it to a free port"
+            yield f"[TLS_DEFAULT_PORT_INVALID] {name}: defaults to {port}, which is {reason}. Set it to a free port"
 
 
 def validate_tls_across_deployments(members_of, deployments):

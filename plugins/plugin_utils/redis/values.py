@@ -132,7 +132,7 @@ def _validate_bind_addresses(line: list[str], spec: dict) -> str | None:
         return None if spec.get("default") else "[VAR_EMPTY] must name an address"
     wrong = [one for one in line if not re.fullmatch(r"-?(\*|::\*|[A-Za-z0-9_.:%-]+)", one, re.ASCII)]
     if wrong or not line:
-        return f"[VAR_INVALID_ADDRESS] must be addresses, not {' '.join(wrong)!r}"
+        return f"[VAR_INVALID_ADDRESS] must be IP addresses or host names, not {' '.join(wrong)!r}"
     return (
         f"[VAR_TOO_LONG] must be at most {spec['max']} addresses, not {len(line)}" if len(line) > spec["max"] else None
     )
@@ -142,12 +142,12 @@ def _validate_percentile_arguments(line: list[str], spec: dict) -> str | None:
     if line in ([], [""]):
         return None
     wrong = [one for one in line if not re.fullmatch(r"[0-9]+(\.[0-9]+)?", one, re.ASCII) or float(one) > 100]
-    return f"[VAR_OUT_OF_RANGE] must be numbers from 0 to 100, not {' '.join(wrong)!r}" if wrong else None
+    return f"[VAR_OUT_OF_RANGE] must be percentiles from 0 to 100, not {' '.join(wrong)!r}" if wrong else None
 
 
 def _validate_integer_arguments(line: list[str], spec: dict) -> str | None:
     if len(line) != spec["count"]:
-        return f"[VAR_INVALID_FORMAT] must be {spec['count']} numbers, not {len(line)}"
+        return f"[VAR_INVALID_FORMAT] must be {spec['count']} numbers, but has {len(line)} values"
     return next((found for found in (_validate_integer_argument(one, spec) for one in line) if found), None)
 
 
@@ -156,7 +156,7 @@ def _validate_host_and_port_arguments(line: list[str], spec: dict) -> str | None
         return "[VAR_INVALID_FORMAT] must be a host and a port, or null to unset it"
     return (
         _validate_integer_argument(line[1], {"type": "int", "min": 1, "max": 65535})
-        and f"[VAR_OUT_OF_RANGE] must end in a port, not {line[1]!r}"
+        and f"[VAR_OUT_OF_RANGE] must be a host followed by a port from 1 to 65535, but the port is {line[1]!r}"
     )
 
 
@@ -164,19 +164,25 @@ def _validate_rdb_save_point(line: list[str], spec: dict) -> str | None:
     if line == [""]:
         return None
     if len(line) != 2:
-        return f"[VAR_INVALID_FORMAT] must be pairs of seconds and changes such as '900 1', not {' '.join(line)!r}"
+        return (
+            "[VAR_INVALID_FORMAT] each save point must be a number of seconds and a number of changes, such as "
+            f"'900 1', not {' '.join(line)!r}"
+        )
     seconds, changes = (
         _validate_integer_argument(one, {"type": "int", "min": low}) for one, low in zip(line, (1, 0), strict=True)
     )
-    wrong = f"[VAR_OUT_OF_RANGE] must be seconds (1 or more) and changes (0 or more), not {' '.join(line)!r}"
+    wrong = (
+        "[VAR_OUT_OF_RANGE] a save point must be a number of seconds (1 or more) and a number of changes (0 or "
+        f"more), not {' '.join(line)!r}"
+    )
     return wrong if seconds or changes else None
 
 
 def _validate_client_output_buffer_limits(line: list[str], spec: dict) -> str | None:
     if len(line) != 4:
         return (
-            "[VAR_INVALID_FORMAT] must be class, hard limit, soft limit and seconds such as 'normal 0 0 0', "
-            f"not {' '.join(line)!r}"
+            "[VAR_INVALID_FORMAT] must have four fields (client class, hard limit, soft limit, soft seconds), such as "
+            f"'normal 0 0 0', not {' '.join(line)!r}"
         )
     if line[0].lower() not in ("normal", "replica", "slave", "pubsub"):
         return f"[VAR_INVALID_CHOICE] must start with the client class normal, replica or pubsub, not {line[0]!r}"

@@ -67,5 +67,5 @@ def test_query_on_all_nodes_names_unreachable_node(monkeypatch):
     monkeypatch.setattr(nodes.client, "fetch_rows", lambda *_words: rows)
     assert nodes.query_all_nodes(None, "SELECT") == {("10.0.0.2", 5432): (1, {"a": 1})}
     rows[0] = {**row, "success": False, "result": "connection\nrefused"}
-    with raises(BackupFailed, "BACKUP_NODE_UNREACHABLE", "10.0.0.2 5432", "connection refused"):
+    with raises(BackupFailed, "BACKUP_NODE_UNREACHABLE", "10.0.0.2 port 5432", "connection refused"):
         nodes.query_all_nodes(None, "SELECT")

@@ -25,7 +25,13 @@ def main(job):
         with open_repository(job, request) as pgbackrest:
             found = restore_and_verify(job, pgbackrest, request)
     rows = sum(found["tables"].values())
-    return {"text": f"[RESTORE_FETCH] restored {request['point']}: {len(found['tables'])} tables, {rows} rows", **found}
+    return {
+        "text": (
+            f"[RESTORE_FETCH] restored this node's data to restore point {request['point']}: {len(found['tables'])} "
+            f"tables, {rows} rows"
+        ),
+        **found,
+    }
 
 
 def restore_and_verify(job, pgbackrest, request):

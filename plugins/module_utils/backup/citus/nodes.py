@@ -81,7 +81,7 @@ def query_all_nodes(connection, command):
     for row in rows:
         if not row["success"]:
             raise BackupFailed(
-                f"[BACKUP_NODE_UNREACHABLE] cannot query {row['nodename']} {row['nodeport']}: "
+                f"[BACKUP_NODE_UNREACHABLE] cannot query the Citus node {row['nodename']} port {row['nodeport']}: "
                 f"{' '.join(row['result'].split())}"
             )
     return {(row["nodename"], row["nodeport"]): (row["groupid"], json.loads(row["result"])) for row in rows}

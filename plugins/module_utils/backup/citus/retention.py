@@ -37,8 +37,9 @@ def write_restore_points_to_keep(job):
 def format_size_drop_warning(job, name, drop):
     return (
         f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe_size_drop(drop)}. Data may have been lost, so "
-        f"backups and WAL from {drop['from']} onwards do not expire. If the data was deleted on purpose, run "
-        f"playbooks/citus_backup.yml -e cistern_target={job.deployment} -e cistern_confirm={job.deployment}"
+        f"backups and WAL from restore point {drop['from']} onwards are kept beyond the retention period. If the data "
+        f"was deleted on purpose, run playbooks/citus_backup.yml -e cistern_target={job.deployment} -e "
+        f"cistern_confirm={job.deployment}"
     )
 
 

@@ -205,4 +205,4 @@ def _format_server_exit_error(log):
     text = (lines or ["no error was logged"])[-1]
     if "recovery ended before configured recovery target" in text:
         return "[RESTORE_WAL_INCOMPLETE] the archived WAL ends before the restore point"
-    return f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary server exited during recovery: {text}"
+    return f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary PostgreSQL server that recovers the backup exited: {text}"

@@ -45,7 +45,7 @@ def copy_aof(job, directory):
             continue
     else:
         raise BackupFailed(
-            f"[BACKUP_AOF_UNSTABLE] the server rewrote {source} during every copy attempt; raise "
+            f"[BACKUP_AOF_UNSTABLE] Redis rewrote the append-only file {source} during every attempt to copy it; raise "
             "auto-aof-rewrite-percentage"
         )
     # Like the server, write the manifest last, so that every file it lists exists.

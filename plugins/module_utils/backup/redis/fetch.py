@@ -47,7 +47,8 @@ def _find_shard_snapshot(found, original_id):
     [part] = [each for each in found["parts"] if each["was"] == original_id] or [None]
     if part is None:
         raise BackupFailed(
-            f"[BACKUP_SHARD_COPY_MISSING] backup {found['id']} no longer contains shard snapshot {original_id}"
+            f"[BACKUP_SHARD_COPY_MISSING] Redis Cluster backup {found['id']} is incomplete: the restic snapshot "
+            f"{original_id} of one shard no longer exists"
         )
     return part
 

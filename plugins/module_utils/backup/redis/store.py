@@ -17,7 +17,7 @@ def main(job):
     with job.locked():
         path = job.path("copy", take.DUMP)
         if not os.path.exists(path):
-            raise BackupFailed(f"[BACKUP_DUMP_MISSING] {path} does not exist")
+            raise BackupFailed(f"[BACKUP_DUMP_MISSING] cannot store the backup: the RDB file {path} does not exist")
         try:
             open_database = take.make_database_connector(job)
             client = open_database(0)

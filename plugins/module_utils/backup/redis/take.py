@@ -91,8 +91,8 @@ def _elect_backup_source(job):
     if election.mine and election.role == "primary" and job.sentinels:
         # Sentinel would see the SYNC client as a replica and never forget it.
         raise BackupFailed(
-            f"[BACKUP_NO_REPLICA_AVAILABLE] {strip_error_code(election.why)}; "
-            "a primary monitored by Sentinel is never backed up directly, so wait until a replica is in sync"
+            f"[BACKUP_NO_REPLICA_AVAILABLE] no replica can take the backup ({strip_error_code(election.why)}). A "
+            "primary that Sentinel monitors is never backed up directly. Wait until a replica is in sync"
         )
     return election
 

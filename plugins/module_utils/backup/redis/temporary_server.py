@@ -78,7 +78,7 @@ class TemporaryServer:
             if self._server.poll() is not None:
                 output = self._server.stdout.read()
                 raise Damaged(
-                    f"[BACKUP_LOAD_FAILED] the temporary server cannot load the backup: {_summarize_log(output)}"
+                    f"[BACKUP_LOAD_FAILED] the temporary Redis server cannot load the backup: {_summarize_log(output)}"
                 )
             try:
                 if os.path.exists(self._socket_path) and not self.client(0).info("persistence")["loading"]:
@@ -88,7 +88,7 @@ class TemporaryServer:
                 pass
             time.sleep(0.05)
         raise BackupFailed(
-            f"[BACKUP_LOAD_TIMEOUT] the temporary server did not load the backup within {LOAD_SECONDS} s"
+            f"[BACKUP_LOAD_TIMEOUT] the temporary Redis server did not load the backup within {LOAD_SECONDS} s"
         )
 
     def client(self, number):

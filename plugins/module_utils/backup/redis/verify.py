@@ -77,7 +77,10 @@ def _verify_shard(job):
     _tag_shard_snapshots_as_verified(job, newest["id"], own)
     keys, values = sum(each["keys"] for each in manifests), sum(len(each["sample"]) for each in manifests)
     which = "1 shard" if len(own) == 1 else f"{len(own)} shards"
-    return f"[BACKUP_VERIFY_SHARD] verified {which} of backup {newest['id']}: {keys} keys, {values} values compared"
+    return (
+        f"[BACKUP_VERIFY_SHARD] verified {which} of backup {newest['id']}: {keys} keys, {values} sampled values "
+        "compared"
+    )
 
 
 def _verify_snapshot(job, snapshot):
@@ -113,8 +116,8 @@ def download_snapshot(restic, snapshot, directory):
     for name in ("keys", "bytes", "rdb"):
         if found[name] != manifest[name]:
             raise Damaged(
-                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} is damaged: it has {found[name]} as its "
-                f"`{name}` value, but its manifest records {manifest[name]}"
+                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} is damaged: the restored RDB file has "
+                f"{found[name]} for the field `{name}`, but the backup's manifest records {manifest[name]}"
             )
     return manifest
 
@@ -124,8 +127,8 @@ def find_differences_from_manifest(shadow, manifest):
     loaded, expired = shadow.count_loaded_and_expired_keys()
     if loaded is not None and loaded + expired != manifest["keys"]:
         yield (
-            f"[BACKUP_KEY_COUNT_MISMATCH] {loaded} keys were loaded and {expired} had expired, but the backup should "
-            f"have {manifest['keys']}"
+            f"[BACKUP_KEY_COUNT_MISMATCH] the test restore loaded {loaded} keys and skipped {expired} expired keys, "
+            f"but the backup should have {manifest['keys']} keys in total"
         )
     actual = count_keys(shadow.client(0))
     before, after = manifest["keyspace"]["before"], manifest["keyspace"]["after"]
@@ -135,8 +138,9 @@ def find_differences_from_manifest(shadow, manifest):
         slack = max(counts) // 20 + 100
         if not min(counts) - slack - manifest["expires"] <= actual.get(number, 0) <= max(counts) + slack:
             yield (
-                f"[BACKUP_DATABASE_SIZE_MISMATCH] database {number} has {actual.get(number, 0)} keys, expected "
-                f"{' to '.join(map(str, sorted(counts)))}"
+                f"[BACKUP_DATABASE_SIZE_MISMATCH] after the test restore, database {number} has "
+                f"{actual.get(number, 0)} keys, but it had {' to '.join(map(str, sorted(counts)))} keys during the "
+                "backup"
             )
     sampled = samples.deserialize_samples(manifest["sample"])
     now = time.time()
@@ -160,8 +164,8 @@ def _tag_snapshot_as_verified(job, snapshots, verified):
         _add_verified_tag(job, verified)
     except BackupFailed as error:
         print(
-            f"[BACKUP_TAG_FAILED] {job.deployment}: cannot tag the backup as verified, so only this host reports the "
-            f"result: {error}",
+            f"[BACKUP_TAG_FAILED] {job.deployment}: the backup passed verification, but cannot be tagged as verified "
+            f"in the repository, so other hosts will not see the result: {error}",
             flush=True,
         )
 

@@ -27,7 +27,9 @@ def main(_operation, _arguments):
     except redis.ConnectionError as error:
         remove_file_if_exists(job["file"])
         # Other alerts cover a server that is down.
-        message = f"[CACHE_SERVER_UNAVAILABLE] no metrics were written: {error}"
+        message = (
+            f"[CACHE_SERVER_UNAVAILABLE] no cache metrics were written, because the connection to Redis failed: {error}"
+        )
     print(add_context_to_message(job["policy"]["deployment"], message), flush=True)
 
 
@@ -65,7 +67,10 @@ def scan_keys_and_write_metrics(job):
     # The shard label must not depend on which instance is scanned or is the primary.
     name = min([job["host"], *(node["host"] for node in nodes)]) if shard else ""
     atomic.write_atomically(job["file"], metrics.format_metrics(found, job["policy"], time.time(), name))
-    return f"[CACHE_SCAN_KEYS] {election.why}: scanned {found['scan']['keys']} keys in {found['scan']['seconds']:.1f} s"
+    return (
+        f"[CACHE_SCAN_KEYS] this instance was selected for the key scan ({election.why}): scanned "
+        f"{found['scan']['keys']} keys in {found['scan']['seconds']:.1f} s"
+    )
 
 
 def remove_file_if_exists(path):

@@ -17,7 +17,7 @@ def describe_progress(reports):
     ended = sum(report["state"] not in ("filling", "waiting") for report in reports)
     if not current:
         return (
-            f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} families done"
+            f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} key families done"
             if reports
             else "[CACHE_WARM_START] starting cache warming"
         )
@@ -25,7 +25,9 @@ def describe_progress(reports):
         f"{current['from'] + current['read']} rows read, {current['written']} keys written, "
         f"{current['kept']} already present"
     )
-    return f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} families done; {current['family']}: {counts}"
+    return (
+        f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} key families done; now warming {current['family']}: {counts}"
+    )
 
 
 def describe_plan(job, counts, files):

@@ -74,7 +74,10 @@ def make_cancel_and_timeout_check(job, stops=None):
         if stops and stops():
             return "[CACHE_WARM_CANCELLED] the run was cancelled"
         if clock() >= deadline:
-            return f"[CACHE_WARM_TIMEOUT] timed out after {seconds} s, the rest of cache_warm_timeout; rerun to resume"
+            return (
+                f"[CACHE_WARM_TIMEOUT] cache warming timed out after {seconds} s (limited by cache_warm_timeout); "
+                "rerun to resume"
+            )
         return ""
 
     return get_stop_reason

@@ -62,7 +62,9 @@ class Signals:
 def warm_cache_and_log_result(job, directory, signals, why="", wait=0):
     """Warm the cache and log the result. Return False if warming failed or was interrupted."""
     if why:
-        log_message(INFO, f"[CACHE_WARM_START] {job['deployment']} {why}: warming {', '.join(job['families'])}")
+        log_message(
+            INFO, f"[CACHE_WARM_START] {job['deployment']} {why}: warming the key families {', '.join(job['families'])}"
+        )
     try:
         os.makedirs(directory, exist_ok=True)
         with warm_job.hold_warming_lock(directory, min(wait, job.get("seconds", wait))):

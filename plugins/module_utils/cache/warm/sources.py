@@ -62,7 +62,9 @@ class File:
                 try:
                     row = json.loads(line)
                 except ValueError as error:
-                    row = UnreadableRow(f"[CACHE_ROW_INVALID_JSON] is not valid JSON: {error}")
+                    row = UnreadableRow(
+                        f"[CACHE_ROW_INVALID_JSON] this line of the data file is not valid JSON: {error}"
+                    )
                 yield row if row.__class__ is dict else _mark_row_invalid(row), (count, offset)
 
     def count_rows(self):
@@ -76,7 +78,11 @@ class UnreadableRow(str):
 
 
 def _mark_row_invalid(row):
-    return row if isinstance(row, UnreadableRow) else UnreadableRow("[CACHE_ROW_NOT_OBJECT] is not a JSON object")
+    return (
+        row
+        if isinstance(row, UnreadableRow)
+        else UnreadableRow("[CACHE_ROW_NOT_OBJECT] this line is not a JSON object")
+    )
 
 
 def hash_file(path):

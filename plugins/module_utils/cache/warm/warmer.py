@@ -78,7 +78,7 @@ class FamilyWarmer:
         except ErrorReply as error:
             end = classify_fatal_error(str(error)) or (
                 "failed",
-                f"[CACHE_WARM_COMMAND_REJECTED] the server returned {error}",
+                f"[CACHE_WARM_COMMAND_REJECTED] Redis rejected a cache warming command: {error}",
             )
         except _FamilyStopped as ended:
             end = ended.args
@@ -176,7 +176,9 @@ class FamilyWarmer:
                 self._read_replies()
                 self._memory.refresh_memory_usage()
             if not self._memory.try_reserve_memory(self._cost):
-                raise _FamilyStopped("full", f"[CACHE_WARM_MEMORY_LIMIT] memory limit reached: {self._memory.text}")
+                raise _FamilyStopped(
+                    "full", f"[CACHE_WARM_MEMORY_LIMIT] cache warming stopped at its memory limit: {self._memory.text}"
+                )
             count = len(self._batch)
             self._connection.send(b"".join(self._batch))
             self._sent.append((count, position))
@@ -193,8 +195,8 @@ class FamilyWarmer:
             if self._probe and not self.report["written"] and self.report["kept"] >= WARM_PROBE_KEYS:
                 raise _FamilyStopped(
                     "warm",
-                    f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present, so the "
-                    "remaining keys are skipped",
+                    f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present, so the key "
+                    "family is considered warm and its remaining keys are skipped",
                 )
 
     def _drain_replies(self):
@@ -231,7 +233,7 @@ class FamilyWarmer:
             # Later replies are still counted, but the next run resumes before the rejected batch.
             self._can_advance = False
             raise _FamilyStopped(*end)
-        self._record_failure(f"[CACHE_WARM_COMMAND_REJECTED] the server returned {text}")
+        self._record_failure(f"[CACHE_WARM_COMMAND_REJECTED] Redis rejected a cache warming command: {text}")
         if self.report["failed"] >= BATCH and not self.report["written"] + self.report["kept"]:
             raise _FamilyStopped("failed", f"[CACHE_WARM_ALL_KEYS_REJECTED] the server rejects every key: {text}")
 

@@ -74,7 +74,10 @@ def _run_job_and_record_state(job, directory, path):
         why = add_default_error_code("[CACHE_WARM_FAILED]", error)
         write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
     except Exception as error:  # noqa: BLE001 - the output of a detached process is discarded
-        why = f"[CACHE_WARM_INTERNAL_ERROR] {type(error).__name__}: {error}"
+        why = (
+            f"[CACHE_WARM_INTERNAL_ERROR] cache warming failed because of a bug in Cistern: {type(error).__name__}: "
+            f"{error}"
+        )
         write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
         raise
 

@@ -192,8 +192,8 @@ def _check_disk_space(want: Want, have: Have, drained):
         leaving = ", ".join(hosts[endpoint] for endpoint in drained)
         operation = "hold" if len(drained) > 1 else "holds"
         return [
-            f"[CITUS_NO_DRAIN_TARGET] {leaving} {operation} shards, but no other node can receive them; add a "
-            "worker first"
+            f"[CITUS_NO_DRAIN_TARGET] cannot drain a node: {leaving} {operation} shards, but no other node can receive "
+            "them; add a worker first"
         ]
     sizes = [have["shards"][each]["bytes"] if each in have["shards"] else 0 for each in [*receivers, *drained]]
     total = [each for each in sizes if each is not None]
@@ -224,7 +224,8 @@ def collect_node_warnings(want: Want, have: Have) -> list[str]:
         if endpoint not in hosts and node["group"] != 0:
             found.append(
                 f"[CITUS_NODE_NOT_IN_INVENTORY] node {endpoint}, with {have['shards'][endpoint]['count']} shards, is "
-                "not in the inventory; add its host, and mark it absent to remove it"
+                "not in the inventory; add its host to the inventory. To remove the node, also set "
+                "`citus_node_state: absent` for that host"
             )
     found += [text for text, _is_fatal in unusable]
     idle = [
@@ -236,8 +237,8 @@ def collect_node_warnings(want: Want, have: Have) -> list[str]:
     ]
     if idle and any(answer["count"] for answer in have["shards"].values()) and not want["rebalance"]:
         found.append(
-            f"[CITUS_NODE_HAS_NO_SHARDS] no shards are on {', '.join(idle)} yet; rebalance to move existing shards "
-            "there"
+            f"[CITUS_NODE_HAS_NO_SHARDS] no shards are on {', '.join(idle)} yet; run playbooks/citus_rebalance.yml to "
+            "move existing shards there"
         )
     return found
 

@@ -11,14 +11,16 @@ def describe_phase(phase, node, plan: Plan) -> str:
     return {
         "fetch": "[RESTORE_USE_PREVIOUS_DATA] use the data from before the last restore"
         if is_former
-        else f"[RESTORE_USE_FETCHED_DATA] use the data already fetched for {plan['point']}"
+        else f"[RESTORE_USE_FETCHED_DATA] reuse the data that an earlier run fetched for restore point {plan['point']}"
         if "label" not in plan
-        else f"[RESTORE_FETCH] restore backup {plan['label']} to {plan['point']} in a separate directory, and count "
-        "its rows",
-        "close": f"[RESTORE_BLOCK_CLIENTS] stop {name} and block clients",
+        else (
+            f"[RESTORE_FETCH] restore backup {plan['label']} up to restore point {plan['point']} in a separate "
+            "directory, and count its rows"
+        ),
+        "close": f"[RESTORE_BLOCK_CLIENTS] stop the PostgreSQL cluster {name} and block clients",
         "replace": (
-            f"[RESTORE_REPLACE_DATA] switch to {'the previous' if is_former else 'the restored'} data, keep the "
-            f"current data directory, and start {name}"
+            f"[RESTORE_REPLACE_DATA] switch to {'the previous' if is_former else 'the restored'} data directory, keep "
+            f"the replaced directory, and start the PostgreSQL cluster {name}"
         ),
         "verify": "[RESTORE_VERIFY] test connections between nodes, resolve prepared transactions and query all tables",
         "finish": f"[RESTORE_ALLOW_CLIENTS] admit clients to {name}",

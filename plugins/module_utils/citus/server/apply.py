@@ -139,7 +139,7 @@ def _reload_config_or_roll_back(want: Want, have: Have):
         if wrong:
             rollback.restore_previous_settings(want, have)
             errors = "; ".join(f"line {each['line']}: {each['error']}" for each in wrong)
-            raise ConfigRejected(f"[CITUS_HBA_REJECTED] pg_hba.conf: {errors}")
+            raise ConfigRejected(f"[CITUS_HBA_REJECTED] PostgreSQL rejects the new pg_hba.conf: {errors}")
         _reload_config_and_wait(connection)
         try:
             with connect_to_local_database(want, have):

@@ -31,7 +31,9 @@ def validate_settings(want: Want, names) -> dict[str, str]:
 def _query_setting(command, name):
     done = subprocess.run([*command, "-C", name], capture_output=True, text=True, check=False, cwd="/", timeout=120)
     if done.returncode:
-        raise ConfigRejected(f"[CITUS_CONFIG_REJECTED] {_summarize_errors(done.stderr)}")
+        raise ConfigRejected(
+            f"[CITUS_CONFIG_REJECTED] PostgreSQL rejects the new configuration: {_summarize_errors(done.stderr)}"
+        )
     return done.stdout.strip()
 
 

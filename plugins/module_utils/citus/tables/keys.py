@@ -84,29 +84,28 @@ def _check_foreign_key(
             return
         if one in groups and other in groups and groups[one]["head"] != groups[other]["head"]:
             yield (
-                f"[CITUS_FK_NOT_COLOCATED] {link}, but they are not colocated; set colocate_with: "
-                f"{strip_public_schema(other)}, or "
-                "drop the key"
+                f"[CITUS_FK_NOT_COLOCATED] table {link}, but the two tables are not colocated; set colocate_with: "
+                f"{strip_public_schema(other)}, or drop the foreign key"
             )
         elif not _foreign_key_joins_distribution_columns(key, tables, have):
             yield (
-                f"[CITUS_FK_LACKS_DISTRIBUTION_COLUMN] {link} without its distribution column; the key must include "
-                "the distribution columns of both tables"
+                f"[CITUS_FK_LACKS_DISTRIBUTION_COLUMN] table {link}, but this foreign key does not link the "
+                "distribution columns of the two tables; add them to the foreign key"
             )
     elif kinds[0] == "distributed" and kinds[1] == "local":
         yield (
-            f"[CITUS_FK_DISTRIBUTED_TO_LOCAL] {link}, which stays local (not distributed); make the referenced table "
-            "a reference table, or drop the foreign key"
+            f"[CITUS_FK_DISTRIBUTED_TO_LOCAL] table {link}, but a distributed table cannot reference a local table; "
+            "make the referenced table a reference table, or drop the foreign key"
         )
     elif kinds[1] == "distributed":
         yield (
-            f"[CITUS_FK_TO_DISTRIBUTED] {link}, but a {kinds[0]} table cannot reference a distributed table; "
+            f"[CITUS_FK_TO_DISTRIBUTED] table {link}, but a {kinds[0]} table cannot reference a distributed table; "
             "distribute both tables, or drop the foreign key"
         )
     elif kinds == ("reference", "local"):
         yield (
-            f"[CITUS_FK_REFERENCE_TO_LOCAL] {link}, which stays local (not distributed); make the referenced table a "
-            "reference table too, or drop the foreign key"
+            f"[CITUS_FK_REFERENCE_TO_LOCAL] table {link}, but the first is a reference table and the second is local "
+            "(not distributed); make the referenced table a reference table too, or drop the foreign key"
         )
     elif (
         kinds == ("local", "reference")
@@ -115,8 +114,8 @@ def _check_foreign_key(
         & {name for name, table in pending.items() if table["type"] == "distributed"}
     ):
         yield (
-            f"[CITUS_FK_LOCAL_TO_REFERENCE] {link} and stays local, while other tables linked by foreign keys are "
-            "being distributed; drop the key, rerun, and add it back"
+            f"[CITUS_FK_LOCAL_TO_REFERENCE] the local table {link}. This foreign key prevents distributing the related "
+            "tables; drop it, rerun, and add it back"
         )
 
 

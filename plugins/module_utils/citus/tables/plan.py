@@ -90,7 +90,8 @@ def _resolve_colocation(name, distributed, tables: dict[str, Table], have: Have)
         if qualify_table_name(to) in seen:
             raise Refused(
                 f"[CITUS_COLOCATION_CYCLE] {where} forms a cycle: "
-                f"{', '.join(strip_public_schema(each) for each in seen)}"
+                f"{', '.join(strip_public_schema(each) for each in seen)}; remove colocate_with from one of these "
+                "tables"
             )
         if qualify_table_name(to) not in distributed:
             return qualify_table_name(to) if _is_distributed(qualify_table_name(to), have) else to
@@ -136,9 +137,8 @@ def _find_differences_from_inventory(name, table: Table, groups: dict[str, Group
         kind = {"distributed": f"distributed by {current['column']}"}.get(current["type"], f"a {current['type']} table")
         undo = f"SELECT undistribute_table({quote_regclass(name, have)})"
         yield (
-            f"[CITUS_TABLE_TYPE_MISMATCH] {strip_public_schema(name)} is {kind}, but is declared as "
-            f"{table['type']}; run "
-            f"{undo}{again}"
+            f"[CITUS_TABLE_TYPE_MISMATCH] table {strip_public_schema(name)} is {kind}, but is declared as "
+            f"{table['type']} in citus_tables; run {undo}{again}"
         )
         return
     if table["type"] != "distributed":

@@ -44,7 +44,7 @@ def find_large_keys(nodes: Nodes, steps: list[Step]) -> list[str]:
 
 def _format_large_key_warnings(found, caveat="") -> list[str]:
     return [
-        f"[CLUSTER_LARGE_KEY] the key {key!r} uses {size >> 20} MiB{caveat}: migrating it blocks both servers for "
-        f"about {size / BYTES_PER_SECOND:.1f} s"
+        f"[CLUSTER_LARGE_KEY] the key {key!r} uses {size >> 20} MiB{caveat}: migrating it blocks the source and the "
+        f"target node for about {size / BYTES_PER_SECOND:.1f} s"
         for size, key in sorted(found, reverse=True)[:MAX_WARNINGS]
     ]

@@ -58,9 +58,10 @@ def refuse_if_lost_primary_awaits_failover(want: Want, now: Topology) -> None:
             slots = redis_slots.format_ranges(redis_slots.convert_to_ranges(now.list_owned_slots(name)))
             successor = now.endpoints.get(successors[0]) or now.unknown_nodes[successors[0]]
             raise Refused(
-                f"[CLUSTER_FAILOVER_PENDING] {host} is gone and still owns {slots} of {want['name']}. Its replica "
-                f"{hosts.get(successor, _format_endpoint(successor))} takes over after cluster-node-timeout; rerun "
-                "after that. If the replica does not take over, promote it with playbooks/redis_failover.yml"
+                f"[CLUSTER_FAILOVER_PENDING] {host} is no longer available, but still owns {slots} of {want['name']}. "
+                f"Its replica {hosts.get(successor, _format_endpoint(successor))} takes over after "
+                "cluster-node-timeout; rerun after that. If the replica does not take over, promote it with "
+                "playbooks/redis_failover.yml"
             )
 
 

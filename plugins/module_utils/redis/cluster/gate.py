@@ -69,8 +69,8 @@ def _check_replica_counts(view: NodeView, serving, hosts, replicas) -> typing.It
         if present.count(name) < wanted:
             endpoint = view["knows"][name]["endpoint"]
             yield (
-                f"[CLUSTER_REPLICAS_MISSING] {hosts.get(endpoint, endpoint)} has {present.count(name)} of {wanted} "
-                "replicas"
+                f"[CLUSTER_REPLICAS_MISSING] {hosts.get(endpoint, endpoint)} is a primary with only "
+                f"{present.count(name)} of {wanted} expected replicas"
             )
 
 

@@ -63,8 +63,8 @@ def check_cluster_bus_address(want: Want, have: Have) -> list[str]:
         except ConnectionRefusedError:
             return [
                 f"[CLUSTER_BUS_NOT_LISTENING] The cluster bus does not listen on {address} port {port}, and Redis "
-                "cannot move it while running, so the other nodes would lose this node. Stop it with `systemctl stop "
-                f"{want['unit']}` and rerun. If the node is a primary, fail over to its replica first; see "
-                "docs/redis-cluster.md."
+                "cannot change the bus address while running, so the other nodes could not reach this node. Stop "
+                f"Redis with `systemctl stop {want['unit']}` and rerun. If the node is a primary, fail over to its "
+                "replica first; see docs/redis-cluster.md."
             ]
     return []

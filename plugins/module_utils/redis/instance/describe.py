@@ -46,7 +46,7 @@ def describe_step(step: Step) -> str:
             ", preserving its keys in a temporary snapshot" if "carry" in step else ""
         )
     if do == "replicate":
-        return f"[REDIS_ATTACH_REPLICA] replicate {step['of']} (was {step['have']})"
+        return f"[REDIS_ATTACH_REPLICA] make this instance a replica of {step['of']} (was {step['have']})"
     if do == "reconnect":
         return f"[REDIS_RECONNECT_REPLICA] reconnect to {step['of']} to announce the new address"
     if do == "switch over":
@@ -63,11 +63,11 @@ def describe_step(step: Step) -> str:
     if do == "append only":
         return f"[REDIS_SWITCH_AOF] set appendonly to {step['to']} at runtime, keeping all keys"
     if do == "kernel":
-        return f"[HOST_SET_KERNEL_PARAMETER] set {step['name']}: {step['have']} -> {step['want']}"
+        return f"[HOST_SET_KERNEL_PARAMETER] set the kernel parameter {step['name']}: {step['have']} -> {step['want']}"
     if do == "write" and step.get("replicaof"):
         return f"[FILE_WRITE] write {step['path']} with replicaof {step['replicaof']}"
     if do == "write" and "appendonly" in step:
-        return f"[FILE_WRITE] write {step['path']}, temporarily keeping appendonly {step['appendonly']}"
+        return f"[FILE_WRITE] write {step['path']}, keeping appendonly {step['appendonly']} in the file for now"
     return FILE_AND_UNIT_MESSAGES[do].format(**step)
 
 

@@ -63,7 +63,8 @@ def _find_risks_of_starting_primary(want: Want, have: Have):
     replicas, me = _summarize_data_of_replicas(want, have), want["host"]
     if source and data_sets.determine_which_has_newer_data(files, replicas[source]) is Newest.UNCLEAR:
         yield Risk(
-            f"[REDIS_PRIMARY_MAY_BE_STALE] The {own} on {source} would replace the {files} on the primary {me}.",
+            f"[REDIS_PRIMARY_MAY_BE_STALE] The data of the replica ({own} on {source}) would replace the data files "
+            f"of the primary ({files} on {me}), which may be newer.",
             f"To keep the data of {me}, stop {source} first.",
             me,
         )
@@ -168,8 +169,8 @@ def describe_recovery_from_replica(want: Want, have: Have) -> list[str]:
     if not host:
         return []
     return [
-        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_summarize_local_data(have)}) are superseded by the data "
-        f"of the replica {host} ({data}). The primary copies that data before it starts."
+        f"[REDIS_PRIMARY_STALE] The data files of the primary {want['host']} ({_summarize_local_data(have)}) will be "
+        f"replaced with the data of the replica {host} ({data}). The primary copies that data before it starts."
     ]
 
 

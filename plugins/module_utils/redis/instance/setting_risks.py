@@ -124,9 +124,10 @@ def _find_risks_of_maxmemory_change(subject, old, new, want, have):
         )
         usage = f"{subject} uses {format_redis_size(used)}, which is {excess} {setting}."
         loss = (
-            f"[REDIS_SETTING_BLOCKS_WRITES] {usage} Writes would fail.",
-            f"[REDIS_SETTING_EVICTS_KEYS] {usage} Keys with a TTL would be evicted, and then writes would fail.",
-            f"[REDIS_SETTING_EVICTS_KEYS] {usage} Keys would be evicted.",
+            f"[REDIS_SETTING_BLOCKS_WRITES] {usage} With this memory limit, writes would fail.",
+            f"[REDIS_SETTING_EVICTS_KEYS] {usage} With this memory limit, keys with a TTL would be evicted, and then "
+            "writes would fail.",
+            f"[REDIS_SETTING_EVICTS_KEYS] {usage} With this memory limit, keys would be evicted.",
         )[scope]
         remedy = f"Set maxmemory to at least {(int(used / FULL_RATIO) >> 20) + 2}mb in redis_config"
         if not is_oversized:
@@ -201,7 +202,11 @@ def _stops_writes_after_failed_save(settings):
 
 def _find_blocked_write_risks(subject, old, new, want, have):
     def build_blocked_write_risk(reason, remedy):
-        return Risk(f"[REDIS_SETTING_BLOCKS_WRITES] {subject} would reject {reason}.", remedy, want["deployment_name"])
+        return Risk(
+            f"[REDIS_SETTING_BLOCKS_WRITES] With the new settings, {subject} would reject {reason}.",
+            remedy,
+            want["deployment_name"],
+        )
 
     required = _count_required_replicas(new)
     if required > _count_required_replicas(old) and required > (available := _count_available_replicas(want, have)):
@@ -247,7 +252,7 @@ def find_risks_of_restart(step: Step, want: Want, have: Have):
     if want["force_restart"] and (not have["on_disk"] or (have["keys"] and old["appendonly"] != new["appendonly"])):
         problem = "differs from the running server in appendonly" if have["on_disk"] else "is missing or invalid"
         yield Risk(
-            f"[REDIS_RESTART_UNSAFE] {want['conf']['path']} on {want['host']} {problem}, so a restart would not load "
-            "the current data.",
+            f"[REDIS_RESTART_UNSAFE] The configuration file {want['conf']['path']} on {want['host']} {problem}, so a "
+            "restart would not load the current data.",
             "Run playbooks/redis.yml first.",
         )

@@ -283,7 +283,9 @@ class Restore:
                     counts = (
                         f"{key_counts.get(number, 0)} keys in database {number}, but the backup has {expected['keys']}"
                     )
-                    raise Failed(f"[RESTORE_KEY_COUNT_MISMATCH] after the restore, {host} has {counts}")
+                    raise Failed(
+                        f"[RESTORE_KEY_COUNT_MISMATCH] the key count is wrong after the restore: {host} has {counts}"
+                    )
         self._compare_sampled_values_with_backup()
 
     def _compare_sampled_values_with_backup(self):

@@ -198,7 +198,10 @@ def _restore_previous_files(want: Want, previous, drop_ins) -> str:
         systemd.run_systemctl("daemon-reload")
         unit_start.start_or_restart_unit("start", want["unit"], conf.get_log_file(previous))
     except (RuntimeError, OSError) as error:
-        return f"[SENTINEL_ROLLBACK_FAILED] The Sentinel does not start on its previous configuration either: {error}"
+        return (
+            "[SENTINEL_ROLLBACK_FAILED] The rollback failed: the Sentinel does not start with its previous "
+            f"configuration either: {error}"
+        )
     return "[SENTINEL_ROLLED_BACK] The Sentinel is running on its previous configuration."
 
 

@@ -51,18 +51,21 @@ def describe_step(step: Step) -> str:
             f"{format_change_reasons(step['why'])}"
         )
     if do == "monitor":
-        return f"[SENTINEL_ADD_MONITOR] {_format_monitor(step)}"
+        return f"[SENTINEL_ADD_MONITOR] configure the Sentinel to {_format_monitor(step)}"
     if do == "forget":
-        return f"[SENTINEL_RESET_MONITOR] reset the monitor {step['name']} to remove {', '.join(step['endpoints'])}"
+        return (
+            f"[SENTINEL_RESET_MONITOR] run SENTINEL RESET {step['name']} so that the Sentinel forgets "
+            f"{', '.join(step['endpoints'])}"
+        )
     if do == "unmonitor":
-        return f"[SENTINEL_REMOVE_MONITOR] remove the monitor {step['name']}"
+        return f"[SENTINEL_REMOVE_MONITOR] stop monitoring {step['name']} (SENTINEL REMOVE)"
     if do == "restart":
         return f"[UNIT_RESTART] restart {step['unit']}: {format_change_reasons(step['why'])}"
     if do == "edit":
         return f"[SENTINEL_EDIT_CONFIG] edit {step['path']}: {format_change_reasons(step['why'])}"
     if do == "write" and "monitors" in step:
         monitors = "; ".join(map(_format_monitor, step["monitors"]))
-        return f"[FILE_WRITE] write {step['path']}: {monitors}".removesuffix(": ")
+        return f"[FILE_WRITE] write the Sentinel configuration {step['path']}: {monitors}".removesuffix(": ")
     messages = {
         "accept": "[SENTINEL_ADD_PASSWORD] accept the new Sentinel password in addition to the old one",
         "accept only": "[SENTINEL_REMOVE_OLD_PASSWORDS] remove the old Sentinel passwords",
@@ -91,7 +94,8 @@ def do_steps_revoke_password(steps: list[Step]) -> bool:
 def list_operator_warnings(want: Want, have: Have) -> list[str]:
     """Return notices about monitors and members that are not in the inventory, and about unsupported users."""
     found = [
-        f"[SENTINEL_UNMANAGED_MONITOR] the monitor {name} is not in the inventory and is left unchanged"
+        f"[SENTINEL_UNMANAGED_MONITOR] the Sentinel also monitors {name}, which is not in the inventory and is left "
+        "unchanged"
         for name in list_unmanaged_monitors(want, have)
     ]
     version = have["running_version"] or have["version"]

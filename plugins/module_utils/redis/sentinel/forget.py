@@ -29,7 +29,8 @@ def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted,
             return
         if time.monotonic() > deadline:
             raise TimeoutError(
-                f"[SENTINEL_RESET_TIMEOUT] {seconds} s after SENTINEL RESET, the Sentinel {'; '.join(problems)}"
+                f"[SENTINEL_RESET_TIMEOUT] Timed out {seconds} s after SENTINEL RESET: the Sentinel "
+                f"{'; '.join(problems)}"
             )
         time.sleep(0.5)
 

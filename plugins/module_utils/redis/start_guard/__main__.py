@@ -122,7 +122,9 @@ class Guard:
         Returns whether the local server can start immediately.
         """
         action = "Promoting the replica" if situation.is_cluster else "Copying the replica's data"
-        self.log(f"[REDIS_START_RECOVERY] {decision.reason} {action}.")
+        self.log(
+            f"[REDIS_START_RECOVERY] Recovering data from a replica before Redis starts. {decision.reason} {action}."
+        )
         try:
             if situation.is_cluster:
                 # Without a vote only if no other replica can have been promoted behind a network partition.

@@ -262,7 +262,8 @@ class Run(TemporaryChanges):
                 function(*args)
             except (Failed, RuntimeError, *ERRORS) as error:
                 failures.append(
-                    f"[SWITCHOVER_ROLLBACK_FAILED] {action} failed ({error}); rerun to complete the rollback"
+                    f"[SWITCHOVER_ROLLBACK_FAILED] the switchover was not fully rolled back: {action} failed "
+                    f"({error}); rerun to complete the rollback"
                 )
 
         if self.waiting:

@@ -53,7 +53,10 @@ def explain_why_host_skips_restore(me: str, have: Have, hosts: typing.Mapping[st
         return ""
     first = next(iter(cluster_state.select_reachable_nodes(have)), "")
     if first != me:
-        return f"[RESTORE_ON_OTHER_HOST] {hosts.get(first, 'no host')} performs the restore"
+        return (
+            f"[RESTORE_ON_OTHER_HOST] skipped on this host: {hosts.get(first, 'no host')} performs the restore for "
+            "the whole cluster"
+        )
     if have["closed"]:
         return (
             "[RESTORE_UNFINISHED_ON_OTHER_HOST] another host has an unfinished restore; if that host is lost, run "
@@ -130,7 +133,10 @@ def describe_step(step: Step, want: Want) -> str:
         "close": f"[RESTORE_BLOCK_WRITES] block writes for all users on all {len(hosts)} nodes of {want['name']}",
         "save": "[RESTORE_SAVE_CURRENT_DATA] back up the current data of each shard for rollback",
         "empty": "[RESTORE_FLUSH] delete the current data",
-        "send": f"[RESTORE_SEND_KEYS] load {part} on {me} and send each key{filter_note} to the owner of its slot",
+        "send": (
+            f"[RESTORE_SEND_KEYS] load {part} into a temporary server on {me} and send each key{filter_note} to the "
+            "primary that owns its slot"
+        ),
         "compare": "[RESTORE_VERIFY] count the keys of the cluster, and wait until all nodes have saved them",
         "open": "[RESTORE_ALLOW_WRITES] allow writes again",
     }[step["do"]]
