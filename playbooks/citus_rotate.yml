@@ -15,7 +15,7 @@
   hosts: all
   gather_facts: false
   tasks:
-    - name: Require the cluster and all application hosts in the run
+    - name: Fail unless the run includes the Citus cluster and all application hosts
       ansible.builtin.assert:
         that: >-
           groups.app | default([]) | difference(ansible_play_hosts_all) == [] and groups.citus | default([]) | intersect(ansible_play_hosts_all) != []

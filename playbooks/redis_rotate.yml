@@ -16,7 +16,7 @@
   hosts: all
   gather_facts: false
   tasks:
-    - name: Require all hosts that use the passwords in the run
+    - name: Fail if the run excludes a host that uses the rotated passwords
       ansible.builtin.import_role: {name: cistern.core.redis, tasks_from: validate, rolespec_validate: false}
       vars: {__cistern_operation: redis_rotate_scope}
       tags: [always]

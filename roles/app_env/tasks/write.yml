@@ -7,7 +7,7 @@
       Restore the directory, or run playbooks/site.yml first to create a new CA. Nothing was changed.
     quiet: true
 
-- name: Query the application's current database role
+- name: Query which PostgreSQL role the application currently logs in as
   cistern.core.citus_password:
     phase: observe
     database: postgres

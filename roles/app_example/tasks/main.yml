@@ -67,7 +67,7 @@
     service: "{{ lookup('cistern.core.spec', 'app_example.units') }}"
   register: __app_example_run
 
-- name: Remove previous releases
+- name: Remove previous releases of the example application
   ansible.builtin.command:
     # Only names that look like a release hash are removed.
     argv: [find, "{{ __app_example_dir }}", -maxdepth, '1', -name, "{{ '[0-9a-f]' * 12 }}", '!', -path, "{{ __app_example_release }}", -exec, rm, -r, '{}', +]

@@ -19,7 +19,7 @@
   register: __cache_invalidated
   tags: [cache, cache_invalidate]
 
-- name: Fail if stale keys may remain
+- name: Fail if stale keys may remain because a primary did not respond or cluster slots moved
   ansible.builtin.assert:
     that: __cache_invalidate_problem == ''
     fail_msg: "{{ __cache_invalidate_problem }}"

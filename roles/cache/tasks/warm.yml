@@ -6,7 +6,7 @@
   vars: {__cistern_operation: cache_warm}
   tags: [always]
 
-- name: Validate the request
+- name: Validate the deployment and key families selected for warming
   ansible.builtin.assert:
     that: __cache_warm_request.errors == []
     fail_msg: "{{ __cache_warm_request.errors | join('\n') }}. No host was touched."

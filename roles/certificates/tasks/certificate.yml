@@ -22,7 +22,7 @@
     quiet: true
   when: not __certificates_uses_variables
 
-- name: Certificates | Check that the CA key variable is set and will not be written to disk
+- name: Certificates | Require the CA key variable, and refuse keep_remote_files, which would write the key to disk
   ansible.builtin.assert:
     that: certificates_authority.key != '' and not lookup('ansible.builtin.config', 'DEFAULT_KEEP_REMOTE_FILES')
     fail_msg: >-

@@ -9,7 +9,7 @@
       vars: {__cistern_operation: citus_backup}
       tags: [always]
 
-    - name: Validate the request
+    - name: Validate cistern_target and the name of the restore point
       ansible.builtin.assert:
         that: __citus_backup_error == ''
         fail_msg: "{{ __citus_backup_error }}. No host was touched."

@@ -16,7 +16,7 @@
     certificates_authority: "{{ __citus_certificates.authority }}"
   when: __citus_certificates.needs_authority
 
-- name: Install the trusted CA certificates and the allowed node certificate names
+- name: Install the trusted CA certificates and the list of certificate names that may connect as nodes
   cistern.core.citus_server:
     phase: trust
     node: "{{ __citus_server }}"

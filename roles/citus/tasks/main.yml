@@ -50,7 +50,7 @@
       ansible.builtin.import_tasks: database.yml
       tags: [citus, citus_configure]
 
-    - name: Prepare nodes that lost their data for a restore
+    - name: Prepare for a restore if a node has lost its data
       ansible.builtin.include_tasks:
         file: await_restore.yml
         apply:

@@ -10,7 +10,7 @@
       vars: {__cistern_operation: citus_restore}
       tags: [always]
 
-    - name: Validate the request
+    - name: Check the target and the prerequisites of the restore
       ansible.builtin.assert:
         that: __citus_restore_errors == []
         fail_msg: "{{ __citus_restore_errors | join('\n') }}. No host was touched."
@@ -54,7 +54,7 @@
       run_once: true
       tags: [citus, citus_restore]
 
-    - name: Query the application's current database role, unless PostgreSQL is down
+    - name: Query which PostgreSQL role the application logs in as, unless PostgreSQL is down
       cistern.core.citus_password:
         phase: observe
         database: postgres

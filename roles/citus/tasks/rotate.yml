@@ -31,7 +31,7 @@
       ansible.builtin.import_tasks: configure.yml
       tags: [citus, citus_rotate]
 
-    - name: Set the new password on the application's inactive database role
+    - name: Set the new password on whichever of the application's two PostgreSQL roles is not in use
       cistern.core.citus_password:
         phase: add
         database: postgres
@@ -44,7 +44,7 @@
       when: __citus_node.is_present
       tags: [citus, citus_rotate]
 
-    - name: Fail if --tags skipped setting the new password on the nodes
+    - name: Fail if --tags skipped the task that sets the new password
       ansible.builtin.assert:
         that: __citus_rotated is defined
         fail_msg: >-

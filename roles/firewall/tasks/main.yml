@@ -14,18 +14,18 @@
       ansible.builtin.meta: end_role
       when: not __firewall_state.is_needed
 
-    - name: Look for an installed firewall and exporters
+    - name: Check whether Cistern's firewall or Prometheus exporters are already installed
       cistern.core.observe:
       register: __firewall_observed
       check_mode: false
       when: __firewall_state.needs_inspection
 
-    - name: Fail if the firewall or monitoring is installed but its variable is not set
+    - name: Fail if the firewall or exporters are installed but cistern_firewall or cistern_monitoring is unset
       ansible.builtin.fail:
         msg: "{{ __firewall_refusal }}"
       when: __firewall_refusal != ''
 
-    - name: Mark this host as a candidate to configure its machine's firewall
+    - name: Register this host, so that only one inventory host per machine configures the firewall
       ansible.builtin.set_fact:
         __firewall_ticket: "{{ __firewall_election.ticket }}"
 

@@ -39,7 +39,7 @@
       when: __monitoring_conflicts != ''
       run_once: true
 
-    - name: Skip machines that have all packages
+    - name: End the role on machines where no monitoring package is missing
       ansible.builtin.meta: end_role
       when: __monitoring_configured.missing == []
 

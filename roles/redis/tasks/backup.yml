@@ -6,7 +6,7 @@
   vars: {__cistern_operation: redis_backup}
   tags: [always]
 
-- name: Validate the request
+- name: Check that cistern_target names a deployment that has backups configured
   ansible.builtin.assert:
     that: __redis_errors == []
     fail_msg: "{{ __redis_errors | join('; ') }}. No host was touched."

@@ -11,7 +11,7 @@
     __redis_backup_timestamp: "{{ now().timestamp() | int }}"
   run_once: true
 
-- name: Take the backup on the elected instance
+- name: Take the backup on one instance of the deployment, or of each shard
   cistern.core.redis_backup:
     unit: "{{ __redis_backup.unit }}@now.service"
     result: "{{ __redis_backup.state }}/now.json"

@@ -19,7 +19,7 @@
   when: __redis_certificates.is_needed
   tags: [redis, redis_configure]
 
-- name: Make the primary reachable at its address before its replicas follow
+- name: Apply the primary's new address or port before reconfiguring its replicas
   cistern.core.redis_config:
     phase: change
     instance: "{{ __redis_instance }}"

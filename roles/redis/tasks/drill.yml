@@ -6,7 +6,7 @@
   vars: {__cistern_operation: redis_restore_test}
   tags: [always]
 
-- name: Validate the request
+- name: Validate the source and target deployments of the restore test
   ansible.builtin.assert:
     that: __redis_errors == []
     fail_msg: "{{ __redis_errors | join('; ') }}. No host was touched."

@@ -1,7 +1,7 @@
 ---
 # The entry point of playbooks/redis_remove.yml: removes an instance or a deployment, and updates the remaining members.
 
-- name: Validate the deployment without the removed members
+- name: Validate the inventory as it will be after the removal
   ansible.builtin.import_tasks: validate.yml
   vars: {__cistern_operation: redis_remove}
   tags: [always]
@@ -66,7 +66,7 @@
         password: "{{ redis_password }}"
       when: __redis_removal.changes_cluster and not ansible_check_mode
 
-    - name: Update the member list that the pre-start data loss check uses
+    - name: Update the list of peers that each instance compares its data with before it starts
       cistern.core.managed_files:
         files: "{{ __redis_removal.start_guard_files }}"
       when: __redis_removal.start_guard_files != []
@@ -87,7 +87,7 @@
         sentinel: "{{ __redis_sentinel }}"
       when: inventory_hostname in __redis_check.sentinels
 
-    - name: Reset one Sentinel at a time
+    - name: Run SENTINEL RESET on one Sentinel at a time to forget the removed members
       ansible.builtin.include_tasks: sentinel_phase.yml
       loop: "{{ ['forget'] | product(__redis_check.sentinels) | list }}"
       loop_control:

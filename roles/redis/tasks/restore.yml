@@ -7,7 +7,7 @@
     __cistern_operation: redis_restore
   tags: [always]
 
-- name: Validate the request
+- name: Validate cistern_target and the redis_restore_* variables
   ansible.builtin.assert:
     that: __redis_errors == []
     fail_msg: "{{ __redis_errors | join('; ') }}. No host was touched."

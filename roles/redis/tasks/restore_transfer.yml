@@ -1,14 +1,14 @@
 ---
 # Copies the selected backup from the member that has it to the primary, through the controller.
 
-- name: Record the backup units of each member
+- name: Record the systemd unit and state directory of each host's backup job
   ansible.builtin.set_fact:
     __redis_transfer_job: {unit: "{{ __redis_backup.unit }}", state: "{{ __redis_backup.state }}"}
 
-- name: Select the backup and check the plan
+- name: Select the backup and check that it can be restored
   ansible.builtin.import_tasks: restore_module.yml
   vars:
-    __redis_restore_action: select the backup and check the plan
+    __redis_restore_action: select the backup and check that it can be restored
   check_mode: true
 
 - name: Transfer the backup

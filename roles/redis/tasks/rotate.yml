@@ -8,7 +8,7 @@
   tags: [always]
 
 # playbooks/redis.yml would issue the certificate, but would also remove the old passwords.
-- name: Fail if a Sentinel needs a new TLS certificate first
+- name: Fail if a Sentinel needs a new TLS certificate before the password rotation
   ansible.builtin.assert:
     that: __redis_sentinel_certificates.reason ~ __redis_sentinel_certificates.client_reason == ''
     fail_msg: >-
@@ -59,7 +59,7 @@
   when: inventory_hostname in __redis_check.sentinels and __redis_sentinel_rollout.differs
   tags: [redis, redis_rotate]
 
-- name: Refuse if no password has changed
+- name: Fail if there is no new password to rotate to
   ansible.builtin.assert:
     that: __redis_rotation.has_changes
     fail_msg: >-
@@ -72,7 +72,7 @@
   run_once: true
   tags: [always]
 
-- name: Use the new password between the Sentinels
+- name: Make the Sentinels authenticate to each other with the new password
   cistern.core.redis_sentinel:
     phase: rotate
     sentinel: "{{ __redis_sentinel }}"
@@ -81,7 +81,7 @@
 
 # Before 6.2, a Sentinel has one password and reads it at startup. Clients with the new password use the restarted Sentinel.
 # Clients with the old one use the others, which still have a quorum.
-- name: Restart one Sentinel with the new password on Redis 6.0
+- name: Restart one Sentinel so that it accepts the new password (Redis 6.0 only)
   cistern.core.redis_sentinel:
     phase: restart
     sentinel: "{{ __redis_sentinel }}"

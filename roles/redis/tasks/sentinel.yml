@@ -1,7 +1,7 @@
 ---
 # Runs on hosts whose Sentinel needs changes, or monitors a deployment that does.
 
-- name: Inspect the Sentinel again after its instances have changed
+- name: Inspect the Sentinel again if this run changed the Redis instances that it monitors
   ansible.builtin.import_tasks: sentinel_machine.yml
   when: __redis_sentinel_rollout.has_changed_instances
   tags: [always]

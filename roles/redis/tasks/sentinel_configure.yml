@@ -14,20 +14,20 @@
   register: __redis_sentinel_changed
   when: __redis_sentinel_rollout.differs
 
-- name: Use the new password between the Sentinels
+- name: Make the Sentinels authenticate to each other with the new password
   cistern.core.redis_sentinel:
     phase: rotate
     sentinel: "{{ __redis_sentinel }}"
   when: "'rotate' in __redis_sentinel_changed.phases | default([])"
 
 # "move" follows the instances to or from TLS, regardless of redis_restart_policy.
-- name: Restart and reset one Sentinel at a time
+- name: Apply TLS changes, restarts and SENTINEL RESET to one Sentinel at a time
   ansible.builtin.include_tasks: {file: sentinel_phase.yml, apply: {tags: [redis, redis_sentinel]}}
   loop: "{{ __redis_sentinel_rollout.serial_phases }}"
   loop_control:
     loop_var: __redis_phase_and_host
 
-- name: Remove the old password and unused monitors
+- name: Revoke the Sentinel's old password and remove its obsolete files
   cistern.core.redis_sentinel:
     phase: finish
     sentinel: "{{ __redis_sentinel }}"
