@@ -198,7 +198,7 @@ def test_collection_passes_offline_ansible_sanity_tests(sanity_installation):
     run_sanity(sanity_installation, STANDALONE_SANITY_TESTS)
 
 
-def test_sanity_detects_undocumented_action_plugin(sanity_installation):
+def test_ansible_sanity_test_fails_for_an_undocumented_action_plugin(sanity_installation):
     added = sanity_installation.core / "plugins/action/of_the_test.py"
     added.write_text("", encoding="utf-8")
     try:

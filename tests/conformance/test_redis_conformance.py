@@ -198,7 +198,7 @@ def test_config_validation_agrees_with_redis_server_on_random_configs(server, tm
     assert min(both, neither) >= len(configs) // 5, "the generator must produce both valid and invalid configurations"
 
 
-def test_special_characters_reach_the_server_unchanged(server):
+def test_redis_server_reads_special_characters_in_the_generated_config_unchanged(server):
     names = ["requirepass", "masterauth", "masteruser", "syslog-ident", "tls-ciphers", "dbfilename"]
     for text in SPECIAL_STRINGS:
         config = {"port": 0, **dict.fromkeys(names[:-1], text), "dbfilename": re.sub(r"[/\\]", "_", text)[:50]}
@@ -207,7 +207,7 @@ def test_special_characters_reach_the_server_unchanged(server):
         assert run_probe(server["host"], request) == {name: config[name] for name in names}
 
 
-def test_schema_lists_the_same_directives_as_server(server):
+def test_directive_schema_lists_the_same_config_directives_as_a_real_redis_server(server):
     names = find_supported_directives(server["version"])
     missing = sorted(set(server["listed"]) - set(names) - FOR_TESTS)
     invented = sorted(name for name, line in names.items() if not line.get("file_only") and name not in server["known"])
@@ -228,7 +228,7 @@ def test_directive_schema_defaults_match_redis_server(server):
     assert not wrong
 
 
-def test_directive_schema_marks_as_changeable_at_runtime_only_what_config_set_accepts(server):
+def test_directive_schema_agrees_with_redis_on_which_directives_config_set_can_change(server):
     """CONFIG SET with the current value fails for exactly those directives that the schema marks as not live."""
     refusal = re.compile("immutable|protected config|Unsupported CONFIG|Unknown option")
     refused = {name for name, reply in server["set"].items() if refusal.search(str(reply))}

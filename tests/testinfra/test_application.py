@@ -22,7 +22,7 @@ def test_app_health_endpoint_reports_cache_and_database_ok(hosts):
             assert json.load(response) == {"status": "ok", "database": "ok", "cache": "ok"}, name
 
 
-def test_env_file_is_private_and_units_are_active(hosts):
+def test_app_env_file_has_mode_0600_and_the_app_systemd_units_are_active(hosts):
     for name, host_vars in hosts.items():
         path, owner = host_vars.get("app_env_path", "/srv/app/.env"), host_vars["app_env_owner"]
         host = connect_over_ssh(host_vars, host_vars["ansible_host"])

@@ -84,7 +84,7 @@ def test_no_pending_restart_or_configuration_errors(node):
     assert node.rows("SELECT line_number, error FROM pg_hba_file_rules WHERE error IS NOT NULL") == []
 
 
-def test_max_connections_covers_the_pools_of_all_nodes(node, cluster):
+def test_max_connections_is_large_enough_for_clients_and_connections_from_all_citus_nodes(node, cluster):
     settings = {
         name: int(node.value(f"SELECT current_setting('{name}') AS v"))
         for name in ("max_connections", "citus.max_shared_pool_size", "max_prepared_transactions", "max_wal_senders")

@@ -137,7 +137,7 @@ def test_kernel_settings_are_applied_and_persistent(instance):
         assert "[always]" not in instance.run("cat /sys/kernel/mm/transparent_hugepage/enabled")
 
 
-def test_systemd_always_restarts_redis_but_waits_long_enough_for_a_failover(instance):
+def test_systemd_restarts_a_crashed_redis_after_a_delay_that_allows_a_failover(instance):
     properties = read_unit_properties(
         instance.run, instance.unit, "StartLimitIntervalUSec", "TimeoutStartUSec", "Restart", "RestartUSec"
     )

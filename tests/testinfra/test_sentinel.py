@@ -45,7 +45,7 @@ def test_sentinel_listens_only_on_declared_addresses(sentinel):
     assert actual == {f"{address.lstrip('-')}:{sentinel.host.sentinel_port}" for address in wanted}
 
 
-def test_sentinel_monitors_its_deployments(sentinel):
+def test_sentinel_monitors_every_master_assigned_to_it_in_the_inventory(sentinel):
     names = [suite.parse_fields(each)["name"] for each in sentinel.redis().execute_command("SENTINEL", "MASTERS")]
     assert set(names) >= set(sentinel.monitors)
 
@@ -82,7 +82,7 @@ def test_sentinel_has_quorum_for_failover(sentinel):
     assert all(sentinel.has_quorum(name) for name in sentinel.monitors)
 
 
-def test_sentinel_conf_has_expected_permissions_and_monitors(sentinel):
+def test_sentinel_conf_has_mode_0640_and_a_monitor_line_for_each_deployment(sentinel):
     assert sentinel.run(f"stat --format '%U:%G %a' {suite.CONF}") == "redis:redis 640"
     lines = sentinel.run(f"cat {suite.CONF}").splitlines()
     monitors = {line.split()[2]: line.split()[5] for line in lines if line.startswith("sentinel monitor ")}

@@ -92,7 +92,7 @@ def test_entry_points_used_by_playbooks_are_documented():
 
 
 @pytest.mark.parametrize("name", CONTROLLER_ACTIONS)
-def test_action_reads_exactly_its_documented_options(name):
+def test_action_plugin_reads_exactly_the_options_that_its_documentation_lists(name):
     source = (ROOT / f"plugins/action/{name}.py").read_text(encoding="utf-8")
     taken = set(re.findall(r"\bargs(?:\.get\(|\[)\"(\w+)\"", source))
     assert set(ansible_doc("module")[name]["doc"]["options"]) == taken

@@ -45,7 +45,7 @@ def in_groups(groups):
         yield from in_groups(group.get("children"))
 
 
-def test_host_group_and_global_config_variables_are_defined_at_the_matching_inventory_level():
+def test_config_variables_are_set_only_at_their_intended_inventory_level():
     found = [each for path in INVENTORIES for each in inventory_layers(path)]
     assert {"redis_config", "redis_group_config"} <= {layer for layer, _level, _file in found}
     misplaced = [(layer, str(file.relative_to(ROOT))) for layer, level, file in found if level != LAYERS[layer]]

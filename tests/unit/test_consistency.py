@@ -49,7 +49,7 @@ def load(path):
     return yaml.safe_load(path.read_text(encoding="utf-8"))
 
 
-def test_consistency_checks_have_roles_templates_playbooks_modules_and_scenarios_to_check():
+def test_file_discovery_finds_the_roles_templates_playbooks_modules_and_scenarios():
     assert (
         len(ROLES) >= 2 and len(TEMPLATES) >= 12 and len(PLAYBOOKS) >= 3 and len(MODULES) >= 2 and SCENARIOS and SHARED
     )
@@ -267,7 +267,7 @@ PARTS = {
 }
 
 
-def test_observe_module_options_match_the_documented_options_of_the_related_modules():
+def test_options_of_the_observe_module_match_those_of_the_modules_that_apply_the_changes():
     """Each part of the observe module is documented by the module that applies that part."""
     module = module_named("observe")
     for part, other in PARTS.items():
@@ -380,7 +380,7 @@ def test_molecule_scenarios_use_distinct_networks():
         assert len(set(values)) == len(values)
 
 
-def test_client_timeouts_in_tests_exceed_their_wait_timeouts():
+def test_socket_timeouts_in_tests_are_longer_than_their_redis_wait_command_timeouts():
     """WAIT has its own timeout in milliseconds. A client that times out first makes a test flaky."""
     found = []
     for path in [*ROOT.glob("tests/**/*.py"), *ROOT.glob("bench/*.py")]:

@@ -55,7 +55,7 @@ def test_hard_coded_failure_messages_in_tasks_have_error_codes():
     assert [text for text in messages if not CODE.search(text) and not text.startswith("{{")] == []
 
 
-def test_tests_that_assert_a_message_code_is_absent_use_existing_codes():
+def test_negative_assertions_in_tests_refer_only_to_existing_message_codes():
     """A misspelled code would make `not in` pass forever."""
     pattern = re.compile(r'Message\("(\w+)".*\) not in |"([A-Z]+_[A-Z_]+)" not in (?:messages\.)?codes')
     used = {"".join(match) for path in ROOT.glob("tests/**/*.py") for match in pattern.findall(path.read_text())}
@@ -79,5 +79,5 @@ def test_adding_context_to_a_message_keeps_its_error_code_at_the_start():
         (Message("FILE_WRITE", "hz"), False),
     ],
 )
-def test_test_helper_for_messages_matches_only_if_code_and_values_are_present(message, matches):
+def test_message_matcher_requires_both_the_error_code_and_the_expected_values(message, matches):
     assert (message in extract_messages("a: [SET_VALUE] hz 10 ->\n  20\na: [FILE_WRITE] redis.conf")) == matches

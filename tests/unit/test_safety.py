@@ -122,7 +122,7 @@ def test_every_plan_step_type_has_a_data_loss_classification():
 
 
 @pytest.mark.parametrize("path", TABLES, ids=lambda path: str(path.relative_to(ROOT)))
-def test_every_plan_step_that_can_destroy_data_has_a_risk_check_or_a_safeguard(path):
+def test_every_destructive_operation_has_a_data_loss_check_or_a_safeguard(path):
     for step_type, hazard in load_table(path).items():
         assert bool(hazard.effects) == bool(hazard.assess or hazard.safeguard), step_type
 
@@ -144,11 +144,11 @@ def test_data_loss_check_reports_every_risk_that_the_operator_has_not_confirmed(
     assert found == [("TEST_LOSS", f"cistern_confirm={target}") for target in refused]
 
 
-def test_data_loss_check_allows_and_returns_risks_that_the_operator_confirmed():
+def test_destructive_step_is_allowed_once_the_operator_confirms_its_host():
     risks = safety.refuse_unconfirmed_risks([{"do": "erase", "on": "db2"}], HAZARDS, {"confirm": ["db1", " db2"]}, {})
     assert [risk.target for risk in risks] == ["db2"]
 
 
-def test_data_loss_risk_that_names_no_host_or_deployment_cannot_be_confirmed():
+def test_destructive_step_without_a_target_name_is_always_refused():
     with pytest.raises(LosesData):
         safety.refuse_unconfirmed_risks([{"do": "erase", "on": None}], HAZARDS, {"confirm": ["", "None"]}, {})

@@ -93,7 +93,7 @@ def test_invalidation_playbook_during_a_database_load_leaves_no_stale_cache_valu
     run(lambda one, other: check_invalidation_during_load(one, other, by_the_operator), 2)
 
 
-def test_app_does_not_read_from_server_with_paused_writes(run, caches):
+def test_app_bypasses_the_cache_while_writes_to_the_redis_primary_are_paused(run, caches):
     """During a planned switchover, invalidations cannot reach the old primary."""
     primary = caches.primary().client
 
@@ -173,7 +173,7 @@ def test_concurrent_cache_misses_cause_one_database_load(run, caches, monkeypatc
     run(test, 3)
 
 
-def test_failed_database_load_releases_the_lock_on_the_missing_cache_key(run, caches):
+def test_cache_key_can_be_loaded_again_after_a_database_query_fails(run, caches):
     async def test(cache):
         async def fail():
             raise LookupError
@@ -249,7 +249,7 @@ def invalidate_by_playbook(caches, policy, **variables):
 
 
 @pytest.mark.parametrize("event", EVENTS)
-def test_app_invalidation_event_deletes_the_same_keys_as_the_playbook(event, run, caches, policy, directory):
+def test_app_and_invalidation_playbook_delete_the_same_cache_keys_for_an_event(event, run, caches, policy, directory):
     """The test data has every key that the application can write for three users, and some unrelated keys."""
     client, families = caches.primary().client, policy["families"]
     assert {*EVENTS} == {*policy["events"]}

@@ -127,7 +127,7 @@ async def register_reader_and_writer(reads, writes):
     return reader, writer
 
 
-def test_app_replays_the_pending_cache_invalidations_of_a_suspended_app_process(directory, env, caches, database):
+def test_app_serves_no_stale_data_if_redis_restarts_while_another_app_process_hangs(directory, env, caches, database):
     """Redis restarts with data from before a write, while the process that made the write is suspended."""
     wait_for(caches.is_healthy, "a primary with its replicas")
     servers = caches.servers.values()

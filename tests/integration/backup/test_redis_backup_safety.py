@@ -53,7 +53,7 @@ def test_retention_keeps_the_last_good_backup_after_flushall(network):
     assert job.restore(check=True)["performed"]
 
 
-def test_point_in_time_recovery_needs_confirmation_if_the_target_time_follows_a_data_loss(network):
+def test_restoring_to_a_time_after_a_flushall_requires_confirmation(network):
     deployment, jobs = create(network, redis_config={"appendonly": True, "aof-timestamp-enabled": True})
     server, job = deployment.instances[0], jobs["cache1"]
 

@@ -18,7 +18,7 @@ def assert_reported_and_refused(cluster, worker, *problem):
             cluster.run(module, **options)
 
 
-def test_dropped_shard_and_erased_worker_are_reported_and_block_changes(cluster):
+def test_health_check_reports_a_dropped_shard_or_wiped_worker_and_cluster_changes_are_refused(cluster):
     worker = cluster.workers[0]
     assert cluster.run("citus_node")["health"] == []
     shard = worker.value("SELECT max(shardid) FROM pg_dist_placement JOIN pg_dist_local_group USING (groupid)")
@@ -29,7 +29,7 @@ def test_dropped_shard_and_erased_worker_are_reported_and_block_changes(cluster)
     assert_reported_and_refused(cluster, worker, "CITUS_NODE_DATA_LOST", worker.name, 10, "citus_restore.yml")
 
 
-def test_erased_coordinator_is_refused_and_workers_keep_their_shard_metadata(cluster):
+def test_workers_are_not_added_to_a_coordinator_that_lost_its_data(cluster):
     erase(cluster.coordinator)
     for check in (True, False):
         with raises(ModuleFailed, "CITUS_COORDINATOR_DATA_LOST", "worker1", "worker2"):

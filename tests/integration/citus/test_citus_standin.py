@@ -65,7 +65,7 @@ def test_citus_add_node_is_idempotent_and_connects_all_nodes(cluster):
     assert health.splitlines() == ["t"] * nodes**2
 
 
-def test_citus_rejects_node_changes_on_workers_and_for_unknown_nodes(cluster):
+def test_citus_rejects_removing_a_node_from_a_worker_session_and_rejects_nonexistent_nodes(cluster):
     worker = cluster.workers[0]
     assert "operation is not allowed on this node" in worker.refused(f"SELECT citus_remove_node({worker.at})")
     assert "does not exist" in cluster.refused("SELECT citus_remove_node('192.0.2.1', 5432)")

@@ -23,7 +23,7 @@ def test_new_worker_receives_shards_under_load(cluster):
     assert not cluster.run("citus_node", rebalance=True)["changed"]
 
 
-def test_rerun_completes_adding_or_draining_a_worker_after_being_killed(cluster):
+def test_interrupted_addition_or_removal_of_a_worker_is_completed_by_the_next_run(cluster):
     original, new = list(cluster.workers), cluster.start_worker()
     with cluster.uninterrupted_writes():
         with cluster.locked("pg_dist_placement"):

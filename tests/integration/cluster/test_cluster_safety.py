@@ -86,7 +86,7 @@ def test_slots_of_a_lost_shard_are_reassigned_only_after_confirmation(network):
     assert not configure(nodes)["changed"]
 
 
-def test_address_change_requires_a_reachable_cluster_bus(network):
+def test_cluster_nodes_must_restart_to_move_the_cluster_bus_to_a_new_ip_address(network):
     deployment = Deployment(network, 3, name="feed", redis_mode="cluster", redis_cluster_replicas=0).converge()
     nodes = deployment.instances
     fill(nodes[0], 30)

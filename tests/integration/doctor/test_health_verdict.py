@@ -33,7 +33,7 @@ def deployment(shared_deployment):
     [({"hz": 20}, True), ({"databases": 32}, False), ({"min-replicas-to-write": 1}, False)],
     ids=["live change", "pending restart", "writes rejected"],
 )
-def test_changing_a_standalone_instance_also_reports_whether_it_is_available(network, settings, is_available):
+def test_result_of_a_config_change_reports_whether_the_standalone_redis_is_available(network, settings, is_available):
     standalone = Deployment(network).converge()
     standalone.variables |= {"redis_config": settings, "cistern_confirm": ["cache"]}
     assert standalone.instances[0].configure()["available"] is is_available
@@ -150,7 +150,7 @@ def test_lost_replica_is_only_a_health_warning(deployment):
         assert_warning(deployment, "REDIS_REPLICA_UNREACHABLE", deployment.instances[1])
 
 
-def test_lost_sentinel_quorum_is_critical_before_sentinel_detects_it(deployment):
+def test_health_check_reports_lost_quorum_as_critical_as_soon_as_two_of_three_sentinels_stop(deployment):
     with stopped(deployment.sentinels[2]):
         assert not deployment.health().get("failed") and not diagnose_deployment(deployment).critical
         with stopped(deployment.sentinels[1]):

@@ -36,7 +36,7 @@ def test_included_conf_file_overrides_defaults_but_not_directives_set_by_the_rol
     assert read_values() == ["allkeys-lru", "900 1 300 10 60 10000", "300", "notice"]
 
 
-def test_included_conf_file_overrides_replication_mode_defaults(network):
+def test_included_conf_file_overrides_the_role_default_for_repl_backlog_size(network):
     deployment = Deployment(network, redis_mode="replication", redis_config={"include": "/etc/redis/local.conf"})
     [instance] = deployment.instances
     included = instance.host.path("/etc/redis/local.conf")
@@ -54,7 +54,7 @@ def test_save_directives_from_the_inventory_replace_those_of_an_included_file(in
     assert instance.get_config("save") == "100 1 10 100" and reconfigure(change) == []
 
 
-def test_restores_save_directives_of_an_included_file_that_config_rewrite_would_lose(instance, included, reconfigure):
+def test_save_directives_from_an_included_file_are_reapplied_after_config_rewrite(instance, included, reconfigure):
     """CONFIG REWRITE appends one line per point, and after an include Redis 7 keeps only the last line."""
     included.write_text("save 100 1\nsave 10 100\n")
     change = {"include": str(included)}

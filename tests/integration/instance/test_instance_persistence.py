@@ -53,7 +53,7 @@ def test_data_directory_moves_only_while_the_server_is_empty(instance, reconfigu
     assert instance.get_config("dir") == str(target / "data") and reconfigure({}) == []
 
 
-def test_empty_server_does_not_overwrite_data_at_its_new_location(instance, reconfigure):
+def test_running_redis_is_not_switched_to_a_data_directory_that_already_contains_data(instance, reconfigure):
     write_keys(instance)
     instance.call("SAVE")
     (instance.data_directory / "dump.rdb").rename(instance.host.make_directory("/srv/data") / "dump.rdb")

@@ -81,7 +81,7 @@ def test_reinstalled_primary_gets_the_data_of_its_replicas(deployment):
     wait_for_keys(deployment.instances)
 
 
-def test_stopped_deployment_starts_with_its_previous_roles(deployment):
+def test_primary_and_replicas_keep_their_roles_after_all_servers_are_stopped_and_started(deployment):
     primary = promote_manually(deployment)
     for instance in deployment.instances:
         instance.service.stop()

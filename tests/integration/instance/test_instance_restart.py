@@ -26,7 +26,7 @@ def test_restart_is_refused_in_advance_when_the_disk_is_full(instance, monkeypat
     assert instance.observe()["wrong"] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory, "4.0 KiB")]
 
 
-def test_restart_is_refused_until_a_fresh_snapshot_succeeds(instance, reconfigure):
+def test_redis_is_not_restarted_while_it_cannot_save_an_rdb_snapshot(instance, reconfigure):
     write_keys(instance)
     pid, snapshot = instance.service.pid, instance.data_directory / "dump.rdb"
     snapshot.mkdir()
@@ -42,7 +42,7 @@ def test_restart_is_refused_until_a_fresh_snapshot_succeeds(instance, reconfigur
 @pytest.mark.parametrize(
     "change", [{"rename-command": ['FLUSHDB ""']}, {"rename-command": ["FLUSHDB other"], "hz": 20}, {"databases": 4}]
 )
-def test_rewrites_the_aof_before_writing_a_configuration_that_cannot_replay_it(instance, reconfigure, change):
+def test_aof_still_loads_after_a_command_is_renamed_or_the_database_count_is_lowered(instance, reconfigure, change):
     reconfigure({"appendonly": True})
     write_keys(instance)
     instance.client(db=9).pipeline(transaction=False).set("key", 1).flushdb().execute()
@@ -52,7 +52,7 @@ def test_rewrites_the_aof_before_writing_a_configuration_that_cannot_replay_it(i
     assert instance.call("DBSIZE") == KEYS
 
 
-def test_rollback_of_a_failed_restart_keeps_keys_users_and_earlier_runtime_changes(instance, reconfigure):
+def test_config_rollback_after_a_failed_restart_preserves_keys_acl_users_and_runtime_settings(instance, reconfigure):
     instance.variables["redis_users"] = [{"name": "cart", "rules": "+ping", "password": "password of the cart"}]
     reconfigure({"appendonly": True, "rename-command": ['KEYS ""']})
     drop_ins, password = read_drop_ins(instance), "another password of the server"
@@ -127,7 +127,7 @@ def test_replica_config_can_be_rolled_back_while_its_primary_is_down(deployment)
     assert replica.call("PING")
 
 
-def test_rolls_back_a_config_change_awaiting_restart_even_if_the_inventory_dropped_it(deployment):
+def test_pending_config_change_is_rolled_back_even_after_it_is_removed_from_the_inventory(deployment):
     _primary, waiting, failing = deployment.instances
     deployment.variables["redis_config"] = UNSTARTABLE
     deployment.configure()

@@ -44,7 +44,7 @@ def test_lowering_maxmemory_below_usage_needs_confirmation_and_makes_a_safety_co
     assert recovered.call("DBSIZE") == KEYS
 
 
-def test_cache_at_its_memory_limit_is_accepted_if_maxmemory_is_unchanged(instance, reconfigure):
+def test_full_cache_can_be_reconfigured_without_confirmation_if_maxmemory_is_unchanged(instance, reconfigure):
     reconfigure({"maxmemory": "4mb"})
     fill(instance)
     assert instance.call("INFO")["evicted_keys"]
@@ -90,7 +90,7 @@ def test_appendonly_added_by_hand_to_redis_conf_does_not_lose_keys_at_restart(in
     assert instance.call("DBSIZE") == KEYS
 
 
-def test_empty_aof_does_not_replace_an_older_snapshot(instance, reconfigure):
+def test_keys_in_the_rdb_file_survive_a_restart_with_appendonly_enabled_by_hand(instance, reconfigure):
     fill(instance)
     original = instance.config_file.read_text()
     instance.config_file.write_text(original + "appendonly yes\n")

@@ -24,7 +24,7 @@ def use_template(monkeypatch):
     return select
 
 
-def test_rewriting_redis_conf_from_the_old_layout_keeps_all_settings(network, use_template):
+def test_switching_from_the_old_redis_conf_template_to_the_current_one_changes_no_setting(network, use_template):
     settings = {
         "include": "/etc/redis/local.conf",
         "loglevel": None,

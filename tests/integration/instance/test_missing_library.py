@@ -77,7 +77,7 @@ def test_cluster_check_mode_without_redis_py_reports_uninspected_nodes(network):
             deployment.configure_cluster()
 
 
-def test_primary_start_is_blocked_until_redis_py_is_installed(deployment):
+def test_crashed_primary_does_not_start_while_the_redis_py_library_is_missing(deployment):
     primary = deployment.instances[0]
     write_keys(primary)
     wait_for_keys(deployment.instances)

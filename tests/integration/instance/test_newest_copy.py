@@ -156,7 +156,7 @@ def test_primary_with_a_stale_but_larger_aof_does_not_overwrite_a_stopped_replic
     assert count_kept_keys(primary, "confirmed") == 500
 
 
-def test_stale_but_larger_aof_of_a_primary_is_discarded_if_the_sentinels_are_running(network):
+def test_operator_can_discard_the_stale_aof_of_a_primary_so_that_it_resyncs_under_sentinel(network):
     deployment = Deployment(network, 3, redis_mode="sentinel", redis_config=AOF).converge()
     primary, replica, _other = deployment.instances
     stop_all_with_larger_stale_aof(deployment)
@@ -168,7 +168,7 @@ def test_stale_but_larger_aof_of_a_primary_is_discarded_if_the_sentinels_are_run
     assert count_kept_keys(primary, "confirmed") == 500
 
 
-def test_primary_with_a_stale_but_larger_aof_does_not_start_unattended(network):
+def test_primary_with_a_stale_aof_starts_only_after_operator_confirmation(network):
     deployment, primary, replica = create(network, AOF)
     stop_all_with_larger_stale_aof(deployment)
     replica.service.start()
@@ -180,7 +180,7 @@ def test_primary_with_a_stale_but_larger_aof_does_not_start_unattended(network):
     assert count_kept_keys(replica, "automatic") == 400
 
 
-def test_replica_keeps_a_safety_copy_if_a_stale_primary_starts_without_a_recorded_shutdown(network):
+def test_replica_saves_a_copy_of_its_data_before_it_syncs_from_a_stale_primary(network):
     deployment, primary, replica = create(network, AOF)
     stop_all_with_larger_stale_aof(deployment, has_stop_record=False)
     for server in (primary, replica):
@@ -189,7 +189,7 @@ def test_replica_keeps_a_safety_copy_if_a_stale_primary_starts_without_a_recorde
     assert count_kept_keys(replica, "automatic") == 400
 
 
-def test_safety_copy_made_because_the_aof_is_missing_has_that_reason_in_its_name(network):
+def test_rdb_file_is_backed_up_and_loaded_if_the_aof_is_missing(network):
     deployment = Deployment(network, redis_config=AOF).converge()
     [server] = deployment.instances
     fill(deployment, 500)
@@ -255,7 +255,7 @@ def start_unmanaged(server, count, obstacle=None):
 
 
 @pytest.mark.parametrize("obstacle", ["bind", "requirepass"])
-def test_refuses_to_create_a_second_primary_if_the_server_with_the_data_cannot_be_queried(network, obstacle):
+def test_no_new_primary_is_started_while_an_existing_redis_server_cannot_be_queried(network, obstacle):
     deployment = Deployment(network, 2, redis_mode="replication")
     new, existing = deployment.instances
     start_unmanaged(existing, 1, obstacle)
@@ -296,7 +296,7 @@ def test_two_isolated_primaries_with_data_are_merged_after_the_operator_picks_on
 @pytest.mark.parametrize(
     ("is_initial", "obstacle"), [(False, "bind"), (True, "bind"), (True, None)], ids=["replica", "hidden", "visible"]
 )
-def test_empty_new_host_does_not_replace_the_stopped_member_with_the_data(network, is_initial, obstacle):
+def test_new_empty_host_becomes_a_replica_even_if_all_existing_servers_were_stopped(network, is_initial, obstacle):
     deployment = Deployment(network, 2, redis_mode="sentinel").converge()
     existing = deployment.instances[0]
     fill(deployment, 500)

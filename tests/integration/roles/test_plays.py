@@ -97,7 +97,7 @@ def test_playbook_gathers_the_facts_that_variables_use(run):
     run("redis_validate", groups={"redis": {"hosts": {"h1": {"ansible_connection": "local"}}, "vars": variables}})
 
 
-def test_citus_nodes_reach_the_revert_after_another_node_fails_to_configure(run):
+def test_config_rollback_task_still_runs_on_a_citus_node_after_another_node_fails(run):
     # Without __citus_server, a task fails on each host that runs it.
     changes = {
         "needs_configuration": "{{ inventory_hostname == 'h1' }}",

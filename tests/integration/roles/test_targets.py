@@ -116,7 +116,7 @@ def test_removing_all_servers_requires_confirmation(run, playbook, target, name)
     ("operation", "target", "expected"),
     [("citus_remove", "db3", "absent=db3 claims=0"), ("citus_upgrade", "chat", "absent= claims=3")],
 )
-def test_citus_nodes_are_marked_absent_only_by_the_remove_playbook(run, operation, target, expected):
+def test_citus_remove_marks_its_target_node_for_removal_but_citus_upgrade_does_not(run, operation, target, expected):
     absent = "__citus_check.nodes | selectattr('state', 'eq', 'absent') | map(attribute='host') | join(',')"
     show = {"debug": {"msg": f"absent={{{{ {absent} }}}} claims={{{{ __citus_check.claims | length }}}}"}}
     # Until a host is inspected, the entry point runs only on the controller.
@@ -132,7 +132,7 @@ def test_cache_flush_contacts_only_the_hosts_of_the_target_deployment(run):
     assert "127.0.10.1" in output and "127.0.9.1" not in output, output
 
 
-def test_restore_test_reads_the_backup_of_the_deployment_named_as_its_source(run):
+def test_restore_drill_takes_its_backup_from_the_configured_source_deployment(run):
     task = import_role("redis", "drill", cistern_target="feed", redis_restore_test_source="cache")
     scratch = {"redis_restore_test": {"hosts": {"feed1": {}}}}
     output = run([{"hosts": "redis", "gather_facts": False, "tasks": [task]}], REDIS | scratch)
@@ -148,7 +148,7 @@ def test_audit_of_one_deployment_contacts_only_its_hosts_and_keeps_other_saved_r
     assert "127.0.10.1" in output and "127.0.9.1" not in output and "failed=1" not in output, output
 
 
-def test_cistern_target_passed_to_one_role_import_does_not_affect_the_rest_of_the_play(run):
+def test_target_variable_of_one_import_role_task_does_not_leak_into_other_tasks(run):
     validate = {"import_role": {"name": "cistern.core.redis", "tasks_from": "validate", "rolespec_validate": False}}
     tasks = [validate, import_role("redis", "rolling_restart", cistern_target="cache")]
     assert_accepted(run([{"hosts": "redis", "gather_facts": False, "tasks": tasks}], REDIS))
@@ -156,7 +156,7 @@ def test_cistern_target_passed_to_one_role_import_does_not_affect_the_rest_of_th
 
 @pytest.mark.parametrize(("service", "target"), [("redis", "cache"), ("citus", "chat")])
 @pytest.mark.parametrize("imported", ["app_env", "provisioning"])
-def test_playbooks_imported_by_password_rotation_accept_its_cistern_target(run, service, target, imported):
+def test_playbooks_imported_by_password_rotation_accept_the_cistern_target_variable(run, service, target, imported):
     name = service if imported == "provisioning" else imported
     rotation = yaml.safe_load((ROOT / f"playbooks/{service}_rotate.yml").read_text())
     [step] = [each for each in rotation if each.get("ansible.builtin.import_playbook") == f"{name}.yml"]
@@ -166,7 +166,7 @@ def test_playbooks_imported_by_password_rotation_accept_its_cistern_target(run, 
     assert "INVENTORY_INVALID" not in output and re.search("Validate the (Redis|Citus)", output), output
 
 
-def test_provisioning_step_of_a_citus_restore_accepts_cistern_target(run):
+def test_citus_role_accepts_the_cistern_target_variable_when_a_restore_includes_the_role(run):
     include = yaml.safe_load((ROOT / "roles/citus/tasks/restore.yml").read_text())[0]["block"][-1]
     include["ansible.builtin.include_role"]["name"] = "cistern.core.citus"
     play = {"hosts": "citus", "gather_facts": False, "tasks": [include]}

@@ -264,7 +264,7 @@ def test_random_sequences_of_faults_and_playbook_runs_lose_no_keys(mode):
 
 @SETTINGS
 @given(appendonly=st.booleans())
-def test_fault_sequence_test_detects_lost_keys_if_safety_checks_are_disabled(appendonly):
+def test_fault_injection_harness_detects_lost_keys_when_data_loss_checks_are_disabled(appendonly):
     with (
         contextlib.closing(LocalNetwork()) as network,
         mock.patch.object(safety, "refuse_unconfirmed_risks", return_value=[]),

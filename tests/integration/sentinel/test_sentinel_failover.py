@@ -46,7 +46,7 @@ def test_provisioning_keeps_the_new_primary_after_a_sentinel_failover(cache):
     assert cache.read_monitor_values("ip") == {new.address}
 
 
-def test_added_instance_replicates_from_the_current_primary_until_removed(cache):
+def test_replica_can_be_added_and_removed_after_a_switchover(cache):
     if cache.primary is cache.instances[0]:
         cache.switch_over()
     added = cache.add_instance()

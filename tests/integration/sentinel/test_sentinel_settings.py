@@ -61,7 +61,7 @@ def test_reverts_manual_sentinel_changes_without_a_restart(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_sentinel_keeps_monitoring_a_primary_missing_from_the_inventory_until_explicit_removal(cache):
+def test_sentinel_stops_monitoring_an_undeclared_master_only_on_explicit_request(cache):
     pids, sentinel = read_pids(cache), cache.sentinels[0]
     sentinel.call("SENTINEL", "MONITOR", "old", sentinel.address, 6400, 2)
     result = sentinel.configure()

@@ -59,7 +59,7 @@ def test_restore_refuses_an_unknown_key_family(playbook):
     assert run.changed == 0
 
 
-def test_restore_test_writes_only_to_the_deployment_designated_for_restore_tests(cache, sessions, playbook):
+def test_restore_drill_refuses_to_overwrite_a_deployment_that_is_not_marked_as_disposable(cache, sessions, playbook):
     client = refill(cache)
     expected = dump_keys(client)
     backup = cache.run("take")["snapshot"]["id"]

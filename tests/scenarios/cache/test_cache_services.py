@@ -133,7 +133,7 @@ def test_killed_cache_warming_resumes_and_leaks_no_password(cache, playbook, var
         assert READER_PASSWORD not in text and primary.vars["redis_password"] not in text
 
 
-def test_cache_metrics_come_from_one_instance_using_a_restricted_acl_user(cache):
+def test_only_one_redis_instance_exports_the_cache_metrics_and_its_acl_user_cannot_read_values(cache):
     primary, replica = cache
     for instance in cache:
         instance.run("systemctl stop cistern-cache-metrics-redis.timer")

@@ -8,7 +8,7 @@ from states import RELOAD
 
 
 @pytest.mark.smoke
-def test_settings_apply_live_and_manual_edits_are_reverted_or_reported(playbook, cluster, coordinator):
+def test_postgresql_settings_change_without_restart_and_manual_file_edits_are_reverted(playbook, cluster, coordinator):
     """The same run distributes the application's new tables. The next test reverts the setting."""
     nodes, worker = cluster.values(), cluster["worker1"]
     before = states.start_times(nodes)

@@ -117,7 +117,7 @@ def rotated(request, playbook, coordinator):
         playbook.run(rotation(NEW_PASSWORD, 0), name="citus_rotate")
 
 
-def test_password_rotation_keeps_clients_and_reports_old_sessions(playbook, cluster, coordinator, application, rotated):
+def test_password_rotation_does_not_interrupt_database_clients(playbook, cluster, coordinator, application, rotated):
     with (
         EnvReader(application, coordinator.place()) as env,
         citus_load.assert_uninterrupted_writes(env.options),

@@ -89,7 +89,7 @@ def assert_not_leaked(passwords, nodes, output, command_lines):
         assert not [password for password in passwords if password in journal]
 
 
-def test_deferred_restart_and_password_change_leak_no_secrets(playbook, joined, coordinator, workers, spare):
+def test_no_password_leaks_during_password_changes_and_restarts(playbook, joined, coordinator, workers, spare):
     """Both changes need two runs, which they share. The next test reverts the settings."""
     nodes, password = joined.values(), coordinator.vars["citus_password"]
     setting, before = "max_locks_per_transaction", states.start_times(nodes)

@@ -81,7 +81,7 @@ def test_doctor_passes_a_healthy_deployment_and_changes_nothing(diagnose, all_in
     assert read_state(hosts, app_env) == before
 
 
-def test_doctor_fails_on_clock_skew_and_pending_restart_only_in_strict_mode(diagnose, replicas, cleanup):
+def test_clock_skew_and_a_pending_restart_fail_the_doctor_playbook_only_in_strict_mode(diagnose, replicas, cleanup):
     skewed, upgraded = replicas
     # Containers share one clock, so shift it inside Python.
     skewed.run(f"echo 'import time; time.time = lambda real=time.time: real() + 300' > {CLOCK_HOOK}")
@@ -97,7 +97,7 @@ def test_doctor_fails_on_clock_skew_and_pending_restart_only_in_strict_mode(diag
         assert ("redis-restart-pending", upgraded.name) in found.of("warning")
 
 
-def test_doctor_reports_a_stopped_server_and_bad_files_and_its_suggested_fixes_work(
+def test_doctor_detects_a_stopped_server_and_broken_config_files_and_suggests_working_fixes(
     diagnose, replicas, coordinator, prometheus_host, app_env, cleanup
 ):
     stopped, misconfigured = replicas

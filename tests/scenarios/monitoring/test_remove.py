@@ -73,7 +73,7 @@ def test_removal_uninstalls_only_the_exporters_that_the_role_installed(playbook,
 
 
 @pytest.mark.usefixtures("primary")
-def test_run_repairs_stopped_exporters_and_their_password_files(playbook, all_instances, machines, prometheus_host):
+def test_playbooks_repair_stopped_exporters_and_password_files(playbook, all_instances, machines, prometheus_host):
     exposed, rotated, stopped = all_instances["redis1"], all_instances["redis2"], machines["redis3"]
     exposed.run(f"chmod 644 {PASSWORD_FILE}; chown redis {PASSWORD_FILE}")
     old_password = rotated.run(f"cat {PASSWORD_FILE} && rm {PASSWORD_FILE}")

@@ -50,7 +50,7 @@ def test_postgresql_exporter_reads_statistics_but_no_data(machines):
         assert run_query("postgres", "DROP TABLE seen_by_nobody", "postgres").succeeded
 
 
-def test_search_for_leaked_secrets_finds_a_known_occurrence(machines, secrets):
+def test_secret_leak_scanner_finds_the_exporter_password_in_its_password_file(machines, secrets):
     machine = machines["redis1"]
     assert count_occurrences(machine, secrets["redis1"]["exporter"], f"cat {PASSWORDS}") == 1
 

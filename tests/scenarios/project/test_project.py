@@ -88,7 +88,7 @@ def test_default_ansible_output_shows_the_changes_and_a_summary(project):
     assert re.search(r"Primary +h1\n +Replicas +h2, h3\n", project.first_output)
 
 
-def test_run_with_limit_is_idempotent_and_finds_the_other_members(project):
+def test_run_limited_to_one_host_changes_nothing_and_reports_a_healthy_deployment(project):
     output = project.run([build_sentinel_play()], "--limit", "h2")
     assert count_changes(output) == 0 and "healthy" in output
 

@@ -117,7 +117,7 @@ def test_firewall_rules_survive_nftables_restarts_and_a_reboot(node, spare):
     faults.run_on_host(node, f"systemctl stop nftables && systemctl start {UNIT}")
 
 
-def test_firewall_rules_are_reverted_after_a_reboot_if_they_were_never_confirmed(playbook, node, spare):
+def test_firewall_rollback_timer_survives_a_reboot(playbook, node, spare):
     allow_without_confirming(spare, node)
     faults.reboot_host(node)
     wait_for(lambda: unit_timestamp(node, UNIT, "ActiveEnter") and node.role(), 120)
@@ -128,7 +128,7 @@ def test_firewall_rules_are_reverted_after_a_reboot_if_they_were_never_confirmed
     assert playbook.run(options=FIRST_MACHINE, name="firewall").changed == 0
 
 
-def test_rollback_removes_the_firewall_if_its_first_rules_were_never_confirmed(playbook, node, spare):
+def test_rolling_back_the_first_firewall_installation_reopens_all_ports(playbook, node, spare):
     faults.run_on_host(node, f"rm /var/lib/cistern/firewall.nft; systemctl reload {UNIT}")
     faults.run_on_host(node, f"systemctl start {ROLLBACK_UNIT}.service")
     assert open_ports(spare, node) == node.ports()

@@ -91,12 +91,12 @@ def controller(inventory):
     return host
 
 
-def test_ansible_core_under_test_is_newer_than_the_version_in_the_lock_file(controller):
+def test_ansible_controller_runs_a_newer_ansible_core_than_the_pinned_version(controller):
     newest = controller.run("/opt/controller/venv/bin/ansible --version").split("core ")[1].split("]")[0]
     assert [int(part) for part in newest.split(".")[:2]] > [int(part) for part in locked.split(".")[:2]]
 
 
-def test_newest_ansible_core_corrects_config_drift(controller, all_instances):
+def test_playbook_corrects_redis_config_drift_with_the_newest_ansible_core(controller, all_instances):
     """The next test verifies that a second run changes nothing."""
     client = all_instances["redis1"].redis()
     declared = client.config_get("slowlog-max-len")
@@ -107,7 +107,7 @@ def test_newest_ansible_core_corrects_config_drift(controller, all_instances):
     assert client.config_get("slowlog-max-len") == declared
 
 
-def test_newest_ansible_core_is_idempotent_without_warnings_after_a_failover(controller, all_instances, primary):
+def test_run_after_a_failover_changes_nothing_with_the_newest_ansible_core(controller, all_instances, primary):
     old = primary()
     faults.kill_service(old, stays_down=True)
     try:

@@ -92,7 +92,7 @@ def test_run_and_doctor_report_a_known_redis_vulnerability(repeated_run, playboo
     )
 
 
-def test_rejects_a_redis_downgrade_and_rejects_enabling_tls_on_a_vulnerable_package(all_instances, playbook):
+def test_playbook_refuses_to_downgrade_redis_or_to_enable_tls_on_a_vulnerable_version(all_instances, playbook):
     before = snapshot(all_instances)
     run = playbook.run({"redis_tls": "both", "redis_version": "6.2"}, fails=True)
     assert Message("TLS_VULNERABLE_REDIS", "redis_tls", OLD, CVE, "--only-upgrade") in run.messages, run.output

@@ -205,7 +205,7 @@ class TestChangeThatNeedsRestarts:
         downtimes = sorted(map(read_downtime, sentinels.values()))
         assert all(earlier[1] < later[0] for earlier, later in itertools.pairwise(downtimes)), downtimes
 
-    def test_run_waits_for_a_failover_and_sentinel_executes_hook_scripts(self, playbook, cache, sentinels, load, hooks):
+    def test_sentinel_runs_hook_scripts_when_the_primary_fails_over(self, playbook, cache, sentinels, load, hooks):
         for sentinel in sentinels.values():
             sentinel.run("cd /var/lib/redis; rm -f notification reconfig")
         old = find_primary(cache)
@@ -229,7 +229,7 @@ class TestChangeThatNeedsRestarts:
 
         wait_for(lambda: all(map(has_executed_hooks, sentinels.values())), 60)
 
-    def test_run_clears_a_stale_replica_address_and_deletes_sentinel_scripts_last(self, playbook, cache, sentinels):
+    def test_playbook_removes_a_stale_replica_address_and_hook_scripts_from_sentinel(self, playbook, cache, sentinels):
         replica = next(instance for instance in cache.values() if instance.role() == "slave")
         replica.redis().config_set("replica-announce-port", 9)
         replica.redis().client_kill_filter(_type="master")
@@ -282,7 +282,7 @@ def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook
         sentinel.execute_command("SENTINEL", "SET", MONITORS[1], "parallel-syncs", 1)
 
 
-def test_reboot_causes_no_drift_and_lost_sentinel_quorum_is_reported(playbook, cache, sentinels, wait_until_healthy):
+def test_run_after_reboot_changes_nothing_and_reports_isolated_sentinel(playbook, cache, sentinels, wait_until_healthy):
     for instance in cache.values():
         faults.reboot_host(instance)
         wait_for(instance.role, 60)

@@ -28,7 +28,7 @@ def occupied_port(instance):
 
 
 @pytest.mark.parametrize("options", [["--check"], []], ids=["check", "run"])
-def test_run_refuses_used_port_bad_bind_address_and_data_loss(instance, occupied_port, playbook, options, tmp_path):
+def test_rejects_busy_port_bad_bind_address_and_disabled_saving(instance, occupied_port, playbook, options, tmp_path):
     before = instance.run(f"cat {instance.conf}"), instance.pid()
     change = {
         "redis_port": occupied_port,

@@ -26,7 +26,7 @@ def is_linked(replica):
     return replica.redis().info("replication")["master_link_status"] == "up"
 
 
-def test_audit_reports_acl_users_denied_commands_and_latency(all_instances, playbook, tmp_path):
+def test_audit_report_lists_acl_users_and_denied_commands_and_latency_events(all_instances, playbook, tmp_path):
     instance, path = all_instances["feed1"], tmp_path / "audit.json"
     with pytest.raises(redis.exceptions.NoPermissionError):
         instance.redis(username="cart", password=OLD_PASSWORD).flushall()
@@ -44,7 +44,7 @@ def test_audit_reports_acl_users_denied_commands_and_latency(all_instances, play
     assert run.changed == 0 and instance.vars["redis_password"] not in run.output + path.read_text()
 
 
-def test_broken_replication_login_fails_the_run_and_remains_a_health_problem(all_instances, playbook):
+def test_wrong_masteruser_fails_the_playbook_and_later_runs_report_the_replica_link_as_down(all_instances, playbook):
     replica, primary = all_instances["feed1"], all_instances["feed2"]
     change = {"redis_group_config": {"masteruser": "nobody"}}
     run = playbook.run(change, LIMIT, fails=True)

@@ -57,7 +57,7 @@ def test_systemd_exposure_score_matches_the_documentation(selected):
         assert scores == exposure.read_documented_scores()[exposure.read_release(instance.run)]
 
 
-def test_restart_policy_set_to_report_applies_runtime_changes_but_does_not_restart(selected, playbook):
+def test_report_only_restart_policy_applies_runtime_settings_without_restarting_redis(selected, playbook):
     pids = {name: instance.pid() for name, instance in selected.items()}
     settings = {"databases": 32, "hz": 20, "maxmemory": "96mb", "client-output-buffer-limit": ["pubsub 16mb 4mb 30"]}
     change = {"redis_host_config": settings, "redis_restart_policy": "report"}

@@ -61,7 +61,7 @@ def test_env_file_values_are_read_back_unchanged_by_every_parser(reader, tmp_pat
 
 @pytest.mark.parametrize("reader", READERS)
 @pytest.mark.parametrize("value", ["'", "'\\", "'$", "'`", "${A}"])
-def test_env_file_defines_helper_variables_for_characters_that_cannot_be_quoted_directly(reader, value, tmp_path):
+def test_env_values_with_quotes_or_shell_characters_are_read_back_unchanged(reader, value, tmp_path):
     assert read_back(reader, {"ONE": value}, tmp_path) == {"ONE": value}
 
 
@@ -85,7 +85,7 @@ BROKEN = {
 
 
 @pytest.mark.parametrize("name", BROKEN)
-def test_test_helper_that_reads_back_env_files_detects_wrong_quoting(name, tmp_path):
+def test_env_file_round_trip_check_fails_for_wrongly_quoted_values(name, tmp_path):
     quote, failing_readers = BROKEN[name]
 
     def differs(reader):
@@ -287,7 +287,7 @@ def test_redis_bound_to_loopback_is_accepted_only_for_an_app_on_the_same_machine
     assert values(*arguments)["REDIS_URL"] in ("redis://127.0.0.1:6379/0", "redis://[::1]:6379/0")
 
 
-def test_app_env_variable_overrides_the_default_env_file_settings():
+def test_inventory_can_override_add_and_remove_env_file_entries():
     own = {"CACHE_ENABLED": False, "CACHE_DEFAULT_TTL": None, "MORE": "x"}
     found = values(*inventory(app_env=own))
     assert list(found)[2:] == ["CACHE_ENABLED", "MORE"] and found["CACHE_ENABLED"] is False
@@ -304,7 +304,7 @@ def test_env_file_exports_ttls_from_the_cache_policy():
     assert "CACHE_USER_TTL" not in other, "TTLs of another deployment must not be exported"
 
 
-def test_rejects_a_cache_ttl_set_in_app_env_instead_of_the_cache_policy():
+def test_cache_ttls_cannot_be_overridden_through_the_app_env_variable():
     host, *others = inventory(app_env={"CACHE_USER_TTL": 5})
     [error] = find_errors([host], *others, policies=POLICIES)
     assert error == Message("APP_ENV_KEY_COMPUTED", "CACHE_USER_TTL", "app_env", "cache_ttls", "[app1]")
@@ -353,13 +353,13 @@ def test_all_app_env_errors_are_reported_together():
     assert len(collect_errors(inventory(**own))) == 5
 
 
-def test_app_env_deployment_must_be_set_if_there_are_several_redis_deployments():
+def test_app_must_name_its_redis_deployment_if_the_inventory_has_several():
     arguments = inventory()
     arguments[2]["sessions"] = arguments[2]["cache"]
     assert collect_errors(arguments) == [Message("VAR_MISSING", "app_env_deployment", "cache, sessions")]
 
 
-def test_app_env_primary_must_be_set_if_there_are_several_standalone_servers():
+def test_app_must_name_its_redis_server_if_there_are_several_standalone_servers():
     arguments = inventory("replication")
     arguments[2]["cache"]["mode"] = "standalone"
     [error] = collect_errors(arguments)
@@ -389,7 +389,7 @@ def test_rejects_two_applications_with_the_same_env_file():
 
 
 @pytest.mark.parametrize(("port", "same"), [(22, True), (23, False), (2222, False)])
-def test_hosts_share_a_machine_if_address_and_ssh_port_match(port, same):
+def test_inventory_hosts_with_the_same_address_and_ssh_port_count_as_one_machine(port, same):
     """The default port is 22."""
     _host, hostvars, *others = inventory()
     hostvars["app2"] = {**hostvars["app1"], "ansible_port": port}
@@ -564,7 +564,7 @@ def test_default_env_file_settings_match_the_redis_setup_guide():
         ({}, None, [], False),
     ],
 )
-def test_tracks_which_applications_received_the_new_password(results, deployments, missing, restarted):
+def test_reports_app_hosts_whose_env_file_update_or_restart_failed(results, deployments, missing, restarted):
     hosts = {"a": {"app_env_deployment": "cache"}, "b": {"app_env_deployment": "sessions"}}
     registers = {host: {"__app_env_restarted": result} for host, result in results.items() if result}
     variables = local_role.resolve_host_variables("", "a", hosts, {"app": list(results)}, registers)

@@ -55,7 +55,7 @@ def test_rejects_two_example_apps_on_one_machine():
     assert text == Message("APP_EXAMPLE_SHARED_MACHINE", "app_example") and text.endswith(" [app1, app2]")
 
 
-def test_release_directory_name_changes_with_the_source_files(tmp_path):
+def test_app_release_directory_gets_a_new_name_when_a_source_file_changes(tmp_path):
     (tmp_path / "app/__pycache__").mkdir(parents=True)
     (tmp_path / "app/main.py").write_text("one")
     (tmp_path / "app/__pycache__/main.pyc").write_bytes(b"\xff")

@@ -96,7 +96,7 @@ def test_aof_is_checked_and_truncated_with_redis_check_aof(server, tmp_path):
         aof.validate_aof(str(tmp_path))
 
 
-def test_backup_without_aof_is_valid_but_cannot_be_truncated(tmp_path):
+def test_backup_without_an_aof_passes_validation_but_point_in_time_truncation_fails(tmp_path):
     aof.validate_aof(str(tmp_path))
     with raises(BackupFailed, "BACKUP_AOF_MISSING"):
         aof.truncate_aof(str(tmp_path), 1000)

@@ -67,7 +67,7 @@ def unit(tmp_path, monkeypatch):
     return types.SimpleNamespace(**directories)
 
 
-def test_backup_job_file_is_loaded_despite_its_header_comment(unit):
+def test_backup_job_loads_its_settings_from_a_file_with_a_header_comment(unit):
     job = jobs.load_job(Job)
     assert (job.deployment, job.keep, job.restic.repository) == ("cache", {"daily": 7}, "/srv/backup")
     assert (unit.state / "known_hosts").read_text("utf-8") == "vault ssh-ed25519 AAAA\n"
@@ -107,7 +107,7 @@ def test_concurrent_backup_job_times_out_waiting_for_the_lock(unit, monkeypatch)
         assert len(waited) <= 1
 
 
-def test_backup_job_deletes_its_request_file_after_reading_it(unit):
+def test_backup_job_reads_its_parameters_from_request_json_and_then_deletes_the_file(unit):
     job = jobs.load_job(Job)
     (unit.state / "request.json").write_text('{"from": "latest"}', encoding="utf-8")
     assert job.request() == {"from": "latest"} and job.request() == {}
@@ -122,7 +122,7 @@ def test_backup_job_result_includes_the_request_id(unit):
     assert read_result(unit, "list")["asked"] == "4711"
 
 
-def test_source_repository_secrets_are_private_and_temporary(unit):
+def test_credentials_for_restoring_from_another_repository_are_private_files_deleted_after_use(unit):
     job = jobs.load_job(Job)
     assert job.open_source_repository({}) == (job.restic, "cache")
     source = {"repository": "sftp:vault:/srv/other", "environment": {}, "series": "other", "known_hosts": "vault A"}
@@ -255,7 +255,7 @@ def test_backup_module_fails_with_job_error_message(run_module):
     )
 
 
-def test_backup_module_fails_if_unit_writes_no_new_result(run_module):
+def test_backup_module_fails_if_the_systemd_job_leaves_no_new_result_file(run_module):
     assert run_module(fake_unit(ok=True, text="done", took=True, snapshot=None, at=1))["changed"] is True
     found = run_module(fake_unit())
     assert found["failed"] and found["msg"] == Message("BACKUP_JOB_NO_RESULT", "backup@take.service")

@@ -157,14 +157,14 @@ def test_detects_backup_that_is_much_smaller_than_the_previous_one(older, newer,
     assert (list_hourly(older, newer)[0]["shrunk"] or {}).get("measure") == measure
 
 
-def test_retention_keeps_the_last_good_and_the_newest_accepted_backup():
+def test_retention_keeps_the_backup_before_a_sharp_drop_in_key_count_until_the_operator_accepts_the_drop():
     found = list_hourly("keys=900 taken=1", "keys=800 taken=2", "keys=0 taken=3 accepted", "keys=0 taken=4")
     assert retention.build_restic_keep_options(found) == ["--keep-tag", "redis,keys=0,taken=3"]
     found = list_hourly("keys=900", "keys=800 bytes=7", "keys=0 taken=3")
     assert retention.build_restic_keep_options(found)[1::2] == ["redis,keys=0,taken=3", "redis,keys=800,bytes=7"]
 
 
-def test_backup_in_a_shared_repository_is_listed_once_as_available_locally():
+def test_backup_visible_from_several_hosts_is_listed_only_once():
     found = list_hourly("keys=1")
     assert [each["stored_on"] for each in listing.merge_backup_listings({"a": found, "b": found, "c": found}, "b")] == [
         "b"

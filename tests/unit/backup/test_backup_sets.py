@@ -76,7 +76,7 @@ def test_several_slot_ranges_are_encoded_in_one_snapshot_tag():
     assert sets.includes_slot_zero(slots) and not sets.includes_slot_zero(["1-5460"])
 
 
-def test_recoverable_time_range_of_a_cluster_backup_is_the_range_that_all_shards_cover():
+def test_point_in_time_recovery_of_a_cluster_is_limited_to_times_that_every_shard_backup_covers():
     reach = [(NOON - 500, NOON - 1), (NOON - 300, NOON - 2), (NOON - 400, NOON - 3)]
     copies = [
         make_snapshot(str(number), slots, aof_since=since, aof_until=until)
@@ -89,7 +89,7 @@ def test_recoverable_time_range_of_a_cluster_backup_is_the_range_that_all_shards
     assert "aof_since" not in list_backups(copies)[0]
 
 
-def test_assigns_each_snapshot_to_one_shard_after_resharding():
+def test_each_shard_snapshot_is_verified_by_exactly_one_shard_after_resharding():
     backup = list_backups([make_snapshot(str(number), slots) for number, slots in enumerate(SHARDS)])[0]
     now = (["0-4095"], ["4096-8191"], ["8192-12287"], ["12288-16383"])
     found = [[part["id"] for part in sets.select_snapshots_for_shard_to_verify(backup, slots)] for slots in now]

@@ -89,7 +89,7 @@ def test_backup_runs_on_one_instance_per_shard_preferring_replicas(fake_cluster)
     )
 
 
-def test_backup_on_replica_of_failed_primary_waits_for_failover(fake_cluster):
+def test_replica_of_a_failed_primary_waits_a_minute_for_a_failover_and_then_skips_the_backup(fake_cluster):
     lost = {"role": "slave", "master_link_status": "down", "master_host": "192.0.2.11", "master_port": 6379}
     fake_cluster.roles[3] = lost
     found = run_election(fake_cluster, 3)

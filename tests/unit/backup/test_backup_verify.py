@@ -96,7 +96,7 @@ def test_key_sampling_discards_keys_that_changed_during_the_backup():
     assert set(samples.select_unchanged_sampled_keys({0: server}.get, drawn)) == {(0, b"d")}
 
 
-def test_mismatch_message_lists_at_most_three_example_keys():
+def test_backup_verification_error_lists_at_most_three_mismatched_keys():
     drawn = {(0, b"a"): 1, (1, b"\xff"): 1, (2, b"c"): 1, (3, b"d"): 1}
     assert samples.format_example_key_names({(1, b"\xff"): 1}) == "\ufffd (db 1)"
     assert len(samples.format_example_key_names(drawn).split(", ")) == 3
@@ -142,7 +142,7 @@ def manifest(count=1000, after=None, sample=(), **more):
         ((1001, 0), [Message("BACKUP_KEY_COUNT_MISMATCH", [1001, 0, 1000])]),
     ],
 )
-def test_backup_verification_requires_every_key_to_be_loaded_or_expired(loaded, messages):
+def test_backup_verification_fails_if_loaded_and_expired_keys_do_not_add_up_to_the_expected_count(loaded, messages):
     assert (
         list(verify.find_differences_from_manifest(FakeTemporaryServer({0: Server(count=1000)}, loaded), manifest()))
         == messages

@@ -63,7 +63,7 @@ def test_verification_result_is_recorded_only_on_the_instance_that_takes_the_bac
         (OSError("no disk"), False, True),
     ],
 )
-def test_only_corruption_counts_as_failed_verification(run, error, is_verdict, reachable):
+def test_backup_is_recorded_as_corrupt_only_for_damaged_data_and_not_for_io_errors(run, error, is_verdict, reachable):
     found, verdict, reached = run(True, error)
     assert isinstance(found, BackupFailed) and str(found) == str(error) and reached == {"reachable": reachable}
     assert (verdict is not None) == is_verdict

@@ -67,7 +67,7 @@ def test_pgbackrest_restore_targets_the_requested_restore_point(tmp_path, fake_s
     assert fake_server.settled == {"1": ["10.0.0.2", 5432]}
 
 
-def test_fetching_a_backup_reports_the_counts_of_the_restored_data(tmp_path, fake_server, monkeypatch):
+def test_fetching_a_citus_backup_reports_how_many_tables_and_rows_it_contains(tmp_path, fake_server, monkeypatch):
     job = Job(tmp_path, Repository("db2"))
     (tmp_path / "state/request.json").write_text(json.dumps(request(tmp_path)), "utf-8")
     monkeypatch.setattr(fetch, "open_repository", lambda job, _request: contextlib.nullcontext(job.pgbackrest))
@@ -81,7 +81,7 @@ def test_fetching_a_backup_reports_the_counts_of_the_restored_data(tmp_path, fak
         ({"missing": ["messages_102008", "messages_102009"]}, ("BACKUP_SHARDS_MISSING", 2, "messages_102008")),
     ],
 )
-def test_restore_rejects_data_of_another_node_group_or_with_missing_shards(tmp_path, fake_server, counted, why):
+def test_restore_rejects_a_backup_of_another_citus_node_or_with_missing_shards(tmp_path, fake_server, counted, why):
     fake_server.counted.update(counted)
     with raises(BackupFailed, *why):
         fetch.restore_and_verify(Job(tmp_path, Repository("db2")), Repository("db2"), request(tmp_path))
@@ -136,7 +136,7 @@ def run_verify(tmp_path, fake_server, monkeypatch):
     return run
 
 
-def test_verification_uses_the_newest_backup_before_a_restore_point(run_verify):
+def test_backup_verification_restores_the_newest_backup_that_precedes_the_restore_point(run_verify):
     text, words = run_verify([("noon", "0/4000000")])
     assert text == Message("BACKUP_VERIFY", "20261128-120000F", "noon", [2, 9])
     assert {"--target=noon", "--set=20261128-120000F", "--target-timeline=1"} <= set(words)

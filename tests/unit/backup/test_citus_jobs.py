@@ -55,7 +55,7 @@ def test_pgbackrest_setup_creates_the_stanza_and_checks_wal_archiving(tmp_path):
         ({"stanza_create": failure(LOCKED)}, Message("BACKUP_WAL_ARCHIVING_OK", "db1")),
     ],
 )
-def test_stanza_creation_tolerates_a_pending_restart_and_a_running_backup(tmp_path, fails, text):
+def test_pgbackrest_stanza_setup_succeeds_while_a_restart_is_pending_or_a_backup_is_running(tmp_path, fails, text):
     assert stanza.main(Job(tmp_path, Repository("db1", **fails)))["text"] == text
 
 
@@ -70,7 +70,7 @@ def test_failed_stanza_creation_is_recorded_in_the_job_state(tmp_path, fails):
     assert (facts["check"]["ok"], facts["reachable"]) == (False, UNREACHABLE not in fails.values())
 
 
-def test_stanza_of_another_cluster_is_rejected_unless_a_restore_requests_a_stanza_upgrade(tmp_path):
+def test_pgbackrest_stanza_of_another_cluster_is_rejected_unless_stanza_upgrade_is_requested(tmp_path):
     repository = Repository("db1", stanza_create=OtherCluster("it has others"))
     job = Job(tmp_path, repository)
     with raises(BackupFailed, "BACKUP_STANZA_MISMATCH", "--config=/etc/x.conf --stanza=db1 stanza-upgrade"):
@@ -113,7 +113,7 @@ def test_failed_backup_keeps_the_record_of_the_last_successful_backup(tmp_path, 
     assert [each["label"] for each in facts["backups"]] == [FULL["label"]]
 
 
-def test_backup_result_omits_the_previous_label_if_pgbackrest_info_fails(tmp_path):
+def test_new_backup_is_not_reported_under_the_label_of_an_older_backup_if_pgbackrest_info_fails(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), coordinates=False)
     take.main(job)
     job.pgbackrest.fails["info"] = UNREACHABLE
@@ -145,7 +145,7 @@ def test_archiving_check_takes_a_full_backup_if_none_exists(tmp_path):
     assert job.pgbackrest.calls == [("check",), ("backup", "--type=full", "--no-expire-auto")]
 
 
-def test_wal_archiving_check_skips_the_initial_backup_if_another_job_just_took_it(tmp_path, monkeypatch):
+def test_wal_archiving_check_takes_no_full_backup_if_a_concurrent_job_just_took_one(tmp_path, monkeypatch):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", code=2)), "check")
 
     @contextlib.contextmanager

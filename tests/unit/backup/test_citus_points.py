@@ -115,7 +115,7 @@ def test_restore_point_is_refused_if_a_node_is_not_in_the_inventory(tmp_path, cl
     assert cluster.done == ["look"]
 
 
-def test_restore_point_is_recorded_in_the_repository_only_after_a_running_backup_ends(tmp_path, cluster):
+def test_saving_a_restore_point_to_the_repository_is_deferred_while_a_backup_is_running(tmp_path, cluster):
     locked = Failure("pgbackrest annotate: [050]")
     locked.code = LOCKED
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL), annotate=locked))
@@ -132,7 +132,7 @@ def test_restore_point_is_recorded_in_the_repository_only_after_a_running_backup
     assert point.record_restore_points_in_repository(job) is True and len(job.pgbackrest.calls) == 1
 
 
-def test_restore_point_is_recorded_in_the_repository_only_once_a_backup_exists(tmp_path, cluster):
+def test_saving_a_restore_point_to_the_repository_is_deferred_until_the_first_backup_exists(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1"))
     assert (
         "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job)["text"])
@@ -183,7 +183,7 @@ def test_name_of_a_restore_point_stays_reserved_even_if_creating_it_failed(tmp_p
 
 
 @pytest.mark.parametrize(("version", "pauses"), [("13.2-1", True), ("14.0-1", False)])
-def test_restore_point_pauses_worker_commits_only_before_citus_14(tmp_path, cluster, version, pauses):
+def test_creating_a_restore_point_locks_the_workers_only_on_citus_older_than_14(tmp_path, cluster, version, pauses):
     cluster.version = version
     point.main(Job(tmp_path, Repository("db1", make_stanza("db1", FULL)), pause_workers=True))
     locks = [step for step in cluster.done if step.split()[0] in ("lock", "release")]

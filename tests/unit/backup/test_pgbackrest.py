@@ -170,7 +170,7 @@ def test_pgbackrest_info_returns_backups_by_stanza(fake_pgbackrest):
     assert found["db2"]["backup"] == [] and fake_pgbackrest("[]\n").info() == fake_pgbackrest("").info() == {}
 
 
-def test_detects_wrong_password_despite_invalid_json(fake_pgbackrest):
+def test_wrong_repository_password_is_detected_even_if_pgbackrest_prints_invalid_json(fake_pgbackrest):
     answer = encode_info(make_stanza("db1", code=99, message=UNDECRYPTABLE))
     with pytest.raises(ValueError, match="control character"):
         json.loads(answer)

@@ -36,7 +36,7 @@ def wait_for_creation(path, host, appears=False):
         ("d", 2),
     ],
 )
-def test_backup_repository_creation_on_a_shared_mount_is_delayed_differently_per_host(host, waits, clock):
+def test_machines_create_a_backup_repository_on_a_shared_mount_at_staggered_times(host, waits, clock):
     """A directory on a separate file system may be a shared mount. /proc simulates one."""
     assert wait_for_creation("/proc/backup", host) is False
     assert sum(clock) == waits * repository.DELAY_PER_HOST_SECONDS
@@ -48,7 +48,7 @@ def test_repository_creation_on_the_root_file_system_is_not_delayed(clock):
     assert clock == []
 
 
-def test_only_the_first_machine_creates_a_remote_backup_repository(clock):
+def test_remote_backup_repository_is_created_by_one_machine_while_the_others_wait(clock):
     assert wait_for_creation("s3:example/cache", "a") is False
     assert clock == []
     with raises(BackupFailed, "BACKUP_REPOSITORY_NOT_INITIALIZED", "s3:example/cache", "a"):

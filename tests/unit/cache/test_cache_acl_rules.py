@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules, policy
 
 
-def test_application_acl_allows_only_the_keys_and_data_types_of_its_cache_key_families():
+def test_app_acl_rules_allow_only_the_key_patterns_and_data_types_declared_in_the_cache_policy():
     text, hashes = {"type": "string", "key": "a:{id}", "ttl": 1}, {"type": "hash", "key": "b:{<id>}", "ttl": 1}
     no_baseline = dict.fromkeys(policy.merge_key_families_with_defaults({}))
     rules = acl_rules.build_application_rules({**no_baseline, "a": text, "b": hashes}, divided=False).split()

@@ -76,7 +76,7 @@ def test_parses_shard_members_and_slot_ownership():
     assert nodes.parse_slot_ownership(REPLICA_VIEW).own == set()
 
 
-def test_instance_to_scan_for_the_cache_report_is_chosen_within_the_local_shard():
+def test_cache_report_considers_only_members_of_the_same_shard_when_choosing_a_node_to_scan():
     where = [("a1", 1, 6379), ("a2", 2, 6379), ("b1", 2, 6380), ("b2", 3, 6380)]
     deployment = [{"host": host, "address": f"192.0.2.{n}", "port": port} for host, n, port in where]
     assert [node["host"] for node in election.select_shard_nodes(deployment, nodes.parse_own_shard(CLUSTER_NODES))] == [
@@ -314,6 +314,6 @@ def test_detects_invalidation_events_that_delete_keys_in_several_slots(rules, sc
     assert bool(hash_tags.format_cross_slot_invalidation_warning(policy(**rules))) == scattered
 
 
-def test_default_invalidation_events_that_span_several_slots_produce_one_warning():
+def test_one_warning_lists_all_default_invalidation_events_that_span_several_cluster_slots():
     text = hash_tags.format_cross_slot_invalidation_warning({**GUIDE, "deployment": "feed"})
     assert text == Message("CACHE_EVENT_CROSS_SLOT", "feed", "user_deleted, message_sent", "{<user_id>}")

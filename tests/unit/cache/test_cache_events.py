@@ -40,7 +40,7 @@ def test_invalidation_request_resolves_to_the_expected_keys_or_errors(path):
     assert request["flush"] == case.get("flush", False)
 
 
-def test_yaml_test_cases_for_invalidation_exist():
+def test_at_least_10_yaml_test_cases_for_cache_invalidation_are_loaded():
     assert len(CASES) >= 10
 
 
@@ -122,7 +122,7 @@ def test_invalidation_deletes_a_key_family_from_every_redis_database(monkeypatch
     assert databases == {0: set(), 1: set(), 3: {b"left"}}
 
 
-def test_counting_distinct_keys_remembers_only_a_bounded_number_of_key_names(monkeypatch):
+def test_counting_keys_to_invalidate_uses_bounded_memory(monkeypatch):
     """Beyond that bound, a key that SCAN repeats is counted twice. Real deletions are counted by the server."""
     monkeypatch.setattr(invalidate, "MAX_REMEMBERED_KEYS", 2)
     monkeypatch.setattr(invalidate, "BATCH", 1)

@@ -143,7 +143,7 @@ def test_cache_metrics_job_file_contains_only_the_settings_needed_for_a_scan():
 
 
 @pytest.mark.parametrize(("warms", "needed"), [((), False), ((None,), True), ((QUERY,), True), ((FILE,), True)])
-def test_cache_role_runs_only_on_hosts_with_a_key_family(warms, needed):
+def test_cache_role_runs_only_if_the_cache_policy_declares_keys(warms, needed):
     assert derive("is_needed", *warms) is needed
 
 
@@ -189,7 +189,7 @@ def test_cache_warming_trusts_the_ca_from_the_citus_ca_certificate_variable():
     assert "BEGIN CERTIFICATE-----\\nAAAA" not in str(derive("units", warm, ca=model.__file__, **citus))
 
 
-def test_missing_database_ca_file_is_an_error_only_when_changes_are_applied():
+def test_missing_database_ca_file_fails_a_real_run_but_not_check_mode():
     """The Citus CA does not exist until site.yml has applied the Citus role once."""
     warm, ca = {**QUERY, "every": "1h"}, "/missing/ca.crt"
     assert derive("observation", warm, ca=ca)["needs_changes"] == {"cache": {"has_files": False}}
@@ -209,7 +209,7 @@ def test_missing_database_ca_file_is_an_error_only_when_changes_are_applied():
         ("invalidate_problem", "__cache_invalidated", [{**PRIMARY, "moved": True}], ["CACHE_SLOTS_MOVED"]),
     ],
 )
-def test_cache_operation_reports_cluster_slots_that_it_did_not_cover(part, register, results, codes):
+def test_cache_warming_and_invalidation_fail_if_a_cluster_slot_has_no_reachable_primary(part, register, results, codes):
     registers = {f"h{n}": {register: result} for n, result in enumerate(results)}
     variables = local_role.resolve_host_variables("cache", "h0", {host: {} for host in registers}, {}, registers)
     assert list(extract_codes(model.SPECS[part](variables))) == codes

@@ -198,7 +198,7 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
         ("persistence", {"fork_usec": 200_000, "snapshots": ""}, {"fork_usec": 200_000, "snapshots": "", "aof": 1}),
     ],
 )
-def test_cache_report_gives_server_advice_only_once_the_threshold_is_reached(name, below, above):
+def test_cache_report_flags_a_redis_server_metric_only_when_it_crosses_its_threshold(name, below, above):
     assert name not in [each["id"] for each in build_recommendations(build_observations({"instance": below}))]
     assert name in [each["id"] for each in build_recommendations(build_observations({"instance": above}))]
 
@@ -222,7 +222,7 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
         ],
     ],
 )
-def test_cache_report_gives_key_advice_only_once_the_threshold_is_reached(name, below, above):
+def test_cache_report_flags_ttl_type_and_size_problems_of_keys_only_beyond_their_thresholds(name, below, above):
     for change, found in ((below, False), (above, True)):
         report = build_observations({"families": {"user_profile": change}})
         assert (name in [each["id"] for each in build_recommendations(report)]) == found
@@ -280,7 +280,7 @@ def test_counts_keys_that_violate_the_ttl_or_type_of_their_family():
     assert found["keys"] == 6 and found["bytes"] == 1150
 
 
-def test_cache_report_keeps_the_five_biggest_keys_and_three_samples_per_family():
+def test_cache_report_lists_the_five_biggest_keys_and_three_example_keys_without_a_ttl():
     sizes = [10, 70, 30, 50, 20, 60, 40]
     keys = [(b"user_profile:%d" % size, -1, size, "string") for size in sizes]
     family = summarize_keys(*keys)["families"]["user_profile"]
@@ -327,7 +327,7 @@ def test_cache_scan_tracks_a_bounded_number_of_undeclared_key_patterns():
         (b"x" * 500, "x" * 120 + "...", "x" * 120 + "..."),
     ],
 )
-def test_key_names_in_the_report_are_escaped_truncated_and_reduced_to_patterns(key, shown, shape):
+def test_cache_report_escapes_and_truncates_key_names_and_replaces_their_ids_with_placeholders(key, shown, shape):
     assert names.format_key(key) == shown and names.replace_ids_with_placeholders(key) == shape
 
 
@@ -377,7 +377,7 @@ def test_cache_report_scans_the_first_synchronized_replica(replication_info, me,
         (REPLICA, "redis3", ("redis1",), True, Text("redis3")),
     ],
 )
-def test_instance_to_scan_is_chosen_without_credentials_for_its_peers(replication_info, me, up, is_elected, reason):
+def test_server_for_the_cache_scan_is_chosen_without_logging_in_to_peers(replication_info, me, up, is_elected, reason):
     found = election.elect_instance_to_scan(replication_info, me, NODES, is_up=lambda node: node["host"] in up)
     assert found.mine == is_elected and found.why == reason
 
@@ -440,7 +440,7 @@ def test_cache_report_rejects_unknown_or_ambiguous_deployment(named, policies, e
     assert cache_members.select_deployment(named, dict.fromkeys(policies.split(), {})) == (None, [error])
 
 
-def test_lists_the_announced_addresses_of_a_deployment():
+def test_node_list_contains_only_the_addresses_of_the_requested_redis_deployment():
     at = {"address": "10.0.0.1", "port": 6379}
     instances = {"a": {"deployment": "cache", "at": at}, "b": {"deployment": "sessions", "at": {**at, "port": 6380}}}
     assert cache_members.list_nodes("cache", instances) == [{"host": "a", "address": "10.0.0.1", "port": 6379}]
@@ -630,7 +630,7 @@ class Page(html.parser.HTMLParser):
         self.text.append(data)
 
 
-def test_ttl_histogram_buckets_are_tenths_of_the_family_ttl():
+def test_each_ttl_histogram_bucket_spans_a_tenth_of_the_configured_ttl():
     found = cache_html.build_ttl_histogram(
         {"ttl": 100, "ttl_histogram": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0}
     )
@@ -763,7 +763,7 @@ def test_table_aligns_the_first_column_left_and_the_others_right():
     assert cache_pages.format_table(("a", "role"), [("10", "x")], left=(1,)) == [" a  role", "--------", "10  x"]
 
 
-def test_database_number_is_shown_only_if_there_are_several():
+def test_cache_report_shows_database_numbers_only_if_several_redis_databases_were_scanned():
     report = build_report({"families": {"user_profile": {"without_ttl": 500}}})
     [database] = report["databases"]
     single = {**report, "databases": [{**database, "db": 13}]}
@@ -775,7 +775,7 @@ def test_database_number_is_shown_only_if_there_are_several():
     assert " ".join(cache_pages.format_report({**both, "time": ""})) == Text(13, "user_profile", 14, "user_profile")
 
 
-def test_terminal_report_contains_all_values():
+def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_and_advice():
     big = [{"key": f"user_profile:{number}", "bytes": 1000 - number} for number in range(1, 5)]
     unknown_biggest = [{"key": "x:1", "bytes": 1200}, {"key": "x:2", "bytes": 997}]
     slow = [{"at": 990, "usec": 20000 + 1000 * number, "command": f"get {number}"} for number in range(4)]

@@ -127,7 +127,7 @@ def test_cache_warming_rate_limit_does_not_burst_after_a_pause():
 # -- Checkpoints
 
 
-def test_warming_checkpoint_applies_only_to_the_same_source_and_server_until_keys_expire(tmp_path):
+def test_warming_checkpoint_is_ignored_after_a_source_change_or_redis_restart_or_key_expiry(tmp_path):
     now = [1000.0]
     checkpoints = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "one", lambda: now[0])
     assert checkpoints.get_resume_position("message", "a", 300) is None
@@ -505,7 +505,7 @@ def test_warming_checkpoint_does_not_advance_past_the_first_rejected_write(tmp_p
     assert checkpoint.read_json_file(tmp_path / "checkpoint.json")["user_profile"]["position"][0] == 1000
 
 
-def test_denied_script_load_fails_warming_only_for_its_key_family(tmp_path):
+def test_noperm_error_on_script_load_fails_warming_only_for_the_affected_key_family(tmp_path):
     server, refusals = Server(lambda _number: b"+OK"), iter([bulk(b"sha"), b"-NOPERM this user has no permissions"])
     server.handlers["SCRIPT"] = lambda _words: next(refusals)
     families = {name: family(type="hash") for name in ("one", "two")}
@@ -546,7 +546,7 @@ def test_warming_in_check_mode_reconnects_after_an_idle_connection_is_closed(mon
     assert (estimate["probed"], estimate["missing"], estimate["why"]) == (200, 200, "")
 
 
-def test_warming_is_interrupted_if_the_server_restarted_while_idle(tmp_path, monkeypatch):
+def test_cache_warming_stops_if_redis_restarts_between_two_batches_of_writes(tmp_path, monkeypatch):
     monkeypatch.setattr(redis_connection, "IDLE_SECONDS", 0)
     server = Server(lambda _number: b"+OK")
     source = slow(server, 2500, lambda: setattr(server, "run_id", "two"))
@@ -554,7 +554,7 @@ def test_warming_is_interrupted_if_the_server_restarted_while_idle(tmp_path, mon
     assert (report["state"], report["why"]) == ("interrupted", Message("CACHE_WARM_SERVER_RESTARTED"))
 
 
-def test_warming_is_interrupted_if_a_busy_connection_is_lost(tmp_path):
+def test_cache_warming_stops_if_it_loses_the_redis_connection_while_writing(tmp_path):
     server = Server(lambda _number: b"+OK")
     [report] = run(tmp_path, server, {"one": slow(server, 2500)})["reports"]
     assert report["state"] == "interrupted" and report["why"] == Message("CACHE_WARM_CONNECTION_LOST")
@@ -719,7 +719,7 @@ def test_stopping_cache_warming_in_check_mode_leaves_the_process_running(module,
         ("replace", 2, True, Message("CACHE_WARM_REPLACE_FAMILY", [2, 0, 2])),
     ],
 )
-def test_warming_in_check_mode_reports_missing_and_replaced_keys(module, existing, cached, changed, text):
+def test_warming_in_check_mode_reports_the_keys_it_would_add_or_overwrite(module, existing, cached, changed, text):
     server = Server(None)
     server.keys = {b"user_profile:0", b"user_profile:1"} if cached == 2 else {b"user_profile:0"}
     families = {"user_profile": family(warm={"existing": existing, "file": "/rows.jsonl"})}
@@ -764,7 +764,7 @@ def test_rejects_deployment_or_family_without_a_warming_source(deployment, names
     assert deployments.resolve_cache_warming_request(policies(), deployment, names)["errors"] == [error_message]
 
 
-def test_rejects_request_if_no_family_has_a_warming_source():
+def test_cache_warming_is_rejected_if_no_query_or_data_file_is_configured():
     request = deployments.resolve_cache_warming_request({"sessions": policies()["sessions"]}, "", "")
     assert (request["deployment"], request["families"]) == ("", {})
     assert request["errors"] == [Message("CACHE_WARM_NOT_CONFIGURED", "cache_families")]
@@ -810,12 +810,12 @@ def test_progress_line_shows_the_current_family_and_counts():
     ("existing", "missing", "replaced"),
     [("replace", 4, True), ("replace", 5, False), ("keep", 0, False), (None, 0, False)],
 )
-def test_check_mode_predicts_overwrites_only_if_replacing_is_enabled_and_keys_exist(existing, missing, replaced):
+def test_warming_check_mode_reports_overwrites_only_for_existing_keys_in_replace_mode(existing, missing, replaced):
     job = {"families": {"a": family(warm={"existing": existing} if existing else {})}}
     assert cache_warm_report.would_replace_keys(job, {"family": "a", "missing": missing, "probed": 5}) is replaced
 
 
-def test_warming_plan_names_the_database_and_query():
+def test_description_of_planned_cache_warming_includes_the_source_database_and_sql_query():
     warm = {"sql": "SELECT a,\n   b AS value"}
     job = {"families": {"a": family(warm=warm)}, "rate": 1, "database": {"host": "db1", "port": 5432, "name": "chat"}}
     estimate = {"family": "a", "certain": True, "rows": 7, "missing": 3, "probed": 5, "why": ""}

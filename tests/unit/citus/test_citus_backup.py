@@ -85,7 +85,7 @@ def test_backup_repository_description_contains_no_secrets(repository, shown, di
     }
 
 
-def test_backup_directory_is_empty_if_no_repository_is_configured():
+def test_backup_directory_path_is_an_empty_string_if_no_repository_is_configured():
     assert backup.describe_repository({})["directory"] == ""
 
 

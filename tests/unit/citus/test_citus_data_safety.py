@@ -58,7 +58,7 @@ CLUSTERS = {
 
 
 @pytest.mark.parametrize(("changes", "errors"), CLUSTERS.values(), ids=CLUSTERS)
-def test_node_metadata_reveals_nodes_that_are_erased_swapped_or_from_another_cluster(changes, errors):
+def test_detects_citus_nodes_that_were_wiped_or_swapped_or_belong_to_another_cluster(changes, errors):
     assert check(changes) == (parse_expected_messages(errors), [])
 
 
@@ -103,7 +103,7 @@ def test_unsafe_postgresql_setting_needs_confirmation_only_when_first_applied(na
     assert not assess(want, have)
 
 
-def test_refuses_a_data_directory_that_is_changed_or_missing_or_unconfigured(tmp_path):
+def test_refuses_to_continue_if_the_postgresql_data_directory_is_moved_missing_or_holds_unknown_data(tmp_path):
     want, have = make_converged_state()
     empty = data_directory.inspect_data_directory(tmp_path)
     with raises(Refused, "CITUS_DATA_DIR_CHANGED", "db1"):

@@ -42,7 +42,7 @@ def test_validates_externally_issued_certificate(directory, more, wrong):
     assert errors == ([wrong] if wrong else [])
 
 
-def test_node_names_are_accepted_as_certificate_names_with_an_external_ca(directory):
+def test_node_hostnames_and_addresses_are_allowed_as_common_names_only_with_an_external_ca(directory):
     """This includes a previous external CA, which stays in trusted/ until its certificates are replaced."""
     one = node(directory, citus_certificate_names=["db1.example.org"])
     assert inventory.list_external_certificate_common_names([one]) == []

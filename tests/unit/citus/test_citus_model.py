@@ -118,7 +118,7 @@ def test_role_runs_on_all_citus_nodes_if_one_needs_changes(changes, expected):
 
 
 @pytest.mark.parametrize(("failed", "stops"), [("db2", True), ("cache", False)])
-def test_citus_role_stops_only_if_the_failed_host_is_a_citus_node(failed, stops):
+def test_citus_role_stops_when_a_citus_node_fails_but_not_when_an_unrelated_host_fails(failed, stops):
     active = [host for host in HOSTS if host != failed]
     assert derive("needs_run", ansible_play_hosts=active) is not stops
     assert derive("node", ansible_play_hosts=active)["has_failed_peer"] is stops
@@ -134,7 +134,7 @@ def test_restarts_the_coordinator_last(policy, restarts):
     ("own", "peer", "reverts"),
     [(["port"], {"failed": True}, True), ([], {"failed": True}, False), (["port"], {"failed": False}, False)],
 )
-def test_config_awaiting_a_restart_is_rolled_back_if_another_node_failed_to_configure(own, peer, reverts):
+def test_pending_postgresql_config_change_is_rolled_back_if_another_node_fails(own, peer, reverts):
     registers = {"db1": {**observed(), "__citus_configured": {"pending": own}}, "db2": {"__citus_configured": peer}}
     assert derive("changes", "db1", registers)["needs_revert"] is reverts
 
@@ -201,7 +201,7 @@ def test_reports_all_errors_of_a_restore_request():
         ({**ROLE, "next": ""}, "[CITUS_ROTATION_IN_PROGRESS]"),
     ],
 )
-def test_password_rotation_is_validated_against_the_database_role_state(role, code):
+def test_password_rotation_is_refused_for_a_missing_role_or_unchanged_password_or_unfinished_rotation(role, code):
     assert derive("rotation_error", "db1", dict.fromkeys(HOSTS, observed(role=role))).partition(" ")[0] == code
 
 
@@ -221,7 +221,7 @@ def test_pgbackrest_stanza_is_the_sanitized_host_name(host, stanza):
         ("db1", {}, []),
     ],
 )
-def test_only_scheduled_backup_timers_are_installed_and_validated(host, backup, timers):
+def test_systemd_timers_are_installed_only_for_the_backup_jobs_scheduled_on_the_node(host, backup, timers):
     args = derive("backup_units", host, citus_backup=backup)
     paths = [f"/etc/systemd/system/cistern-citus-backup-citus@{timer}.timer" for timer in timers]
     assert [file["path"] for file in args["files"] if file["path"].endswith(".timer") and not file["absent"]] == paths
@@ -262,7 +262,7 @@ def test_pg_hba_rules_are_rendered_from_inventory_entries(rule, line):
     assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line
 
 
-def test_pg_hba_rule_for_the_app_user_also_lists_its_alternate_role_for_password_rotation():
+def test_pg_hba_rule_for_the_app_user_covers_both_login_roles_used_in_password_rotation():
     rule = {"user": "ops,chat_app", "address": "10.0.0.0/8", "method": "reject"}
     line = "hostssl   all   ops,chat_app,chat_app_b   10.0.0.0/8   reject"
     assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line
@@ -329,7 +329,7 @@ def test_detects_package_downgrades(has, gets, down):
     assert bool(package_model.find_downgrades({"package": {"has": has, "gets": gets}})) is down
 
 
-def test_ca_certificate_and_key_variables_replace_the_ca_directory():
+def test_ca_can_be_supplied_in_variables_instead_of_a_directory():
     ca, registers = {"citus_ca_certificate": "CERTIFICATE", "citus_ca_key": "SECRET"}, {"db1": observed(why="none")}
     plan, server = (derive(part, "db1", registers, **ca) for part in ("certificates", "server"))
     assert plan["needs_signature"] and not plan["needs_authority"] and plan["authority"]["key"] == "SECRET"

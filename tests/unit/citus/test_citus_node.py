@@ -169,14 +169,14 @@ def test_diff_shows_whether_nodes_are_active_and_may_hold_shards():
     ]
 
 
-def test_diff_shows_that_a_coordinator_without_shards_still_may_not_hold_shards():
+def test_diff_shows_that_the_coordinator_keeps_shouldhaveshards_false():
     want, have = load_case({})
     assert format_nodes(predict_node_states_after_plan(want, have), map_endpoints_to_hosts(want)).splitlines()[
         0
     ] == diff_line("c", group=0, takes=False)
 
 
-def test_diff_shows_a_coordinator_with_a_changed_address_only_at_the_new_address():
+def test_diff_lists_a_moved_coordinator_once_under_its_new_address():
     want, have = load_case({"have": {"nodes": {"c": None, "10.0.0.9 5432": COORDINATOR}}})
     workers = [diff_line(host) for host in ("w1", "w2", "w3")]
     assert format_nodes(predict_node_states_after_plan(want, have), map_endpoints_to_hosts(want)).splitlines() == [
@@ -259,7 +259,7 @@ def test_shard_move_error_omits_the_postgresql_context_lines():
     assert citus_moves.format_task_error(error) == "logical decoding requires wal_level"
 
 
-def test_results_of_repeated_module_calls_are_merged_while_waiting_for_shard_moves():
+def test_polling_for_shard_moves_merges_the_results_of_all_polls():
     first = {"steps": ["add w1", "wait"], "changed": True, "diff": [1], "progress": {"message": "1 of 4"}}
     second = {"steps": ["wait", "remove w3"], "changed": False, "notes": ["x"], "diff": []}
     assert merge_module_results(merge_module_results({"steps": [], "changed": False}, first), second) == {

@@ -89,7 +89,7 @@ def test_lists_packages_with_wrong_hold_state():
 
 
 @pytest.mark.parametrize("part", ["cluster", "tables"])
-def test_coordinator_is_marked_as_needing_changes_if_cluster_wide_state_has_drifted(part):
+def test_coordinator_needs_changes_if_cluster_membership_or_tables_differ_from_the_inventory(part):
     assert detect_changes(**{part: {"differs": True}}) is True
 
 
@@ -120,7 +120,7 @@ def test_detects_drift_in_backup_units():
     )
 
 
-def test_removed_node_needs_changes_only_if_postgresql_still_starts_at_boot():
+def test_removed_citus_node_is_reconfigured_only_to_stop_postgresql_from_starting_at_boot():
     leaves, starts = {"state": "absent"}, {"facts": {"files": [ARGS["start_file"]]}}
     assert detect_changes({"differs": True}, leaves) is False
     assert detect_changes({"facts": {"files": ["/etc/other"]}}, leaves) is False

@@ -74,7 +74,7 @@ def test_rolls_back_restore_interrupted_at_any_step(make_node):
 
 
 @pytest.mark.parametrize("phases", [("fetch", "close"), ("fetch", "close", "replace")], ids=len)
-def test_interrupted_rollback_can_be_repeated_or_restore_resumed(make_node, phases):
+def test_interrupted_restore_rollback_can_be_followed_by_another_rollback_or_by_a_restore(make_node, phases):
     """If the next run is a restore, the node must end up with the restored data, like the other nodes."""
     for then, has in ((["roll_back"], ("now", [])), ([], ("noon", ["now"]))):
         steps = 1
@@ -116,7 +116,7 @@ def test_undoing_a_restore_twice_returns_to_the_restored_data(node):
         assert node.has() == has and node.serves()
 
 
-def test_rolling_back_an_undo_keeps_the_data_from_before_the_restore(node):
+def test_aborting_the_undo_of_a_restore_keeps_both_the_restored_and_the_original_data(node):
     node.go(point="noon")
     node.go("fetch", "close", "replace", point=FORMER)
     node.go("roll_back")
@@ -129,7 +129,7 @@ def test_restore_cannot_be_undone_if_the_previous_data_directory_is_missing(node
     assert node.serves() and node.has() == ("now", [])
 
 
-def test_undo_does_not_use_older_data_if_the_pre_restore_data_was_deleted(node):
+def test_undoing_a_restore_is_refused_if_the_data_from_just_before_that_restore_was_deleted(node):
     """The other nodes would return to a different point in time."""
     node.go(point="noon")
     node.go(point="evening")

@@ -131,14 +131,14 @@ def test_restore_in_check_mode_reports_same_steps_without_running_them(module, p
         ),
     ],
 )
-def test_restore_module_reports_one_step_for_each_phase(module, plan, steps):
+def test_restore_module_reports_the_steps_that_fetch_data_block_clients_and_replace_data(module, plan, steps):
     assert [module(citus_restore, True, phase=phase, plan=plan)["steps"] for phase in PHASES[1:4]] == [
         [s] for s in steps
     ]
 
 
 @pytest.mark.parametrize("phase", ["fetch", "close", "replace"])
-def test_error_in_a_restore_phase_is_returned_in_the_result_without_failing_the_task(module, phases, phase):
+def test_restore_module_returns_errors_before_the_final_phase_instead_of_failing_the_task(module, phases, phase):
     phases.fails[phase] = Refused("no room")
     found = module(citus_restore, phase=phase)
     assert (found["failed"], found["changed"], found["problem"]) == (False, True, Message("RESTORE_FAILED", "no room"))
@@ -155,7 +155,7 @@ def test_final_restore_phase_rolls_back_if_any_node_had_a_problem(module, phases
     assert module(citus_restore, True, phase="finish", problems=["db2: no room"])["changed"] is False
 
 
-def test_restore_rollback_is_refused_once_other_nodes_accept_clients(module, phases):
+def test_node_does_not_roll_back_a_restore_once_other_nodes_serve_the_restored_data(module, phases):
     """Those nodes would have the restored data, and this node the previous data."""
     found = module(citus_restore, phase="finish", problems=["db2: no room"], plan={**PLAN, "admits_clients": True})
     assert phases.taken == [] and found["failed"]

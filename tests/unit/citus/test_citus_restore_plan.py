@@ -127,7 +127,7 @@ def test_restore_plan_always_reports_whether_it_resumes_an_earlier_restore(journ
         ({"is_mount": True}, [Message("RESTORE_DATA_DIR_IS_MOUNT", "db2", "/srv/citus")]),
     ],
 )
-def test_restore_refuses_unsuitable_disk_despite_confirmation(disk, errors):
+def test_restore_is_refused_if_the_disk_is_too_full_or_the_data_directory_is_a_mount_point(disk, errors):
     arguments = build_arguments({})
     arguments[1]["disks"] = {"db2": {"data_dir": "/srv/citus", "free": (1 << 30) + 9, "is_mount": False, **disk}}
     assert restore.plan_cluster_restore(*arguments, "chat", "chat,db2")["errors"] == errors
@@ -138,7 +138,7 @@ def test_restore_refuses_unsuitable_disk_despite_confirmation(disk, errors):
     [([0, 0], [0, 0], True), ([0, 16], [10**7, 16], True), ([0, 0], [2 * 10**7, 32], False)],
     ids=["dropped", "one node emptied", "one node drained"],
 )
-def test_restore_point_with_much_less_data_needs_confirmation(db2, db3, is_shrunk):
+def test_restore_needs_confirmation_if_the_restore_point_has_far_less_data_than_the_previous_one(db2, db3, is_shrunk):
     before, after = {"db2": [10**7, 16], "db3": [10**7, 16]}, {"db2": db2, "db3": db3}
     arguments = build_arguments({"have": {"points": {"noon": {"sizes": before}, "evening": {"sizes": after}}}})
     refusal = Message("RESTORE_BACKUP_SHRUNK", "evening", "citus_restore_to=noon", "cistern_confirm=chat")

@@ -44,7 +44,7 @@ def test_alternate_role_name_fits_the_postgresql_identifier_limit(role):
         ([{**NONE, "login": False}, NEW], "chat_app_b", "chat_app_b", False),
     ],
 )
-def test_database_role_that_the_app_uses_is_detected_from_the_stored_passwords(states, name, following, whole):
+def test_active_application_login_role_is_determined_from_the_stored_password_hashes(states, name, following, whole):
     assert citus_roles.determine_password_rotation_state(ROLES, have(*states)) == {
         "name": name,
         "next": following,
@@ -52,7 +52,7 @@ def test_database_role_that_the_app_uses_is_detected_from_the_stored_passwords(s
     }
 
 
-def test_no_database_role_counts_as_in_use_before_the_app_roles_exist():
+def test_password_rotation_state_is_none_before_the_application_login_roles_exist():
     assert citus_roles.determine_password_rotation_state(ROLES, {}) is None
 
 
@@ -76,7 +76,7 @@ CREATE_A, CREATE_B = (Message("CITUS_ROLE_CREATE", name) for name in ROLES)
         ([{**NONE, "login": False}, NEW], "chat_app_b", True, [Message("CITUS_ROLE_ALLOW_LOGIN", "chat_app")]),
     ],
 )
-def test_password_change_is_planned_with_or_without_revoking_the_old_password(states, role, alone, steps):
+def test_password_change_sets_the_new_password_and_revokes_the_old_one_only_on_request(states, role, alone, steps):
     assert [
         citus_roles.describe_step(step) for step in citus_roles.plan_password_changes(ROLES, have(*states), role, alone)
     ] == steps
@@ -126,7 +126,7 @@ class Ended(Exception):
         (True, 500, 60),
     ],
 )
-def test_rotation_grace_period_ends_early_only_if_all_applications_restarted(monkeypatch, restarted, leaves, seconds):
+def test_old_password_is_revoked_early_only_if_all_applications_were_restarted(monkeypatch, restarted, leaves, seconds):
     clock = [0]
     times = types.SimpleNamespace(
         monotonic=lambda: clock[0], sleep=lambda spent: clock.__setitem__(0, clock[0] + spent)

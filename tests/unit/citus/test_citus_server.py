@@ -106,7 +106,7 @@ WRITE, RELOAD, RESTART, REPORT = ({"do": name} for name in ("write", "reload", "
         ([WRITE, RELOAD, RESTART], True, [RESTART]),
     ],
 )
-def test_restart_phase_does_nothing_unless_postgresql_needs_a_restart(steps, reports_only, taken):
+def test_no_restart_steps_are_selected_unless_postgresql_needs_a_restart(steps, reports_only, taken):
     assert citus_server.select_restart_steps(steps, reports_only) == taken
 
 

@@ -25,7 +25,7 @@ def megabytes(text):
 
 @pytest.mark.parametrize("clients", [1, 100, 1000])
 @pytest.mark.parametrize("nodes", range(1, 61))
-def test_max_connections_covers_clients_and_all_node_pools(nodes, clients):
+def test_max_connections_is_large_enough_for_clients_and_connections_from_all_citus_nodes(nodes, clients):
     found = citus_settings.compute_connection_limits(cluster(nodes=nodes, clients=clients))
     pools, reserved = nodes * found["citus.max_shared_pool_size"], found["superuser_reserved_connections"]
     assert found["max_connections"] >= pools + clients + reserved
@@ -52,7 +52,7 @@ def test_work_mem_is_larger_when_there_are_fewer_clients():
 
 
 @pytest.mark.parametrize(("nodes", "more"), [(1, 8), (9, 16), (17, 32)])
-def test_default_settings_change_only_when_the_node_count_doubles(nodes, more):
+def test_default_postgresql_settings_change_only_when_the_node_count_exceeds_8_16_or_32(nodes, more):
     few, many, next_one = (
         citus_settings.compute_default_settings(MACHINE, cluster(nodes=each)) for each in (nodes, more, more + 1)
     )
@@ -204,7 +204,7 @@ def test_output_plugin_libraries_setting_is_used_only_if_postgresql_supports_it(
     assert found.get("output_plugin_libraries") == ("pgoutput, test_decoding, citus" if has else None)
 
 
-def test_settings_controlled_by_the_role_use_the_node_address_and_certificate():
+def test_postgresql_listen_and_node_connection_settings_use_the_node_address_and_certificate():
     found = citus_settings.compute_mandatory_settings(cluster(port=6432))
     assert found["port"] == 6432 and found["listen_addresses"] == "127.0.0.1, 10.0.0.1"
     assert found["citus.local_hostname"] == "10.0.0.1"
@@ -248,7 +248,7 @@ def test_inventory_config_variables_override_defaults_in_order_of_precedence():
     assert found["random_page_cost"] == 1.1
 
 
-def test_null_removes_a_setting_and_a_higher_precedence_variable_can_set_it_again():
+def test_setting_removed_with_null_can_be_set_again_by_a_higher_precedence_variable():
     assert "log_temp_files" not in citus_settings.merge_inventory_settings_over_defaults(
         MACHINE, cluster(), [{"log_temp_files": None}]
     )
@@ -314,7 +314,7 @@ def test_postgresql_conf_has_one_setting_per_line_sorted_by_name():
     )
 
 
-def test_postgresql_conf_has_a_port_line_that_port_detection_can_parse():
+def test_generated_postgresql_conf_contains_the_port_as_an_unquoted_number():
     """find_current_port() parses this line to reach a server whose port is changing."""
     lines = citus_settings.render_settings(
         citus_settings.merge_inventory_settings_over_defaults(MACHINE, cluster(port=6432), [])

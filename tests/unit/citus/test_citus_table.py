@@ -98,7 +98,7 @@ def load_case(case):
     return {name: table for name, table in want.items() if table is not None}, {"tables": tables, "keys": keys}
 
 
-def test_yaml_test_cases_for_citus_table_exist():
+def test_at_least_35_yaml_test_cases_for_table_distribution_are_loaded():
     assert len(CASES) >= 35
 
 
@@ -124,7 +124,7 @@ def test_table_distribution_plan_has_the_expected_steps_or_refusals(path):
     assert (want, have) == untouched
 
 
-def test_tables_are_colocated_with_the_first_table_of_their_group():
+def test_tables_are_colocated_with_the_first_table_of_their_colocation_group():
     """The first table of a group is colocated with `none`, or with `default` if nothing is declared."""
     case = {
         "fresh": "every",

@@ -171,7 +171,7 @@ def test_reports_an_expiring_or_expired_ca_certificate_given_in_a_variable(pem, 
 @pytest.mark.parametrize(
     ("reason", "errors"), [(CERTIFICATE_MISSING, []), (UNTRUSTED, [Message("TLS_CA_LOST", "citus_ca_certificate")])]
 )
-def test_ca_given_in_a_variable_needs_no_directory_but_must_match_existing_certificates(pem, tmp_path, reason, errors):
+def test_ca_supplied_in_a_variable_must_be_the_issuer_of_the_existing_host_certificates(pem, tmp_path, reason, errors):
     reports = [("a", reason), ("b", None)]
     assert certificates.check_controller_has_ca(tmp_path, "citus_ca_dir", reports, "/ca.crt", pem["root.crt"]) == (
         errors,

@@ -51,7 +51,7 @@ def is_accepted(text, names):
         (["chat"], [x509.ExtendedKeyUsage([CLIENT]), x509.BasicConstraints(True, None)], False, False),
     ],
 )
-def test_signs_only_requests_with_the_expected_names_and_usages(names, extensions, as_client, as_server):
+def test_ca_signs_a_csr_only_if_its_names_and_key_usages_are_as_expected(names, extensions, as_client, as_server):
     text = request(names, *extensions)
     assert (is_accepted(text, []), is_accepted(text, ["redis1"])) == (as_client, as_server)
 

@@ -21,12 +21,12 @@ OPERATIONS = {"restore", "removal", "switchover", "failover.py"}
         ([RISK, MISTAKE], ["INVENTORY_INVALID", "VAR_UNKNOWN", "DATA_AT_RISK", "REDIS_SETTING_EVICTS_KEYS"]),
     ],
 )
-def test_error_heading_distinguishes_invalid_inventory_from_data_safety_refusals(errors, codes):
+def test_inventory_mistakes_and_data_loss_risks_are_reported_under_separate_headings(errors, codes):
     result = check.build_failure_result(errors)
     assert result["failed"] and extract_codes(result["msg"]) == codes
 
 
-def test_every_data_loss_error_code_is_registered_as_a_data_safety_code():
+def test_every_data_loss_error_is_reported_under_the_data_at_risk_heading():
     codes = {
         code
         for path in PLUGINS.glob("**/*.py")

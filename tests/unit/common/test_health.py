@@ -153,7 +153,7 @@ def test_health_reports_inactive_unreachable_and_unsynced_citus_nodes():
     ]
 
 
-def test_health_summary_prefers_the_final_health_check_results_and_removes_duplicates():
+def test_health_summary_uses_the_latest_result_of_each_host_and_lists_each_problem_once():
     lost = {"instance": [], "deployment": ["[REDIS_REPLICA_LINK_DOWN] c"]}
     hosts = {
         "a": {"redis_deployment": "cache", "__redis_observed": {"instance": {"health": lost}}},
@@ -234,7 +234,7 @@ STEADY, UNAVAILABLE = {"may_recover": False}, {"may_recover": False, "unavailabl
         pytest.param([UNAVAILABLE, None, None], True, "a", id="peers dropped out"),
     ],
 )
-def test_final_health_check_runs_on_the_expected_hosts(instances, applies, verifiers):
+def test_final_health_check_runs_only_for_changed_or_unavailable_deployments(instances, applies, verifiers):
     observed = {host: each and {"instance": each} for host, each in zip("abc", instances, strict=False)}
     changing = {"instances": [] if instances == [STEADY] * 3 else list(observed), "sentinels": [], "clusters": []}
     assert "".join(select_health_check_hosts({"cache": DEPLOYMENT}, observed, changing, applies)) == verifiers
@@ -257,7 +257,7 @@ def test_check_mode_ignores_citus_health_problems_that_a_real_run_would_repair(c
 @pytest.mark.parametrize(
     "code", ["REDIS_REPLICA_LINK_DOWN", "REDIS_REPLICA_LOADING", "CLUSTER_REPLICA_LINK_DOWN", "CLUSTER_NODE_LOADING"]
 )
-def test_does_not_warn_of_replicas_that_have_synchronized_by_the_final_check(code):
+def test_health_summary_drops_the_warning_about_a_replica_that_has_since_synchronized(code):
     earlier = {"instance": [], "deployment": [f"[{code}] b is not ready", f"[{code}] c is not ready"]}
     hosts = {
         "a": {"redis_deployment": "cache", "__redis_connections_verified": {"health": earlier}},

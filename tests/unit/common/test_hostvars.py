@@ -54,7 +54,7 @@ def test_rejects_invalid_group_names(names, code):
         resolve_host_variables("redis", "a", HOSTS, cistern_groups=names)["groups"]
 
 
-def test_play_variables_apply_to_deployment_members_outside_the_play_but_not_to_other_deployments():
+def test_play_variables_apply_to_all_hosts_of_the_same_redis_deployment_and_to_no_others():
     hosts = {"a": {"redis_deployment": "x"}, "b": {"redis_deployment": "x"}, "c": {"redis_deployment": "y"}}
     inventory = resolve_host_variables("redis", "a", hosts, ansible_play_hosts_all=["a"], redis_port=7000).inventory
     assert [inventory[name]["redis_port"] for name in hosts] == [7000, 7000, 6379]

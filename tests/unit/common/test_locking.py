@@ -34,7 +34,7 @@ def contend(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     "other", [ME, {**LOCAL, "pid": 2**30}, {**LOCAL, "started": "1"}], ids=["own", "exited", "reused"]
 )
-def test_lock_held_by_this_run_or_by_a_dead_local_process_is_acquired_immediately(contend, other):
+def test_deployment_lock_is_acquired_at_once_if_its_holder_is_this_run_or_a_dead_process(contend, other):
     assert contend(other) == (None, 0)
 
 
@@ -50,7 +50,7 @@ def test_lock_is_refused_while_a_run_on_another_controller_keeps_renewing_it(con
     assert contend(REMOTE, lambda: lease.acquire_lease(tmp_path, REMOTE, DURATION)) == (REMOTE, locking.POLL_SECONDS)
 
 
-def test_lock_is_refused_if_another_run_finished_during_the_wait(contend, tmp_path):
+def test_waiting_run_is_refused_the_deployment_lock_even_if_the_holder_then_finishes(contend, tmp_path):
     assert contend(REMOTE, lease.get_lease_path(tmp_path, REMOTE).unlink) == (REMOTE, locking.POLL_SECONDS)
 
 

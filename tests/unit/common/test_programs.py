@@ -21,7 +21,7 @@ PROGRAMS = {
 }
 
 
-def test_each_background_job_installed_on_a_host_has_its_own_python_files():
+def test_background_jobs_do_not_share_installed_python_files():
     paths = [
         {file["path"] for file in base.build_python_package_file_specs(path, name)}
         for name, path in set(PROGRAMS.values())
@@ -35,7 +35,7 @@ def test_pythonpath_of_each_systemd_unit_points_to_its_own_job_directory():
         assert set(re.findall(r"PYTHONPATH=(\S+)", templates)) == {str(PurePosixPath(directory).parent)}
 
 
-def test_monitoring_removal_deletes_the_metrics_files_that_the_unit_writes():
+def test_removing_monitoring_deletes_the_prom_files_of_the_certificate_metrics_service():
     unit = (ROLES / "monitoring/templates/etc/systemd/system/cistern-certificates.service.j2").read_text()
     written = set(re.findall(r"\S+\.prom\b", unit))
     assert written and written <= {path for removal in monitoring.REMOVALS for path in removal["remove_unlisted"]}

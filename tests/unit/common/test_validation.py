@@ -152,7 +152,7 @@ def test_password_must_have_16_characters_and_no_line_break(value, problems):
         ("eviction", 1, Message("VAR_UNKNOWN_KEY", "evictions")),
     ],
 )
-def test_validates_threshold_names_types_and_ranges(name, value, problem):
+def test_rejects_thresholds_with_an_unknown_name_or_wrong_type_or_out_of_range_value(name, value, problem):
     known = {"memory_ratio", "hit_rate", "hit_rate_lookups", "evictions"}
     found = list(variables.validate_thresholds(host(limits={name: value}), "limits", known))
     assert found == ([problem] if problem else [])

@@ -56,7 +56,7 @@ def test_rejects_misspelled_variable_names(name, suggestion):
         ("redis_slave_priority", "replica-priority in redis_config"),
     ],
 )
-def test_error_for_a_variable_of_a_third_party_redis_role_names_the_equivalent(name, replacement):
+def test_variable_from_a_third_party_redis_role_is_rejected_with_the_name_to_use_instead(name, replacement):
     assert validate(name) == [Message("VAR_OF_OTHER_ROLE", name, replacement, "cistern_ignore_variables")]
 
 
@@ -72,11 +72,11 @@ def test_error_for_a_variable_of_a_third_party_redis_role_names_the_equivalent(n
         ),
     ],
 )
-def test_error_for_a_renamed_key_or_choice_shows_its_new_name(name, value, problem):
+def test_error_for_a_renamed_option_or_option_value_shows_the_new_name(name, value, problem):
     assert validation.validate_value(value, schema.load_role_argument_spec()[name]) == problem
 
 
-def test_redis_directives_suggested_to_replace_third_party_role_variables_are_valid():
+def test_migration_hints_for_third_party_role_variables_name_only_valid_redis_directives():
     assert not variable_names.FOREIGN_VARIABLES.keys() & schema.load_role_argument_spec().keys()
     for name in variable_names.FOREIGN_DIRECTIVES.values():
         found = str(

@@ -72,7 +72,7 @@ def test_rejects_mapping_keys_that_are_not_strings(tmp_path):
     assert errors == [Message("VAR_YAML_KEY_NOT_STRING", True), Message("VAR_YAML_KEY_NOT_STRING", 12)]
 
 
-def test_type_name_in_errors_hides_the_internal_subclasses_of_ansible():
+def test_error_messages_show_the_yaml_type_instead_of_the_internal_ansible_class():
     class Tagged(datetime.date):
         """Like the subclasses in which Ansible records a value's origin."""
 

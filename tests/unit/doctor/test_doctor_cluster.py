@@ -45,7 +45,7 @@ def test_doctor_reports_uncovered_slots_when_a_shard_is_stopped():
     assert "cluster-require-full-coverage" not in str(finding.evidence)
 
 
-def test_doctor_reports_uncovered_slots_instead_of_the_clusterdown_that_they_cause():
+def test_doctor_reports_unserved_slots_as_the_root_cause_and_omits_the_clusterdown_finding():
     have = stopped("feed2", "feed4")
     for host in ("feed1", "feed3", "feed5", "feed6"):
         have[host]["redis"]["node"]["ok"] = False
@@ -85,12 +85,12 @@ def test_unresponsive_node_with_dns_name_is_not_reported_as_unknown(address, kno
     assert ("feed1 cluster-unknown-node" in seen) is not known
 
 
-def test_slots_taken_by_an_unknown_node_are_reported_only_as_an_unknown_node():
+def test_doctor_reports_a_single_finding_when_a_node_outside_the_inventory_owns_slots():
     taken = {"id-unknown": {**UNKNOWN_NODE, "slots": ["0-5460"]}}
     assert set(diagnose(node("feed1", knows=taken))) == {"feed1 cluster-unknown-node"}
 
 
-def test_doctor_reports_unprotected_bus_without_tls_support():
+def test_doctor_reports_an_exposed_cluster_bus_if_redis_was_built_without_tls():
     assert "feed1 cluster-bus-open" in diagnose(config(tls_cluster="gone"))
 
 

@@ -73,7 +73,7 @@ def test_doctor_probes_only_the_services_of_the_inventory_groups_that_a_host_is_
     assert list_components(app=True) == (["app"], ["/"])
 
 
-def test_doctor_compares_only_the_generated_keys_of_the_env_file(monkeypatch):
+def test_doctor_checks_only_the_connection_settings_in_the_application_env_file(monkeypatch):
     values = {
         "REDIS_URL": "redis://a",
         "REDIS_PASSWORD": "sesame",
@@ -110,7 +110,7 @@ def test_doctor_skips_comparing_env_file_values_if_the_app_variables_are_invalid
     assert found == {"path": path, "values": {}, "secrets": {}}
 
 
-def test_hosts_share_a_machine_if_address_and_ssh_port_match():
+def test_inventory_hosts_with_the_same_address_and_ssh_port_count_as_one_machine():
     hostvars = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1", "ansible_port": 2222}, "c": {}}
     doctor = model.Doctor(local_role.resolve_host_variables("doctor", "a", hostvars))
     found = [doctor.describe_expected_host_services(host)["machine"] for host in hostvars]

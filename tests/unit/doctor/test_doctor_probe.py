@@ -79,7 +79,7 @@ def test_strips_credentials_from_urls():
         ("postgresql://chat_app_b:another@db1:5432/chat", False),
     ],
 )
-def test_doctor_accepts_either_of_the_two_alternating_app_logins_in_the_database_url(url, same):
+def test_doctor_accepts_a_database_url_with_either_login_role_used_in_password_rotation(url, same):
     assert doctor_app._has_expected_env_value("DATABASE_URL", url, "postgresql://chat_app:x%20y@db1:5432/chat") is same
     assert not doctor_app._has_expected_env_value("REDIS_PASSWORD", "//a_b:", "//a:")
 

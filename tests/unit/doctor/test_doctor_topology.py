@@ -168,7 +168,7 @@ def test_doctor_reports_a_full_directory_once_per_machine():
     ],
 )
 @pytest.mark.parametrize("part", ["app", "sentinel"])
-def test_doctor_runs_redis_machine_checks_even_if_two_inventory_hosts_share_the_machine(part, have, found):
+def test_doctor_checks_memory_and_kernel_settings_if_redis_shares_a_machine_with_another_service(part, have, found):
     want, evidence = make_healthy_deployment()
     evidence["redis1"] = deep_merge(evidence["redis1"], have)
     machine = evidence["redis1"]["machine"]

@@ -50,7 +50,7 @@ def test_firewall_admits_peers_and_the_configured_networks():
     }
 
 
-def test_firewall_protects_only_the_ports_of_inventory_hosts_that_enable_it():
+def test_firewall_has_no_rules_for_the_ports_of_a_host_with_the_firewall_disabled():
     hosts = [
         host("a", "192.0.2.1", REDIS),
         host("b", "192.0.2.1", {**REDIS, "port": 6380}, cistern_firewall=False),
@@ -61,7 +61,7 @@ def test_firewall_protects_only_the_ports_of_inventory_hosts_that_enable_it():
     assert [each["is_owner"] for each in found.values()] == [False, True, False]
 
 
-def test_firewall_rejects_an_out_of_range_port_unless_it_is_unused():
+def test_firewall_rejects_a_port_above_65535_but_ignores_an_unused_tls_port():
     spare = {"variable": "redis_tls_port", "port": 66535, "spare": True}
     assert (
         port_rules.validate_firewall_variables([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []

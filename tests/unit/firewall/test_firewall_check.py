@@ -80,7 +80,7 @@ def test_firewall_port_order_stays_the_same_while_tls_is_being_enabled(allowed_s
     assert [*allowed_sources["h1"]] == [6379, 7379, 9100, 9121] == [*allowed_sources["h4"]]
 
 
-def test_reserved_tls_port_that_another_server_listens_on_gets_that_servers_rule(allowed_sources):
+def test_firewall_rule_of_a_listening_server_takes_precedence_over_an_unused_tls_port(allowed_sources):
     assert allowed_sources["h5"] == allowed_sources["second"] == {6379: [APP], 7379: [APP], 8379: [APP], **EXPORTERS}
 
 

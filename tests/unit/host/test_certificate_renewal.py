@@ -102,7 +102,7 @@ def test_renews_expiring_or_expired_certificate(node, days, reason):
     assert renewal_reason(node(days=days)) == reason
 
 
-def test_distinguishes_certificate_of_an_untrusted_ca_from_a_ca_rotation(node):
+def test_certificate_from_another_ca_is_untrusted_unless_that_ca_is_in_the_ca_bundle(node):
     """A client that trusts only the new CA could no longer connect to the server to change it."""
     assert renewal_reason(node(issuer=OTHER_CA)) == host_certificate.UNTRUSTED
     assert renewal_reason(node(issuer=OTHER_CA, days=-1)) == host_certificate.UNTRUSTED

@@ -65,7 +65,7 @@ def test_file_comparison_names_the_differing_attribute(want, change, attributes)
     assert files.list_differences({**want, **change}, observe_file(want)) == attributes
 
 
-def test_file_entry_without_content_creates_a_directory(want):
+def test_managed_path_without_content_is_created_as_a_directory(want):
     directory = {**want, "content": None, "mode": "0750"}
     files.write_managed_file(directory)
     assert os.path.isdir(directory["path"]) and files.list_differences(directory, observe_file(directory)) == []
@@ -121,7 +121,7 @@ def test_interrupted_atomic_write_keeps_the_old_file(tmp_path):
     assert os.listdir(tmp_path) == ["file"]
 
 
-def test_temporary_file_is_hidden_and_lacks_the_target_suffix(tmp_path):
+def test_temporary_file_of_an_atomic_write_is_hidden_and_does_not_end_in_the_final_extension(tmp_path):
     """The node exporter reads every *.prom file in a directory, and a module reads every *.jsonl file."""
     with atomic.open_for_atomic_replace(tmp_path / "a.prom", 0o644, modified=9):
         (name,) = os.listdir(tmp_path)

@@ -113,7 +113,7 @@ def check_monitoring(case, reported):
     ], []
 
 
-def test_yaml_test_cases_for_host_check_exist():
+def test_at_least_25_yaml_test_cases_for_host_resource_conflicts_are_loaded():
     assert len(CASES) >= 25
 
 
@@ -135,14 +135,14 @@ class HostVars(dict):
         return self[name].get(register, {})
 
 
-def test_host_facts_are_read_from_a_registered_result_or_from_a_key_inside_it():
+def test_host_facts_are_found_at_the_top_level_or_nested_in_a_registered_task_result():
     hostvars = HostVars(a={"told": {"facts": {"of": "all"}, "redis": {"facts": {"of": "redis"}}}}, b={})
     assert host_checks.get_facts(hostvars, "a", "told") == {"of": "all"}
     assert host_checks.get_facts(hostvars, "a", "told", "redis") == {"of": "redis"}
     assert host_checks.get_facts(hostvars, "a", "told", "citus") == {} == host_checks.get_facts(hostvars, "b", "told")
 
 
-def test_host_check_collects_results_only_from_checked_hosts_that_responded():
+def test_resource_usage_is_collected_only_from_requested_hosts_that_returned_facts():
     hostvars = HostVars(
         a={"told": {"facts": {"host": {"own": []}}}},
         b={"told": {"facts": {}}},
@@ -157,7 +157,7 @@ def test_host_check_collects_results_only_from_checked_hosts_that_responded():
     }
 
 
-def test_host_check_finds_no_conflicts_if_no_ports_or_paths_are_needed():
+def test_no_port_or_path_conflicts_are_reported_for_empty_input():
     assert conflicts.find_host_resource_conflicts({}, {}) == []
 
 

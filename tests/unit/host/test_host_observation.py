@@ -59,7 +59,7 @@ def test_lists_the_peers_connected_to_a_port():
                 assert ports.list_connected_clients(port) == {client.getsockname()[:2]}
 
 
-def test_listener_with_an_unreadable_process_still_reports_its_user(server, monkeypatch):
+def test_owner_of_a_listening_socket_is_reported_even_if_its_process_cannot_be_inspected(server, monkeypatch):
     def refused(*_):
         raise PermissionError
 
@@ -237,7 +237,7 @@ def test_systemd_unit_overrides_are_read_in_systemd_order_of_precedence(tmp_path
     assert unit_overrides.find_custom_unit_overrides(unit, directories) == {}
 
 
-def test_ignores_systemd_drop_ins_that_the_drop_in_of_the_role_overrides(tmp_path):
+def test_custom_systemd_drop_in_is_reported_only_if_it_takes_precedence_over_cistern_conf(tmp_path):
     directory = tmp_path / "prometheus.service.d"
     directory.mkdir()
     for name in ("a.conf", "cistern.conf"):
@@ -248,7 +248,7 @@ def test_ignores_systemd_drop_ins_that_the_drop_in_of_the_role_overrides(tmp_pat
     assert found == {"path": f"{directory}/override.conf", "value": "/o"}
 
 
-def test_unit_file_that_replaces_the_packaged_one_counts_as_overriding_execstart(tmp_path):
+def test_custom_systemd_unit_file_is_reported_as_an_execstart_override(tmp_path):
     path = tmp_path / "redis-server.service"
     path.write_text("[Service]\nExecStart=/usr/bin/redis-server /etc/redis/redis.conf --hz 9\n", encoding="utf-8")
     [found] = unit_overrides.find_custom_unit_overrides("redis-server.service", [str(tmp_path)])["ExecStart"]

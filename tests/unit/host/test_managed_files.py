@@ -70,7 +70,7 @@ def test_secret_file_content_is_not_in_verbose_or_diff_output(play, tmp_path):
     assert "# für dich" not in output and "changed=1" in output
 
 
-def test_secret_file_marked_absent_does_not_cause_other_output_to_be_masked(play, tmp_path):
+def test_removing_a_secret_file_does_not_make_ansible_mask_newlines_in_the_diff(play, tmp_path):
     """An empty password renders as a single newline, and Ansible would then mask every newline in the output."""
     absent = {"content": "\n", "path": str(tmp_path / "gone"), "secret": True, "absent": True}
     output = play(absent, {"template": "a.j2", "path": str(tmp_path / "made")}, options=["--diff"])

@@ -39,7 +39,7 @@ def test_monitoring_group_is_ignored_unless_cistern_monitoring_is_set(value, mem
         ({"unreachable": True}, {}, []),
     ],
 )
-def test_run_fails_if_firewall_or_exporters_are_installed_but_their_enable_variable_is_unset(result, variables, errors):
+def test_installed_firewall_or_exporters_must_be_explicitly_enabled_or_disabled(result, variables, errors):
     assert find_refusals(result, variables) == errors
 
 

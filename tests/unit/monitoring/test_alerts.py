@@ -81,11 +81,11 @@ def test_every_rule_file_has_a_promtool_suite():
 # -- Thresholds
 
 
-def test_threshold_recording_rules_match_the_thresholds_that_alert_rules_use():
+def test_alert_rules_use_exactly_the_thresholds_that_recording_rules_define():
     assert set(recorded_thresholds()) == used_thresholds()
 
 
-def test_alert_for_missing_thresholds_expects_the_actual_number_of_thresholds():
+def test_missing_thresholds_alert_compares_against_the_number_of_defined_thresholds():
     rule = ALERTS["MonitoringThresholdsMissing"]
     number = str(len(recorded_thresholds()))
     assert rule["expr"].endswith(f"< {number}") and number in re.findall(r"\d+", rule["annotations"]["summary"])
@@ -98,7 +98,7 @@ def test_promtool_thresholds_match_the_role_defaults():
 # -- Metrics that the rules use
 
 
-def test_monitoring_role_generates_every_inventory_metric_that_the_rules_query():
+def test_rules_template_defines_exactly_the_cistern_series_that_prometheus_rules_query():
     text = (ROOT / "roles/monitoring/templates/etc/prometheus/rules/thresholds.yml.j2").read_text(encoding="utf-8")
     written = set(re.findall(r"'(cistern:\w+)'", text))
     used = {name for rule in queries.iter_rules() for name in re.findall(r"\bcistern:\w+\b(?!:)", rule["expr"])}

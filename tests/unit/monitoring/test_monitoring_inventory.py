@@ -97,7 +97,7 @@ def test_only_one_inventory_host_configures_the_exporters_on_a_shared_machine():
     assert found["db1"]["postgresql"]["database"] == "chat"
 
 
-def test_shared_prometheus_machine_is_configured_by_its_host_in_the_monitoring_group():
+def test_machine_with_several_inventory_names_gets_its_prometheus_config_from_the_monitoring_host():
     """Only its variables configure the alert receivers."""
     both = [each._replace(machine=("m", 22), fallback="10.0.0.1") for each in hosts({}) if each.name != "db1"]
     for playing, owner in ((["redis1", "sessions1", "watch1"], "watch1"), (["watch1"], "watch1"), (["redis1"], None)):
@@ -176,7 +176,7 @@ def test_inline_vaulted_value_is_decrypted_in_alertmanager_yml(tmp_path):
     assert receiver["email_configs"] == [{"auth_password": "of the mail server"}]
 
 
-def test_sentinel_target_gets_the_deployment_label_of_the_local_instance():
+def test_sentinel_scrape_target_is_labeled_with_the_deployment_of_the_redis_on_the_same_host():
     alone = hosts({})[0]._replace(instance=None)
     [target] = monitoring_inventory.build_scrape_targets([alone], OPTIONS)["sentinel"]
     assert target["labels"] == {"instance": "redis1", "__param_target": "redis://127.0.0.1:26379"}

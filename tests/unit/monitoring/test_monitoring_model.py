@@ -52,7 +52,7 @@ def test_writes_prometheus_targets_and_rules(contents):
     assert shipped and shipped <= contents.keys()
 
 
-def test_prometheus_reaches_alertmanager_on_a_wildcard_address_through_loopback(contents):
+def test_prometheus_connects_over_loopback_if_alertmanager_listens_on_all_addresses(contents):
     assert "[::1]:9093" in contents["/etc/prometheus/prometheus.yml"]
 
 
@@ -60,7 +60,7 @@ def test_alertmanager_sends_no_notifications_by_default(contents):
     assert yaml.safe_load(contents["/etc/prometheus/alertmanager.yml"])["route"]["receiver"] == "nobody"
 
 
-def test_omits_vulnerabilities_that_require_an_exposed_cluster_bus(contents):
+def test_vulnerability_metrics_exclude_advisories_that_apply_only_to_an_exposed_cluster_bus(contents):
     advisories = json.loads(contents["/usr/local/lib/cistern/monitoring/redis-advisories.json"])
     assert advisories == {"advisories": [{"needs": "login"}]}
 

@@ -28,7 +28,7 @@ def test_merges_audit_results_of_all_instances_of_a_deployment():
     assert (refused["count"], refused["instances"]) == (4, ["a", "b"])
 
 
-def test_audit_ignores_failed_certificate_logins_by_redis_servers_and_local_services():
+def test_audit_reports_failed_certificate_logins_only_for_applications():
     """Servers and services present a certificate but authenticate by password. For an application, the denial means
     that its user is missing.
     """
@@ -66,7 +66,7 @@ def test_audit_keeps_last_seen_dates_from_a_report_in_the_older_format():
     assert found["cache"]["last_seen"] == {"default": "2026-12-01"}
 
 
-def test_audit_proposes_acl_rules_for_clients_of_the_default_user():
+def test_audit_suggests_acl_rules_for_applications_that_still_log_in_as_the_default_user():
     """The rules include connection and transaction commands. Those that Sentinel also sends are listed separately."""
     connected_default = {**DEFAULT, "connected": ["10.0.0.9"]}
     calls = {"calls": {"set": 3, "get": 9, "publish": 4}, "would_deny": {"publish": 4, "keys": 1, "script|load": 1}}

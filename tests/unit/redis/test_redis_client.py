@@ -48,7 +48,7 @@ def bulk(text):
     return b"$%d\r\n%s\r\n" % (len(text.encode()), text.encode())
 
 
-def test_info_reply_is_parsed_into_role_keys_and_replicas(server):
+def test_replication_role_key_count_and_replica_list_are_parsed_from_the_info_reply(server):
     port, replies, _seen, thread = server
     replies.append(bulk(INFO))
     thread.start()
@@ -207,7 +207,7 @@ def test_connection_never_reconnects_implicitly(server):
     assert connection.reconnect_if_closed() and connection.call("PING") == b"PONG"
 
 
-def test_client_for_background_jobs_sends_only_auth_and_select_on_connect_and_never_retries(server):
+def test_redis_client_of_background_jobs_logs_in_and_does_not_retry_a_failed_command(server):
     port, replies, seen, thread = server
     replies += [b"+OK\r\n", b"+OK\r\n", b"+PONG\r\n", None]
     thread.start()

@@ -148,7 +148,7 @@ def test_cluster_node_that_was_not_inspected_is_reported_as_unreachable():
         plan_cluster_changes(want, have)
 
 
-def test_finds_no_unknown_cluster_nodes_before_any_server_runs():
+def test_no_cluster_node_is_reported_as_missing_from_the_inventory_if_no_server_is_running():
     want, _cluster = build_state({})
     assert find_nodes_not_in_inventory(want, {"nodes": {}}) == []
 
@@ -256,7 +256,7 @@ def test_cluster_check_distinguishes_a_stopped_shard_from_a_reinstalled_one():
     assert validate(want, have, reinstalled, ["feed"]) == []
 
 
-def test_keys_and_memory_of_new_cluster_nodes_are_checked_before_they_start():
+def test_new_cluster_node_is_rejected_if_it_has_keys_or_too_little_memory():
     want, cluster = build_state({"want": GROWING["want"]})
     have = {"nodes": cluster.observe(want)["nodes"] | with_data({})[1]["nodes"]}
     assert validate(want, have, {}) == []

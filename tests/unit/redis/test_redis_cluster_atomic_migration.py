@@ -129,7 +129,7 @@ def test_half_migrated_slots_are_moved_key_by_key(moved_key_by_key):
 
 
 @pytest.mark.parametrize("end", ["source", "target"])
-def test_slot_migration_does_not_touch_slots_that_another_migration_has_left_open(end, moved_key_by_key):
+def test_migrating_one_slot_leaves_the_unfinished_migration_of_another_slot_untouched(end, moved_key_by_key):
     ends = {"source": Server(), "target": Server()}
     ends[end].marks = {5: ("migrating", "d" * 40)}
     mover(**ends).move([1])
@@ -182,7 +182,7 @@ def test_cancels_a_failed_migration_instead_of_waiting_for_retries():
     ("task", "supports_atomic"),
     [(status(operation="migrate", state="send-stream"), True), (status(state="send-stream"), False)],
 )
-def test_no_slot_import_task_is_found_on_the_source_node_or_on_an_older_redis(task, supports_atomic):
+def test_no_active_slot_import_is_reported_for_an_exporting_node_or_an_older_redis(task, supports_atomic):
     server = Server(supports_atomic)
     server.task = task
     assert tasks.find_active_slot_import(server) is None

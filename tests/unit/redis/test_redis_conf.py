@@ -133,7 +133,7 @@ def test_replicaof_line_can_be_kept_replaced_or_removed(follow, more):
     ) == sorted(("port 2\n" + more).splitlines(keepends=True))
 
 
-def test_keeps_only_the_user_lines_of_acl_users_that_the_role_does_not_manage():
+def test_rewriting_redis_conf_preserves_the_lines_of_unmanaged_acl_users():
     kept = 'user app on\nuser "broken on\n'
     on_disk = f"user default on\nuser cistern-a on\n{kept}"
     assert redis_conf.preserve_lines_written_by_redis("user cistern-a off\n", on_disk, ours=["cistern-a"]) == (

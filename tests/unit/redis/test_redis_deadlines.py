@@ -23,7 +23,7 @@ def stuck_unit(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
 
 
-def test_restart_times_out_only_while_the_old_process_is_stopping(stuck_unit):
+def test_restart_timeout_applies_only_to_the_shutdown_of_the_old_redis_process(stuck_unit):
     with raises(systemd.Timeout, "REDIS_SHUTDOWN_TIMEOUT", UNIT, PID):
         apply._restart_unit(UNIT, PID, "", 0.1)
     apply._restart_unit(UNIT, PID - 1, "", 0.1)

@@ -14,7 +14,7 @@ CASES = Cases("redis/directives", "versions", "config", "errors")
 CASE_VERSIONS = [(name, version) for name, case in CASES.read_all().items() for version in case["versions"]]
 
 
-def test_yaml_test_cases_for_directive_exist():
+def test_more_than_10_yaml_test_cases_for_redis_directives_are_loaded():
     assert len(CASES) > 10
 
 
@@ -403,7 +403,7 @@ def test_returns_directive_default_for_the_version(name, version, value):
     assert redis.get_default(name, SCHEMA, version) == value
 
 
-def test_partial_config_is_not_checked_for_directives_that_another_variable_may_set():
+def test_validating_a_single_config_variable_accepts_tls_port_without_a_certificate():
     """Another layer of the inventory may provide them."""
     assert redis.find_invalid_settings({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
 

@@ -146,7 +146,7 @@ def test_rejects_misnamed_certificate_and_certificate_containing_a_key(directory
     assert certificate_errors() == [Message("TLS_CERT_CONTAINS_KEY")]
 
 
-def test_reports_one_error_per_key_or_ca_problem(directory, certificate_errors):
+def test_each_tls_key_or_ca_file_problem_produces_exactly_one_error(directory, certificate_errors):
     issue_certificate(directory, "ca")
     key = directory / "issued/redis1.key"
     original_key = key.read_text()

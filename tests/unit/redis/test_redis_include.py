@@ -120,7 +120,7 @@ def test_accepts_default_user_with_password_and_required_permissions():
     )
 
 
-def test_temporary_acl_file_for_config_validation_keeps_all_users_and_allows_login():
+def test_acl_file_copy_used_for_validation_keeps_all_users_and_adds_a_passwordless_default_user():
     text = redis_acl_file.make_default_user_unrestricted(
         "# a comment\nuser default off +@all\nuser app on #aa ~app:* +@read\n"
     )

@@ -70,7 +70,7 @@ def passwords_in(value, key=""):
     return [str(value)] if key.endswith("password") and len(str(value)) > 5 else []
 
 
-def test_yaml_test_cases_for_inventory_exist():
+def test_at_least_15_yaml_test_cases_for_redis_inventory_validation_are_loaded():
     assert len(CASES) >= 15
 
 
@@ -191,7 +191,7 @@ def test_one_sentinel_per_machine_monitors_all_its_deployments():
     }
 
 
-def test_sentinel_monitors_the_deployments_on_its_machine_or_all_if_there_are_none():
+def test_sentinel_monitors_local_deployments_and_a_dedicated_sentinel_host_monitors_all():
     hosts = {**THREE_HOSTS, "d": {"machine": "10.0.0.4", "says": {"redis_deployment": "other"}}}
     sentinel_hosts = {"a": None, "arbiter": {"machine": "10.0.0.9"}}
     declared = deployments({"common": SENTINEL, "hosts": hosts, "sentinel_hosts": sentinel_hosts})
@@ -247,7 +247,7 @@ def split_replaced(names=(), **replaces):
     )
 
 
-def test_replaced_host_leaves_the_cluster_without_being_stopped():
+def test_replaced_host_is_removed_from_the_redis_cluster_but_is_not_uninstalled():
     remaining, removed = split_replaced(["h"], g="a")
     assert [node["host"] for node in remaining["deployments"]["cache"]["nodes"]] == list("bcdefg")
     assert [node["host"] for node in remaining["deployments"]["cache"]["leaving"]] == ["a"]
@@ -255,7 +255,7 @@ def test_replaced_host_leaves_the_cluster_without_being_stopped():
 
 
 @pytest.mark.parametrize("replaces", [{"g": "g"}, {"f": "g", "g": "f"}, {"h": "a"}, {"g": "nobody"}])
-def test_invalid_node_replacement_setting_removes_no_cluster_node(replaces):
+def test_no_cluster_node_is_removed_if_a_host_names_an_invalid_node_to_replace(replaces):
     remaining, _removed = split_replaced(**replaces)
     assert [node["host"] for node in remaining["deployments"]["cache"]["nodes"]] == list("abcdefg")
 
@@ -284,7 +284,7 @@ def test_removed_sentinel_host_monitors_no_deployment():
     assert removed == {"instances": {}, "sentinels": ["w"]} and len(remaining["instances"]) == 5
 
 
-def test_sentinels_on_hosts_of_a_removed_deployment_keep_monitoring_other_deployments():
+def test_removing_a_deployment_keeps_the_sentinels_that_other_deployments_use():
     cache_only = {"machine": "10.0.0.9", "says": {"redis_sentinel_deployments": ["cache"]}}
     remaining, removed = split_two_deployments("cache", {"a": None, "w": cache_only})
     assert [each.name for each in remaining["sentinel_hosts"]] == ["a", "w"]
@@ -320,7 +320,7 @@ def test_endpoints_use_the_announced_address_and_port():
     assert declared["quorum"] == 3
 
 
-def test_initial_primary_is_the_configured_host_if_it_is_a_member():
+def test_redis_initial_primary_resolves_to_an_address_only_for_a_host_in_the_deployment():
     declared = deployments({"common": {**SENTINEL, "redis_initial_primary": "c"}, "hosts": THREE_HOSTS})["cache"]
     assert (declared["initial_primary"], declared["initial"]) == ("c", "10.0.0.3 6379")
     declared = deployments({"common": {**SENTINEL, "redis_initial_primary": "z"}, "hosts": THREE_HOSTS})["cache"]
@@ -395,7 +395,7 @@ def test_password_rotation_requires_all_hosts_that_share_the_password(playing, m
 
 
 @pytest.mark.parametrize(("count", "found"), [(1, []), (2, [Message("REDIS_TARGET_AMBIGUOUS", "cistern_target", "a")])])
-def test_rejects_a_target_name_that_is_both_a_host_and_a_deployment_of_several_hosts(count, found):
+def test_rejects_an_ambiguous_target_that_names_both_a_host_and_a_multi_host_deployment(count, found):
     declared = {"a": {"mode": "cluster", "nodes": [{"host": "a"}, {"host": "b"}][:count]}}
     target_errors = redis_deployments.validate_target_deployment("a", declared, hosts=True)
     assert list(target_errors) == found

@@ -8,7 +8,7 @@ DEFAULT_OFF = "port 0\ntls-port 7380\nuser default off sanitize-payload #12 ~* &
 USERS = ["", "cistern-admin"]
 
 
-def test_acl_user_to_try_first_is_chosen_from_the_config_file_of_the_server(tmp_path, monkeypatch):
+def test_client_tries_the_admin_user_first_if_redis_conf_disables_the_default_user(tmp_path, monkeypatch):
     monkeypatch.setattr(connection, "CONFIG_FILES", f"{tmp_path}/*.conf")
     assert connection.list_usernames_to_try(6379) == USERS
     (tmp_path / "redis.conf").write_text(DEFAULT_ON)

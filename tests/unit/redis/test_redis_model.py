@@ -42,7 +42,7 @@ def replicated(names, deployment="cache", mode="replication"):
 
 
 @pytest.mark.parametrize("variables", [{}, {"redis_instance": "b", "redis_port": 7000, "redis_mode": "sentinel"}])
-def test_validation_and_the_role_derive_the_same_default_values(variables):
+def test_inventory_validation_computes_the_same_default_addresses_ports_and_paths_as_the_role(variables):
     model = RedisInstance(resolve_checked({"a": variables}))
     validated, options = model.validated, schema.load_role_argument_spec()
     assert {
@@ -130,7 +130,7 @@ def test_restarts_one_instance_per_deployment_at_a_time_and_primaries_last():
         (False, {}, ""),
     ],
 )
-def test_failed_start_rolls_back_the_config_of_instances_that_await_a_restart(register, start_failed, play, expected):
+def test_pending_config_changes_are_rolled_back_if_a_peer_fails_to_start(register, start_failed, play, expected):
     hosts = {**replicated("abc"), **replicated("ef", "other")}
     registers = {host: {"__redis_configured": {"pending": ["restart"]}} for host in "bef"}
     registers["a"] = {register: {"failed": True, "start_failed": start_failed}}
@@ -154,14 +154,14 @@ def test_replica_does_not_wait_to_sync_with_a_primary_that_failed_to_start(polic
     assert rollout["settles"] and not rollout["waits_for_sync"]
 
 
-def test_certificate_renewal_is_skipped_but_keeps_its_reason_after_another_host_fails():
+def test_expired_certificate_is_not_renewed_after_another_host_has_failed():
     hosts = dict.fromkeys("ab", {"redis_mode": "replication", "redis_tls": "required"})
     registers = {"a": {"__redis_observed": {"instance": {"certificate": "expired"}}}}
     issuing = SPECS["certificates"](resolve_checked(hosts, registers=registers, ansible_play_hosts=["a"]))
     assert (issuing["is_needed"], issuing["reason"]) == (False, "expired")
 
 
-def test_role_ignores_deployments_registered_by_an_earlier_play():
+def test_redis_role_ignores_the_deployment_list_left_over_from_an_earlier_play():
     earlier = {"__redis_plan": {"id": "earlier", "deployments": {"sessions": {}}}}
     assert [*RedisInstance(resolve_checked(replicated("a"), registers={"a": earlier})).deployments] == ["cache"]
 
@@ -205,7 +205,7 @@ UNREACHABLE = {"unreachable": True}
         ({"x": {"needs_changes": {"node": True}}, "y": {}}, {"citus": ["x"]}),  # --limit excludes y
     ],
 )
-def test_site_playbook_also_selects_hosts_sharing_a_machine_or_deployment_with_a_changed_host(results, expected):
+def test_site_playbook_runs_on_a_drifted_host_and_on_all_hosts_of_its_machine_and_deployment(results, expected):
     registers = {host: {"__observed": results.get(host, {"needs_changes": {"instance": False}})} for host in SITE}
     variables = resolve_checked(SITE, registers=registers, groups={"redis": [*"abcd"], "citus": [*"xy"]})
     assert site.select_hosts_needing_changes(variables) == expected
@@ -236,7 +236,7 @@ def test_summary_shows_a_standalone_instance_that_the_run_installed():
     assert {"Primary a", "Version 7.0.15"} <= {" ".join(line.split()) for line in lines}
 
 
-def test_ca_certificate_and_key_variables_replace_the_ca_directory():
+def test_ca_can_be_supplied_in_variables_instead_of_a_directory():
     ca = {"redis_tls": "required", "redis_ca_certificate": "CERTIFICATE", "redis_ca_key": "SECRET"}
     model = RedisInstance(resolve_checked({"a": ca}))
     assert model.certificate["ca_content"] == "CERTIFICATE\n" and model.authority["key"] == "SECRET"

@@ -21,7 +21,7 @@ NAMES = ["redis-server", "python3-redis"]
         ({"python3-redis": "4.3.4-3"}, "7.0", ["redis-server"]),
     ],
 )
-def test_installs_only_missing_packages_or_those_that_differ_from_the_pin(installed, version, wanted):
+def test_installs_a_package_only_if_it_is_missing_or_differs_from_the_pinned_version(installed, version, wanted):
     packages = {name: {"version": text, "hold": False} for name, text in installed.items()}
     assert redis_packages.list_packages_to_install(NAMES, packages, version) == wanted
 

@@ -76,7 +76,7 @@ def test_rotation_ignores_the_old_password_of_a_disabled_default_user():
     assert redis_password.list_users_with_old_passwords(server, params(default_user=False)) == ["chat"]
 
 
-def test_password_rotation_tries_every_port_and_password_that_the_instance_may_have(monkeypatch):
+def test_password_rotation_tries_old_and_new_passwords_on_the_tls_and_plaintext_ports(monkeypatch):
     tried = []
     monkeypatch.setattr(redis_password.redis_server, "connect_to_server", lambda *where: tried.append(where))
     text = "port 0\ntls-port 7379\nrequirepass former\nmasterauth links\n"
@@ -102,7 +102,7 @@ class ModuleExit(Exception):
         ([{"age": 500}], False, 61, 1),
     ],
 )
-def test_rotation_grace_period_ends_early_only_if_all_applications_were_restarted(
+def test_old_password_is_revoked_early_only_if_all_applications_were_restarted(
     monkeypatch, clients, restarted, seconds, left
 ):
     lines = [CLIENT.format(**{"id": 7 + n, "name": "", "user": "chat", **each}) for n, each in enumerate(clients)]

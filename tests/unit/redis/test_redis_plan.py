@@ -77,7 +77,7 @@ def test_warns_about_acl_file_risks_and_unmanaged_kernel_parameters():
     ]
 
 
-def test_yaml_test_cases_for_instance_exist():
+def test_at_least_20_yaml_test_cases_for_redis_instance_changes_are_loaded():
     assert len(CASES) >= 20
 
 
@@ -118,7 +118,7 @@ def test_redis_instance_plan_has_the_expected_steps_or_refusals(path):
     ("force_restart", "with_file", "operations"),
     [(False, True, ["write", "restart"]), (False, False, ["restart"]), (True, True, ["restart"])],
 )
-def test_restart_phase_only_writes_redis_conf_and_restarts_redis(force_restart, with_file, operations):
+def test_restart_steps_include_only_writing_redis_conf_and_restarting_redis(force_restart, with_file, operations):
     """The previous phase has applied the other steps, or reported them in check mode."""
     want = {**make_converged_instance()[0], "force_restart": force_restart}
     steps = [{"do": "set", "want": {}}, {"do": "write", "path": want["conf"]["path"]}, {"do": "restart"}]
@@ -152,7 +152,7 @@ def test_diff_shows_changes_without_secrets():
     assert build_diffs([], want, have) == []
 
 
-def test_warns_about_wrong_kernel_parameter_only_in_a_container():
+def test_warns_about_a_wrong_sysctl_only_in_a_container_where_the_role_cannot_set_it():
     want, have = make_converged_instance()
     have = {**have, "risks": [], "kernel": {"vm.overcommit_memory": "0"}}
     assert list_operator_warnings(want, have) == []

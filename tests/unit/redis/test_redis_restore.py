@@ -422,7 +422,7 @@ def test_restore_fetches_and_loads_the_backup_before_changing_the_deployment(run
     assert [text for text in world.steps if text != rollback_point] == describe_plan(world.want, world.have)
 
 
-def test_restore_progress_file_exists_from_the_safety_backup_until_writes_resume(run_restore):
+def test_restore_keeps_a_progress_file_on_disk_while_it_replaces_the_data(run_restore):
     world, _error = run_restore()
     journaled = [(name, text) for name, text, journal in world.done if journal]
     assert journaled == [*LOADED, *WRITTEN]
@@ -536,7 +536,7 @@ KILLED = {"settings": {REPLICAS: "1000000"}, "timeout": {"s1": 1000030000, "s2":
 @pytest.mark.parametrize(
     "where", [("program", "fetch"), (S3, f"{DOWN} 1000005000"), ("program", "store")], ids=" ".join
 )
-def test_restore_rollback_also_undoes_the_settings_left_by_a_killed_restore(run_restore, where):
+def test_restore_rollback_also_reverts_settings_changed_by_an_earlier_interrupted_restore(run_restore, where):
     """The killed run had not replaced the data. Without this rollback, writes would stay blocked unnoticed."""
     world, found = run_restore({where: RedisError("does not answer")}, {"have": KILLED})
     assert found == Message("RESTORE_FAILED", "does not answer", "RESTORE_ROLLED_BACK")
@@ -594,14 +594,14 @@ def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
     assert error is None and world.states == []
 
 
-def test_restore_tolerates_a_changed_replication_id_of_the_temporary_source_server(run_restore, monkeypatch):
+def test_restore_succeeds_if_the_temporary_server_with_the_backup_changes_its_replication_id(run_restore, monkeypatch):
     """The ID changes with the first replica if the backed-up server had none, and always in 6.x (syncCommand)."""
     monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
     world, error = run_restore(before=lambda world: setattr(world, "renews", True))
     assert error is None and world.has_original_state()
 
 
-def test_restore_does_not_count_replication_from_another_source_as_a_completed_load(run_restore, monkeypatch):
+def test_restore_fails_if_redis_replicates_from_a_server_other_than_the_one_with_the_backup(run_restore, monkeypatch):
     monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
     other = {"master_link_status": "up", "master_replid": "id of an older source"}
     world, found = run_restore(before=lambda world: world.states.extend([other] * 9))

@@ -68,7 +68,7 @@ class Servers:
         return answer
 
 
-def test_restore_reads_the_primary_settings_sentinel_timeouts_and_saved_progress(tmp_path, monkeypatch):
+def test_state_read_before_a_restore_includes_redis_settings_sentinel_timeouts_and_progress(tmp_path, monkeypatch):
     monkeypatch.setattr(redis_server, "read_running_settings", lambda client: client.running)
     restore_observe.write_journal(tmp_path, JOURNAL)
     errors = (redis_server.RedisError("No such master"), ConnectionError("gone"), redis_server.WrongPassword("no"))
@@ -166,7 +166,7 @@ def test_failed_backup_job_raises_its_error_message(unit):
         unit.programs.run_backup_operation("list")
 
 
-def test_systemctl_timeout_fails_the_job_despite_a_successful_result(unit):
+def test_backup_job_fails_if_systemctl_times_out_even_if_its_result_file_reports_success(unit):
     unit.failure = RuntimeError("systemctl start x failed: Job timed out.")
     with pytest.raises(Refused, match=r"^systemctl start x failed: Job timed out\.$"):
         unit.programs.run_backup_operation("list")
@@ -337,7 +337,7 @@ def test_restore_does_not_scan_keys_without_key_filters():
     assert {command for command, *_words in source.client.done} <= {"SELECT"}
 
 
-def test_keyspace_returns_the_key_count_per_database():
+def test_key_count_per_database_is_read_from_info_keyspace():
     client = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 3, "expires": 1}, "db11": {"keys": 2}})
     assert server.count_keys_by_database(client) == {0: 3, 11: 2}
 

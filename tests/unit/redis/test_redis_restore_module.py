@@ -189,7 +189,7 @@ def test_restore_applies_its_steps_and_returns_the_safety_backup_for_rollback(mo
         ({}, "latest", "latest"),
     ],
 )
-def test_resumed_restore_of_latest_uses_the_same_backup_as_the_first_attempt(module, journal, backup, resolved):
+def test_resumed_restore_keeps_its_original_backup_even_if_latest_is_requested(module, journal, backup, resolved):
     for check in (False, True):
         module({"journal": journal, "primary": None, "settled": False} if journal else {}, check, backup=backup)
         assert [request["from"] for _operation, request in module.requests] == [resolved]

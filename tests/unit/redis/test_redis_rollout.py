@@ -63,7 +63,7 @@ def find_codes(instance=None, sentinel=None, limit="abc", restarted="", **variab
         ({}, {"monitors": {"cache": {"replicas": ["10.0.0.9 6379"]}}}, NO_SENTINEL),
     ],
 )
-def test_impossible_switchover_is_an_error_only_if_the_primary_must_restart(instance, sentinel, codes):
+def test_inability_to_switch_over_is_an_error_only_if_the_primary_needs_a_restart(instance, sentinel, codes):
     assert find_codes(instance | RESTART, sentinel) == codes
     assert find_codes(instance | RESTART, sentinel, redis_restart_policy="report") == []
     assert find_codes(instance | RESTART, sentinel, limit="b") == []
@@ -71,7 +71,7 @@ def test_impossible_switchover_is_an_error_only_if_the_primary_must_restart(inst
 
 
 @pytest.mark.parametrize("run", [{"limit": "a"}, {"restarted": "cache"}])
-def test_primary_restart_check_considers_replicas_that_are_excluded_from_the_run(run):
+def test_primary_restart_requires_a_promotable_replica_even_if_the_replicas_are_not_in_the_play(run):
     assert find_codes(RESTART, **run) == []
     assert find_codes(RESTART | {"priorities": dict.fromkeys(REPLICAS, 0)}, **run) == ["SWITCHOVER_NO_CANDIDATE"]
     assert find_codes(RESTART | {"priorities": {}, "replicas": REPLICAS[:1]}, **run) == ["REDIS_REPLICA_UNREACHABLE"]
@@ -83,7 +83,7 @@ def test_address_change_requires_all_affected_hosts_to_be_in_the_run():
     assert find_codes(MOVED, limit="a", redis_mode="replication") == ["REDIS_ADDRESS_CHANGE_PARTIAL"]
 
 
-def test_refuses_primary_address_change_that_needs_a_restart():
+def test_refuses_to_change_the_address_of_a_primary_if_that_requires_a_restart():
     moved = MOVED | {"listens_after_restart": True}
     assert find_codes(moved, redis_mode="replication") == ["REDIS_ADDRESS_CHANGE_NEEDS_RESTART"]
 

@@ -164,7 +164,7 @@ sentinel current-epoch 3
 """.replace("NEW", HASH).replace("OLD", conf.hash_password("o\\ld"))
 
 
-def test_tls_migration_rewrites_the_ports_of_all_known_peers():
+def test_enabling_tls_changes_the_replica_and_sentinel_ports_in_sentinel_conf():
     """A replica that Sentinel already knows under its TLS port must not be listed twice."""
     nodes = [{"address": f"10.0.0.{n}", "port": 7379, "other": f"10.0.0.{n} 6379"} for n in (1, 2)]
     sentinels = [{"address": "10.0.0.3", "port": 27379, "other": "10.0.0.3 26379"}]
@@ -231,7 +231,7 @@ def test_initial_sentinel_conf_contains_its_monitors():
     }
 
 
-def test_masks_only_the_auth_pass_in_the_sentinel_log(tmp_path):
+def test_auth_pass_value_is_masked_in_the_sentinel_log_and_other_lines_are_unchanged(tmp_path):
     log = tmp_path / "sentinel.log"
     before = "* +set master cache 10.0.0.1 6379 auth-pass n.w\n"
     log.write_text(before, encoding="utf-8")
@@ -261,7 +261,7 @@ def test_omits_sentinel_directives_that_redis_6_0_does_not_support():
         ("localhost 10.0.0.9 10.0.0.1", "6.0.16", "10.0.0.1 10.0.0.9 localhost"),
     ],
 )
-def test_sentinel_binds_its_announced_address_first_before_redis_7(bind, version, written):
+def test_announced_address_comes_first_in_the_sentinel_bind_list_on_redis_6(bind, version, written):
     text = conf.adapt_to_version(CONTENT.replace("127.0.0.1 10.0.0.1", bind), version)
     assert conf.parse_config(text)["settings"]["bind"] == written.split()
 
@@ -430,7 +430,7 @@ def test_sentinel_conf_omits_empty_hook_script_settings():
         ("port", ["26379"], ["26379"], "7.0.15", True),
     ],
 )
-def test_order_of_bind_addresses_is_ignored_only_from_redis_7(name, wanted, found, version, same):
+def test_order_of_sentinel_bind_addresses_matters_on_redis_6_but_not_on_redis_7(name, wanted, found, version, same):
     assert conf.is_same_setting(name, wanted, found, version) is same
 
 

@@ -87,7 +87,7 @@ def receives_job_password(server):
     ],
 )
 @pytest.mark.parametrize("hours", [1, -1])
-def test_modules_verify_ca_and_hostname_but_accept_expired_certificates(server, authority, host, reached, hours):
+def test_ansible_modules_verify_the_redis_certificate_but_ignore_its_expiry(server, authority, host, reached, hours):
     """A run must be able to connect in order to renew the certificate."""
     server.shows(authority, hours=hours)
     outcome = contextlib.nullcontext() if reached else pytest.raises(ssl.SSLCertVerificationError)

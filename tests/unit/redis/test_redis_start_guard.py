@@ -65,7 +65,7 @@ CASES = {
 
 
 @pytest.mark.parametrize(("situation", "expected"), CASES.values(), ids=CASES)
-def test_pre_start_check_allows_delays_or_blocks_redis_based_on_its_data_and_peers(situation, expected):
+def test_startup_check_decides_from_local_data_and_peer_state_whether_redis_may_start(situation, expected):
     decision = decide_start_action(situation)
     assert f"{decision.action.name} {decision.peer or ''}".strip() == expected
 
@@ -95,7 +95,7 @@ def test_refuses_to_start_stopped_instances_with_conflicting_data(first, second,
     )
 
 
-def test_override_of_the_pre_start_data_check_applies_once_and_expires(tmp_path, monkeypatch):
+def test_file_that_bypasses_the_redis_startup_check_works_only_once_and_expires(tmp_path, monkeypatch):
     monkeypatch.setattr(state, "DIRECTORY", str(tmp_path))
     (tmp_path / "unit.override").touch()
     assert [state.consume_start_override_file("unit") for _ in range(2)] == [state.OVERRIDE, None]
@@ -105,7 +105,7 @@ def test_override_of_the_pre_start_data_check_applies_once_and_expires(tmp_path,
 
 
 @pytest.mark.parametrize("port", ["6379@16379", "0@16379,,tls-port=6379,shard-id=s"], ids=["7.0", "7.2 with TLS"])
-def test_cluster_primary_delays_its_start_for_the_replica_listed_in_nodes_conf(tmp_path, monkeypatch, port):
+def test_startup_check_of_a_cluster_primary_finds_its_replica_in_nodes_conf(tmp_path, monkeypatch, port):
     (tmp_path / "nodes.conf").write_text(
         f"a 127.0.0.1:{port} myself,master - 0 0 1 connected 0-99\n"
         f"b 127.0.0.2:{port} slave a 0 0 1 connected\n"

@@ -24,7 +24,7 @@ class Server:
         (redis_server.RedisError("ERR unknown command 'INFO'"), "8.1.1"),
     ],
 )
-def test_installed_version_comes_from_info_with_the_binary_as_fallback(answer, version, tmp_path, monkeypatch):
+def test_redis_version_is_read_from_info_or_from_the_binary_if_info_is_disabled(answer, version, tmp_path, monkeypatch):
     binary = tmp_path / "redis-server"
     binary.write_text("#!/bin/sh\necho Valkey server v=8.1.1 sha=0\n", encoding="utf-8")
     binary.chmod(0o755)

@@ -107,7 +107,7 @@ def test_deployments_that_share_a_sentinel_migrate_to_tls_together():
     assert both("off", "both", ["linked", "linked"]) == {"cache": "both", "sessions": "both"}
 
 
-def test_tls_is_detected_as_off_if_the_certificate_was_not_installed_by_the_role():
+def test_migration_to_tls_counts_as_not_started_if_redis_uses_a_certificate_not_managed_by_the_role():
     settings = {"port": "0", "tls-port": "6380", "tls-replication": "yes", "tls-cert-file": "/etc/ssl/own.crt"}
     assert detect_tls_migration_level(settings) == "off"
     assert detect_tls_migration_level({**settings, "tls-cert-file": f"{trust.DIRECTORY}/cache/redis.crt"}) == "required"
@@ -196,7 +196,7 @@ def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch
     assert "certificate" not in drift.detect_instance_drift({**want, "certificate": None})
 
 
-def test_services_use_the_client_certificate_of_the_local_instance_or_sentinel():
+def test_each_host_uses_the_client_certificate_of_the_deployment_that_it_runs_or_monitors():
     def declared(name, tls, clients, nodes):
         sentinels = [{"host": "redis1"}, {"host": "witness"}]
         return {"name": name, "tls": tls, "clients": clients, "nodes": [{"host": nodes}], "sentinels": sentinels}

@@ -71,7 +71,7 @@ def test_topology_discovery_queries_peers_but_not_the_local_instance(monkeypatch
     assert topology.query_deployment_state(deployment, [], "")["nodes"] == {"10.0.0.1 6379": unreachable, **others}
 
 
-def test_observed_node_state_comes_from_info(monkeypatch):
+def test_redis_instance_state_is_parsed_from_the_info_command(monkeypatch):
     info = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
     client = types.SimpleNamespace(info=lambda: info)
     monkeypatch.setattr(redis_server, "connect_remote", lambda *_words: client)
@@ -93,7 +93,7 @@ def test_topology_discovery_reuses_the_known_state_of_the_local_instance(monkeyp
     assert topology.query_deployment_state(deployment, [], "", own)["nodes"] == {"10.0.0.1 6379": own}
 
 
-def test_host_outside_the_deployment_queries_all_nodes_and_sentinels(monkeypatch):
+def test_topology_discovery_from_a_non_member_host_queries_every_redis_server_and_sentinel(monkeypatch):
     node = {"host": "a", "address": "10.0.0.1", "port": 6379}
     deployment = {"name": "cache", "me": None, "nodes": [node], "sentinels": [{**node, "port": 26379}]}
     monkeypatch.setattr(topology, "query_instance_state", lambda _node, passwords: {"asked with": passwords})

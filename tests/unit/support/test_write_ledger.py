@@ -49,7 +49,7 @@ def test_deleted_or_altered_write_counts_as_missing():
     assert write_ledger.find_missing(server, RUN, writes) == [writes[3], writes[7]]
 
 
-def test_load_test_writers_and_runs_do_not_share_keys():
+def test_every_write_of_every_load_test_run_uses_a_unique_key():
     writes = written(1000)
     assert len({write.key(run) for write in writes for run in ("one", "two")}) == 2000
 

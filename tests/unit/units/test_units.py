@@ -58,7 +58,7 @@ def test_systemd_unit_plan_has_the_expected_steps(path):
     assert summarize_steps(plan_unit_changes(want, have)) == parse_expected_messages(case["steps"])
 
 
-def test_yaml_test_cases_for_unit_exist():
+def test_at_least_8_yaml_test_cases_for_systemd_units_are_loaded():
     assert len(CASES) >= 8
 
 
@@ -80,7 +80,7 @@ def test_five_or_more_file_writes_in_a_directory_are_reported_as_one_line():
     assert written("abcd") == [Message("FILE_WRITE", f"/usr/local/lib/x/{name}.py") for name in "abcd"]
 
 
-def test_four_file_writes_and_a_removal_are_reported_separately_instead_of_summarized():
+def test_changes_to_a_few_files_are_reported_with_one_line_per_file():
     steps = [{"do": "write", "path": f"/etc/x/{name}", "file": {"absent": name == "a"}} for name in "abcde"]
     assert summarize_steps(steps) == [
         Message("FILE_REMOVE", "/etc/x/a"),
@@ -122,7 +122,7 @@ def test_unmodified_package_conffile_is_overwritten_without_a_copy():
     assert summarize_steps(plan_unit_changes(want, read_units_files_and_users(want))) == [Message("FILE_WRITE", path)]
 
 
-def test_summary_line_for_several_file_writes_appears_in_place_of_the_first_write():
+def test_summary_of_many_file_writes_keeps_the_position_of_the_first_write_in_the_output():
     steps = [{"do": "write", "path": f"/usr/local/lib/x/{name}.py", "file": {}} for name in "abcdef"]
     steps.insert(1, {"do": "remove", "path": "/etc/old"})
     assert summarize_steps(steps) == [Message("FILE_WRITE", 6, "/usr/local/lib/x"), Message("FILE_REMOVE", "/etc/old")]
