@@ -108,7 +108,10 @@ def read_text(path):
 
 
 def run_operation_and_write_result(operation, main, kind):
-    """Run a backup operation and write its result file. On failure, exit with status 1 and a one-line message."""
+    """Run a backup operation by calling `main(job)`, and write the result to a file for the Ansible module.
+
+    `kind` is the job's class. On failure, exit with status 1 and a one-line message.
+    """
     job = load_job(kind)
     job.operation = operation
     try:

@@ -177,7 +177,10 @@ def _decode_errors(text):
 
 
 def _summarize_errors(text):
-    """Return restic's last error line, and ssh's last line, which has the cause of an SFTP error."""
+    """Summarize restic's error output in one line: the last message from ssh, if any, and restic's last error.
+
+    For an SFTP repository, only the message from ssh gives the cause.
+    """
     lines = [line.strip() for line in text.splitlines() if line.strip() and not line.startswith(IGNORED_PREFIXES)]
     fatal = [line for line in lines if re.match(r"Fatal|Error", line)]
     ssh = [line for line in lines if line.startswith("subprocess ssh: ")]

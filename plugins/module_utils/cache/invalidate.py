@@ -11,10 +11,10 @@ MAX_REMEMBERED_KEYS = 1_000_000
 
 
 def find_keys(client, target):
-    """Yield the Redis keys that match an invalidation pattern, in batches of at most BATCH.
+    """Yield the Redis keys that match a cache key pattern, in lists of at most BATCH keys.
 
-    `target` is {pattern, values}.
-    A pattern that identifies a single key is looked up directly, without SCAN.
+    `target` has the `pattern` and the `values` of its placeholders. If these identify a single key, it is looked up
+    with EXISTS instead of SCAN.
     """
     pattern = Pattern(target["pattern"])
     if not pattern.can_match_multiple_keys(target["values"]):
@@ -38,9 +38,9 @@ def find_keys(client, target):
 
 
 def count_keys(client, target, earlier=()):
-    """Count the keys that a cache invalidation pattern matches. Return (count, up to three example keys).
+    """Count the Redis keys that match the key pattern in `target`. Return (count, up to three example keys).
 
-    Keys that also match a pattern in `earlier` are skipped, so that they are not counted twice.
+    `earlier` lists the patterns that were already counted. Their keys are skipped, so that no key is counted twice.
     """
     excluded = [Pattern(each["pattern"]).build_matcher(each["values"])[1] for each in earlier]
     examples: list = []

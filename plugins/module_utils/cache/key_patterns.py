@@ -109,9 +109,10 @@ def find_key_matching_both_patterns(one, other):
 
 
 def _build_pattern_automaton(pattern):
-    """Convert a key pattern into the states of a finite automaton that matches its keys.
+    """Convert a cache key pattern into a list of states of a finite automaton that matches its keys.
 
-    A state is (character or None for any, accepts a colon, repeats).
+    Each state is a tuple: the character to match (None for any character), whether a colon may match, and whether the
+    state can match several characters in a row.
     """
     letters = []
     for kind, value in pattern.parts:

@@ -68,8 +68,9 @@ def strip_public_schema(name):
 def connect_to_local_server(params):
     """Open an autocommit connection to the local PostgreSQL server over its Unix socket.
 
-    `params` has socket_dir, port, database and user. Its optional `timeout` is a PostgreSQL setting as "name=value".
-    Raises Absent if the driver, server or database is missing.
+    `params` has socket_dir, port, database and user. It may also have `timeout`, a setting for the session such as
+    "lock_timeout=5min". Raises Absent if psycopg2 is not installed, the server is not running or the database does not
+    exist.
     """
     if psycopg2 is None:
         raise Absent("[CITUS_DRIVER_MISSING] python3-psycopg2 is not installed")

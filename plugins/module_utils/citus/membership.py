@@ -60,8 +60,7 @@ def count_shards_only_on_group(metadata: Metadata, group) -> int:
 def find_nodes_with_lost_or_foreign_data(coordinator: Member, workers: list[Member]) -> dict[str, Risk]:
     """Find the Citus nodes that have lost their data or hold another node's data. Return {host: Risk}.
 
-    For an empty node, the operator can accept the loss with `cistern_confirm`. For any other node, that is not
-    possible.
+    The operator can accept a risk with `cistern_confirm` only if the node is empty, as after a reinstallation.
     """
     if coordinator.metadata["group"] != 0:
         return {coordinator.host: _describe_node_group_id_mismatch(coordinator, 0)}

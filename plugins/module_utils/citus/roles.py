@@ -52,9 +52,10 @@ def derive_role_names(role: str) -> list[str]:
 
 
 def read_role_login_state(connection, roles: list[str], password: str) -> dict[str, Role]:
-    """Return whether each of the application's PostgreSQL roles can log in, has a password, and has the given one.
+    """Read the login state of the PostgreSQL roles in `roles`, and return {role name: {login, has, fits}}.
 
-    The result is {name: {login, has, fits}}.
+    `login` is whether the role may log in, `has` is whether it has a password, and `fits` is whether that password
+    equals `password`. Roles that do not exist are omitted.
     """
     found = citus_sql.fetch_rows(
         connection,
@@ -90,10 +91,10 @@ def determine_password_rotation_state(roles: list[str], have: dict[str, Role]) -
 
 
 def plan_password_changes(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> list[Step]:
-    """Return the steps that create the PostgreSQL role `role` if necessary and set its password.
+    """Return the steps that set the password of the PostgreSQL role named `role`, creating it if necessary.
 
-    `roles` are the two login roles that alternate in password rotations. If `alone` is true, the steps also remove the
-    password of the one that is not `role`.
+    The application has two login roles (`roles`), which alternate in password rotations. If `alone` is true, the steps
+    also remove the other role's password.
     """
     steps: list[Step] = [
         {"do": "allow login" if name in have else "make", "role": name}
@@ -107,9 +108,10 @@ def plan_password_changes(roles: list[str], have: dict[str, Role], role: str, al
 
 
 def set_password(connection, roles: list[str], role: str, password: str) -> None:
-    """Set the password of `role`, one of the application's two login roles, and remove the other role's password.
+    """Set the password of one of the application's two login roles, and remove the other role's password.
 
-    If `role` is "", use the role that has this password, or else one that has any password.
+    `role` names the one that gets the password. If it is "", the role in use is chosen: preferably one that already has
+    this password, then one that has any password, then the database owner.
     """
     have = read_role_login_state(connection, roles, password)
     in_use = determine_password_rotation_state(roles, have)

@@ -77,10 +77,14 @@ def format_task_error(message):
 
 
 def wait_for_rebalance(connection, job, until, pause, hosts):
-    """Wait for a Citus rebalance job, and return None once it has finished.
+    """Wait for a Citus rebalance job. Return None once it has finished, or its progress if it is still running.
 
-    `pause` and `until` are time.monotonic() deadlines. At `pause`, return the job's progress instead. At `until`, raise
-    Failed. Also raises Failed if the job is cancelled or a shard move fails repeatedly.
+    The function takes two time.monotonic() values:
+
+    * pause: when to return the progress, so that the caller can report it and call again
+    * until: the timeout for the whole job
+
+    Raises Failed after the timeout, if the job is cancelled, or if a shard move fails repeatedly.
     """
     while True:
         now = read_rebalance_progress(connection, job, hosts)

@@ -103,7 +103,10 @@ def collect_instance_state(want, sockets):
 
 
 def _parse_config_with_temporary_server(text, file):
-    """Parse redis.conf with a temporary server and return the settings. Errors are stored in file["problem"]."""
+    """Parse the text of a redis.conf by starting a temporary Redis server with it, and return the settings.
+
+    If parsing fails, return {} and store the error message in the argument `file`, under the key "problem".
+    """
     file["problem"] = ""
     if not text or not redis_server.is_redis_installed():
         return {}

@@ -105,9 +105,11 @@ def describe_error(error):
 def probe_endpoint(state, address, port, passwords, read):
     """Test whether a Redis server or Sentinel accepts a connection and a login at one address and port.
 
-    Return {connects, login}, or {connects, why} after an error. `passwords` has the inventory's password and optionally
-    a fallback. The dict `state` is shared by all probes of one server: the first probe that logs in adds the result of
-    `read(connection)` to it.
+    Return {connects, login}, or {connects, why} after an error. `passwords` lists the inventory's password, optionally
+    followed by a fallback.
+
+    Pass the same dict as `state` for all addresses of one server. After the first successful login, `read(connection)`
+    queries the server, and its result is added to that dict.
     """
     connects, users = False, redis_connection.list_usernames_to_try(port)
     try:

@@ -16,19 +16,24 @@ STARTED = "eady to accept connections"
 
 
 def find_why_start_was_blocked(unit):
-    """Return why the pre-start check, which protects newer data on other instances, kept Redis from starting, or None.
+    """Return why Cistern's pre-start check kept Redis from starting, or None if it did not.
 
-    The result is {message, waits_for: [host]}.
+    The check blocks a start that could overwrite newer data. The result has the check's `message` and the hosts that it
+    is waiting for (`waits_for`).
     """
     return json.loads(start_guard.read_state_file(unit, "blocked") or "null")
 
 
 def find_corrupt_data_file_in_log(want, settings, journal):
-    """Search the Redis log for a corrupt RDB or AOF file since the last successful start; return details or None.
+    """Find a corrupt RDB or AOF file that the Redis log reports since the last successful start.
 
-    The details are the log line (`error`), the `format` ("aof" or "rdb"), the `file` to pass to redis-check-aof or
-    redis-check-rdb, all RDB and AOF paths (`entries`), and whether the unit has Cistern's pre-start data check
-    (`has_guard`).
+    Return None if there is none, otherwise a dict:
+
+    * error: the log line
+    * format: "aof" or "rdb"
+    * file: the path to pass to redis-check-aof or redis-check-rdb
+    * entries: all RDB and AOF paths in the data directory
+    * has_guard: whether Cistern checks the data files before this systemd unit starts
     """
     log = (logs.read_file_tail(want["log"], LOG_BYTES) or "\n".join(journal)).rpartition(STARTED)[2]
     errors = [line for line in log.splitlines() if re.search(f"{AOF_ERRORS}|{RDB_ERRORS}", line)]

@@ -98,18 +98,19 @@ def find_client_certificate_renewal_reason(tls: Certificate, common_name="") -> 
 
 
 def find_reason_to_renew_client_certificate_now(tls: Certificate | None) -> str:
-    """Return why the mTLS client certificate must be replaced now, or "" if it need not be.
+    """Return the reason why the mTLS client certificate must be replaced immediately, or "" if there is none.
 
-    Replacement is not urgent if the only reason is that the certificate is from a previous CA.
+    A certificate whose only problem is that a previous CA issued it can be replaced later, so it also gives "".
     """
     reason = find_client_certificate_renewal_reason(tls) if tls else ""
     return "" if reason == OTHER_CA else reason
 
 
 def detect_client_certificate_from_old_ca(tls: Certificate | None) -> str:
-    """Return a renewal reason if the client certificate is from an old CA and this host already trusts the new CA.
+    """Return a reason to renew the mTLS client certificate if it is from an old CA, otherwise "".
 
-    Otherwise return "". Renewing earlier would lock Cistern out of servers that do not trust the new CA yet.
+    Servers reject a certificate from a CA that they do not trust yet. The reason is therefore returned only once this
+    host's CA bundle contains the new CA.
     """
     return (
         OTHER_CA
@@ -231,7 +232,7 @@ def _normalize_host_name_or_ip(name):
 
 
 def disable_rotation_unless_allowed(tls, may_rotate):
-    """Return a copy of the TLS options. If `may_rotate` is false, the copy does not request a certificate rotation."""
+    """Return a copy of the TLS options, with `rotate` (force a new certificate) off unless `may_rotate` is true."""
     return {**tls, "rotate": tls["rotate"] and may_rotate} if tls else None
 
 

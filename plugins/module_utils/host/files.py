@@ -37,9 +37,9 @@ ANY_OPTIONS = {
 
 
 def merge_secret_content(wanted):
-    """Copy each file specification's `secret_content` into its `content`.
+    """Return a copy of the files to write, in which `secret_content`, where set, replaces `content`.
 
-    Return (the file specifications, the set of paths with secret content).
+    The result is (list of files, set of the paths that have secret content).
     """
     secret = {file["path"] for file in wanted if file["secret_content"] is not None}
     merged = [
@@ -130,9 +130,10 @@ def strip_comments(text):
 
 
 def write_managed_file(want, modified=None):
-    """Create, atomically replace or remove a file, or create a directory.
+    """Create, atomically replace or remove a file, or create a directory, as described by `want`.
 
-    `modified` sets the mtime, so that a cosmetic change does not trigger a restart.
+    A new mtime makes Cistern restart the service that uses the file. To avoid that when only comments change, pass the
+    old mtime as `modified`.
     """
     if want.get("absent"):
         with contextlib.suppress(FileNotFoundError):

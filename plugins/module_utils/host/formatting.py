@@ -13,7 +13,7 @@ def format_size(number, narrow=False):
 
 
 def format_redis_size(number):
-    """Format bytes in the unit `mb` of redis.conf, which is 1 MiB, for messages that also suggest a setting."""
+    """Format a byte count in redis.conf syntax. For example, 1048576 becomes "1mb"."""
     return f"{number / (1 << 20):.1f}".removesuffix(".0") + "mb"
 
 

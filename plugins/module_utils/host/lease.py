@@ -15,10 +15,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 
 
 def acquire_lease(directory: Path, holder: dict, duration: float, replace: str = "") -> dict:
-    """Take or renew the expiring lock (lease) that keeps concurrent playbook runs apart, unless another run has it.
+    """Take or renew the lease, an expiring lock that keeps two playbook runs from changing this host at once.
 
-    Return the lease now in effect, as {holder, renewed, duration}. `holder` identifies a run by its "id". `replace` is
-    the ID of an exited run whose lease may be taken over. Times are seconds on this host's monotonic clock.
+    Return the current lease as {holder, renewed, duration}. The call succeeded if holder["id"] in the result is the
+    caller's run ID; otherwise another run has the lease. To take over the lease of a run that has exited, pass its ID
+    as `replace`. Times are seconds on this host's monotonic clock.
     """
     directory.mkdir(parents=True, exist_ok=True)
     with open(directory / ".mutex", "w", encoding="ascii") as mutex:

@@ -9,9 +9,9 @@ PACKAGED, SYSTEM = "/usr/lib/python3/dist-packages", "/usr/bin/python3"
 
 
 def check_python_libraries(names, packages):
-    """Return a list with one error if Python libraries are missing and apt cannot supply them, otherwise [].
+    """Check that Ansible's Python interpreter can import the libraries in `names`. Return [error message] or [].
 
-    apt can supply them only if Ansible uses a Python interpreter that imports the system's packages.
+    The system Python always passes, because the playbook can install missing libraries for it with apt.
     """
     if _is_system_python():
         return []
@@ -32,9 +32,10 @@ def _is_system_python():
 
 
 def find_missing_library_packages(packages):
-    """Return the apt packages to install for the Python libraries that this interpreter is missing.
+    """Return the apt packages that provide the Python libraries which this interpreter cannot import.
 
-    `packages` is {import name: package}. Return [] if the interpreter cannot use apt's packages.
+    `packages` is {import name: apt package}. Return [] if the interpreter does not use libraries from apt, as in a
+    virtual environment.
     """
     if not _is_system_python():
         return []

@@ -54,11 +54,12 @@ HARMLESS = Hazard(Effect.NONE)
 
 
 def refuse_unconfirmed_risks(steps, hazards: typing.Mapping[str, Hazard], want, have) -> list[Risk]:
-    """Check planned steps for risks of data loss, and raise LosesData unless the operator has confirmed them all.
+    """Raise LosesData if a planned step could lose data and the operator has not confirmed that risk.
 
-    Return the confirmed risks; the caller must keep a copy of the data at risk. `want["confirm"]` lists the names that
-    the operator passed in `cistern_confirm`. `hazards` maps each step type (`step["do"]`) to its risk check; an unknown
-    type raises KeyError.
+    Otherwise return the confirmed risks. The caller must keep a copy of the data that they affect.
+
+    `want["confirm"]` lists the names that the operator passed in `cistern_confirm`. `hazards` maps each step type
+    (`step["do"]`) to its risk check; an unknown type raises KeyError.
     """
     risks: list[Risk] = []
     for step in steps:

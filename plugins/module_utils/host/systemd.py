@@ -147,8 +147,10 @@ def read_journal_tail(unit):
 def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS):
     """Run a systemctl command. Raises RuntimeError with the unit's last journal lines if it fails.
 
-    A unit that fails to start is stopped, because it would restart in a loop, possibly on another server's port or
-    data. Raises Timeout after `seconds`. Pass None only for a unit that has its own TimeoutStartSec.
+    After a failed start, the unit is stopped. Otherwise systemd would keep restarting it, possibly on another server's
+    port or data.
+
+    Raises Timeout after `seconds`. Use seconds=None (no timeout) only for a unit that sets TimeoutStartSec.
     """
     was_stopped = operation == "start" and read_service_state(units[0])["active"] in ("inactive", "failed")
     if operation in ("start", "restart"):

@@ -36,9 +36,10 @@ def main():
 
 
 def format_metrics(known, found):
-    """Return one Prometheus gauge per advisory: 1 if its ID is in `found`, otherwise 0.
+    """Return one Prometheus gauge per Redis security advisory: 1 if this host is affected, otherwise 0.
 
-    `known` is {date, advisories}.
+    `known` has the list of all `advisories` and the `date` of that list. `found` has the IDs of the advisories that
+    affect this host.
     """
     description = f"Whether the installed or running Redis has this vulnerability. Advisories as of {known['date']}."
     return textfile.format_gauges(

@@ -175,8 +175,8 @@ def validate_default_user_password(path, state, password):
 def has_conflicting_default_user(text, password, default_user=True):
     """Whether redis.conf would give the ACL user `default` the wrong password or on/off state at the next start.
 
-    `default_user` is whether the user should be enabled. CONFIG REWRITE adds a `user default` line, which overrides
-    requirepass. Without such a line, the user is always enabled.
+    `text` is the content of redis.conf. The user should be enabled with `password`, or disabled if `default_user` is
+    false. A conflict can arise because CONFIG REWRITE adds a `user default` line, which overrides requirepass.
     """
     state = parse_default_user(text)
     if not default_user:
@@ -206,10 +206,10 @@ def validate_rules(wanted, version):
 
 
 def adjust_user_lines_for_acl_file_change(text, previous_path, path):
-    """Return the text of redis.conf, adjusted for switching to or from an ACL file.
+    """Return the text of redis.conf with its `user` lines adjusted for a change of the aclfile setting.
 
-    If an ACL file will be used (`path` is set), remove all `user` lines. Otherwise, append the `user` lines of the ACL
-    file that was used before (`previous_path`).
+    * When switching to an ACL file (`path`), remove all `user` lines.
+    * When switching away from one (`previous_path`), append that file's `user` lines.
     """
     if path:
         return redis_conf.remove_directives(text, ("user",))

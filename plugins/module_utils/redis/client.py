@@ -36,9 +36,9 @@ class WrongPassword(Exception):
 
 
 def is_redis_installed():
-    """Whether the server is installed.
+    """Whether Redis is fully installed: both the redis-server binary and its OS user exist.
 
-    A package that is only unpacked, by an interrupted or running installation, does not count. Its user is missing.
+    After an interrupted package installation, the binary can exist without the user.
     """
     return os.path.exists(BINARY) and _has_os_user(USER)
 
@@ -50,7 +50,10 @@ def read_installed_version():
 
 @functools.cache
 def read_version(binary):
-    """Return the version of a server or Sentinel binary. Caching is safe because no module installs packages."""
+    """Return the version of a redis-server or redis-sentinel binary.
+
+    The result is cached, because the binary is not upgraded while the Ansible module runs.
+    """
     output = subprocess.run([binary, "--version"], capture_output=True, text=True, check=True).stdout
     match = re.search(r"v=(\S+)", output)
     return match[1] if match else ""
@@ -189,10 +192,10 @@ def set_config_at_runtime(client, values, version):
 
 
 def set_appendonly_and_wait(client, value, seconds=3600):
-    """Enable or disable the AOF, and wait until the file that Redis would load at its next start is complete.
+    """Set appendonly to `value` ("yes" or "no"), and wait until Redis could restart without losing data.
 
-    After enabling AOF, a start before the rewrite has finished would lose all keys. After disabling it, the snapshot is
-    written last, so that it is newer than the abandoned AOF.
+    For "yes", wait for the first AOF rewrite: a restart before it has finished would lose all keys. For "no", save an
+    RDB snapshot, so that the snapshot is newer than the AOF that is left behind.
     """
     client.execute_command("CONFIG", "SET", "appendonly", value)
     if value == "no":

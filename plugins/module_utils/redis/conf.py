@@ -103,11 +103,12 @@ def get_replicaof(text):
 
 
 def preserve_lines_written_by_redis(text, on_disk, follow=None, ours=()):
-    """Return the new redis.conf (`text`) plus the `replicaof` and `user` lines of the existing one (`on_disk`).
+    """Return the new redis.conf (`text`) with the `replicaof` and `user` lines of the old one (`on_disk`) appended.
 
-    Redis writes these lines itself. Lines for the users in `ours` are skipped, because `text` defines them. So is the
-    line for `default`, whose old password would override a new requirepass. If `follow` is given, it replaces the
-    `replicaof` line: "address port" for a replica, or "" for a primary.
+    Redis writes these lines itself, so they must survive an update. Two kinds of `user` lines are dropped: those for
+    Cistern's own users (`ours`), and the one for `default`, whose old password would override a new requirepass.
+
+    To change the `replicaof` line, pass `follow`: "address port" to replicate that primary, or "" to remove the line.
     """
     if follow is not None:
         text += f"replicaof {follow}\n" if follow else ""

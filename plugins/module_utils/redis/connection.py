@@ -96,10 +96,10 @@ def __getattr__(name):
 
 
 def list_usernames_to_try(port):
-    """Return the two ACL users that may accept `redis_password`: "" (meaning `default`) and cistern-admin.
+    """Return the ACL user names to try with `redis_password`, in order: "" (the user `default`), then cistern-admin.
 
-    cistern-admin comes first if the local redis.conf for this port disables `default`, to avoid failed logins in the
-    ACL log. If no local file has this port, it comes first if any of them disables `default`.
+    The order is reversed if the local instance on this port has `default` disabled, to avoid failed logins in the ACL
+    log. If no local instance uses the port, the order is reversed if any local instance has `default` disabled.
     """
     is_default_off = {}
     for path in glob.glob(CONFIG_FILES):

@@ -112,9 +112,9 @@ def has_restarted_since_copy_was_made(server: DataSet, copy: DataSet) -> bool:
 
 
 def has_less_than_half_the_keys(source: DataSet, copy: DataSet) -> bool:
-    """Whether the data set `source` has fewer than half as many keys as `copy`.
+    """Whether a primary's data (`source`) has fewer than half as many keys as a replica's data (`copy`).
 
-    Keys that have expired or been evicted from `source` are counted as still present.
+    Expiry and eviction are not data loss, so the primary's expired and evicted keys are added to its count.
     """
     if not source.exact and not source.keys:
         return False
@@ -130,9 +130,9 @@ def has_fewer_keys(source: DataSet, copy: DataSet) -> bool:
 
 
 def determine_which_has_newer_data(primary: DataSet, replica: DataSet) -> Newest:
-    """Compare a stopped primary's data files with a replica's data, and return which is newer, or Newest.UNCLEAR.
+    """Compare a stopped primary's data files with a replica's data, and return which is newer.
 
-    `replica.age` is None unless the replica is running.
+    The result is Newest.PRIMARY, Newest.REPLICA or Newest.UNCLEAR. For a stopped replica, `replica.age` must be None.
     """
     if source_has_all_writes_of_copy(primary, replica):
         return Newest.PRIMARY
@@ -157,9 +157,13 @@ def determine_which_has_newer_data(primary: DataSet, replica: DataSet) -> Newest
 def select_replicas_by_data_recency(
     primary: DataSet, replicas: typing.Mapping[str, DataSet], verdict: Newest
 ) -> dict[str, DataSet]:
-    """Compare each replica's data with the primary's, and return the replicas for which the result is `verdict`.
+    """Compare each replica's data with the primary's, and return one group of replicas as {name: DataSet}.
 
-    For example, Newest.REPLICA selects the replicas that have newer data than the primary.
+    `verdict` selects the group:
+
+    * Newest.REPLICA: the replica's data is newer.
+    * Newest.PRIMARY: the primary's data is at least as new.
+    * Newest.UNCLEAR: it is unknown which is newer.
     """
     return {name: data for name, data in replicas.items() if determine_which_has_newer_data(primary, data) is verdict}
 

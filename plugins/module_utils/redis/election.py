@@ -42,11 +42,14 @@ def select_shard_nodes(nodes, shard):
 
 
 def elect_instance_to_scan(replication, me, nodes, in_sync=None, is_up=None):
-    """Decide whether the instance on the host `me` runs the key scan, and return the decision with its reason.
+    """Decide whether the local instance is the one whose keys are scanned or backed up. Return an Election.
 
-    Replicas are preferred, in order of host name. `replication` is this instance's INFO replication, and `nodes` lists
-    the deployment's {host, address, port}. `in_sync(node)` returns whether a node is a synchronized replica; omit it if
-    no password is available to query the nodes.
+    The synchronized replica whose host name sorts first is preferred.
+
+    * replication: the local instance's INFO replication
+    * me: the local host name
+    * nodes: the deployment's instances, as [{host, address, port}]
+    * in_sync: a function that logs in to a node and returns whether it is a synchronized replica (optional)
     """
     others = sorted((node for node in nodes if node["host"] != me), key=lambda each: each["host"])
     if replication["role"] == "master":

@@ -77,8 +77,9 @@ def query_version_and_settings(text, users=()):
 def _expand_includes(text):
     """Return the configuration with each include line replaced by the content of the included file.
 
-    `include /dev/null` is added after the last included file, because Redis 7 parses `save` lines differently after any
-    include: each replaces the previous ones (setConfigSaveOption in src/config.c).
+    Redis 7 changes how it parses `save` lines once it has read an include: each line then replaces the previous ones
+    (setConfigSaveOption in src/config.c). To keep that behavior, `include /dev/null` is added after the last included
+    file.
     """
     lines = [f"{line}\n" for line in redis_conf.split_lines(text)]
     end = max(
@@ -195,10 +196,10 @@ def _create_memory_file(text):
 
 @contextlib.contextmanager
 def _provide_config_input(directory, text, account, options):
-    """Yield (stdin, arguments) that pass the configuration to the temporary server.
+    """Yield the (stdin, command-line arguments) that pass a configuration to a temporary Redis server or Sentinel.
 
-    The file contains passwords, so it is unlinked and cannot outlive a killed run. Sentinel requires a named file, but
-    its configuration contains no secrets.
+    A Redis configuration contains passwords, so it is passed on stdin and leaves no file behind. Sentinel accepts only
+    a file path, so its configuration, which has no secrets, is written to `directory`.
     """
     if options:
         path = os.path.join(directory, "sentinel.conf")

@@ -38,9 +38,10 @@ def detect_tls_migration_level(settings):
 
 
 def map_tls_and_plaintext_endpoints_to_inventory(nodes) -> dict[str, str]:
-    """Map each instance's alternate "address port" to the one in the inventory.
+    """Return {second endpoint: endpoint in the inventory} for each instance that has a plaintext and a TLS port.
 
-    Only instances with both a plaintext and a TLS port have an alternate: the port that the inventory does not use.
+    For example, if the inventory uses TLS port 6380 and plaintext port 6379 is also open, the entry is {"10.0.0.1
+    6379": "10.0.0.1 6380"}.
     """
     return {
         node["other"]: Endpoint(node["address"], node["port"]).format_for_comparison()

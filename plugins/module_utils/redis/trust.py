@@ -44,7 +44,7 @@ def find_ca_file(host, port):
 def _read_tls_endpoints_file(path):
     """Read the file that lists the endpoints which use TLS, and return [address, port] for each.
 
-    An entry with a loopback address has a third element: the address of the machine that it belongs to.
+    A loopback address does not identify a machine, so such an entry is [loopback address, port, machine's address].
     """
     try:
         with open(path, encoding="utf-8") as file:
@@ -65,10 +65,10 @@ def _is_local_address(address):
 
 
 def find_client_certificate(path):
-    """Return the (certificate, key) paths for mTLS connections to servers that use the CA file `path`, or None.
+    """Return the (certificate, key) paths of this machine's mTLS client certificate, or None if there is none.
 
-    Prefer the client certificate next to the CA file. Otherwise, use that of another deployment on this machine: a
-    machine that runs only Sentinel has one client certificate for all its deployments.
+    First look in the directory of the CA file `path`, then in the directories of the other deployments. The second case
+    occurs on Sentinel-only machines, where all deployments share one client certificate.
     """
     own_directory, credentials = os.path.dirname(path), os.environ.get("CREDENTIALS_DIRECTORY")
     credential_keys = [os.path.join(credentials, KEY_CREDENTIAL)] if credentials else []

@@ -103,10 +103,11 @@ def format_acl_user_line(user):
 
 
 def list_managed_users(names, users, former=()):
-    """Return the names of the ACL users that Cistern must create, update or remove, never including `default`.
+    """Return the names of the ACL users that Cistern must create, update or remove. `default` is never included.
 
-    These are the desired `users`, plus each existing user (`names`) that starts with "cistern-" or is listed in
-    `former`. A "*" in `former` matches every user.
+    * users: the users that should exist, each a dict with a `name`. All are included.
+    * names: the names of the existing users. Those that start with "cistern-" are included.
+    * former: the names of further users to remove if they exist. The name "*" stands for all existing users.
     """
     removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
     return sorted((removable | {user["name"] for user in users}) - {DEFAULT})
@@ -142,9 +143,10 @@ def normalize_acl_rules_on_server(client, rules_of):
 
 
 def _normalize_rules(words):
-    """Return ACL rules as a comparable string: sorted, and without sanitize-payload.
+    """Return a user's ACL rules as a string that can be compared between servers.
 
-    Their order differs between processes, and defaults may be omitted.
+    The rules are sorted, because servers list them in different orders. The default flag sanitize-payload is removed,
+    because servers do not always list it.
     """
     return " ".join(sorted(word for word in words if word != "sanitize-payload"))
 

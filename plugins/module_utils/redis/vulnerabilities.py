@@ -10,10 +10,11 @@ SERVERS = ("redis-server", "redis-sentinel")
 
 
 def find_unfixed_vulnerabilities(advisories, version, fixed_ids):
-    """Return the advisories that affect a package version.
+    """Return the security advisories that affect a version of the Redis package.
 
-    `fixed_ids` are the CVE IDs in the package's changelog, or None if it has none. Without a changelog, a
-    distribution's backports are unknown and nothing is reported. Packages from packages.redis.io have no backports.
+    `fixed_ids` lists the CVEs that the package's changelog reports as fixed, or is None if there is no changelog.
+    Distributions backport fixes without changing the Redis version, so their packages cannot be assessed without a
+    changelog, and the result is []. Packages from packages.redis.io can be assessed by version alone.
     """
     release = re.match(r"(?:\d+:)?(\d+)\.(\d+)\.(\d+)", version)
     if not release or (fixed_ids is None and not re.search(r"-\d+rl\d", version)):

@@ -32,6 +32,9 @@ def are_writes_blocked_by_aof_error(info):
 
 
 def has_too_few_replicas(info, settings):
-    """Whether writes fail with NOREPLICAS. INFO omits the count if either min-replicas setting is 0."""
+    """Whether a primary rejects writes with NOREPLICAS, because it has fewer good replicas than min-replicas-to-write.
+
+    False if that check is disabled, in which case INFO has no min_slaves_good_slaves field.
+    """
     required = int(settings.get("min-replicas-to-write") or 0)
     return info.get("min_slaves_good_slaves", required) < required

@@ -15,9 +15,9 @@ def parse_lsn(lsn):
 def find_base_backup(node, backups, at):
     """Return the newest backup from which WAL replay can reach a restore point, or None.
 
-    `at` is the time when the point was created. `node` is the point's WAL position on this node: [stanza, timeline,
-    LSN, timeline history]. Later backups are ignored even if their LSN is lower, because LSNs start again on a
-    reinstalled node.
+    `node` is the restore point's WAL position on this node: [stanza, timeline, LSN, timeline history]. LSNs start again
+    when a node is reinstalled, so backups are also compared by time: apart from clock skew, they must precede `at`, the
+    Unix time of the restore point.
     """
     _stanza, timeline, lsn, history = node
     last_positions = {**{each: parse_lsn(switch_lsn) for each, switch_lsn in history}, timeline: parse_lsn(lsn)}
@@ -28,9 +28,10 @@ def find_base_backup(node, backups, at):
 
 
 def find_restore_points_after_size_drop(points):
-    """Detect sharp drops in database size, which suggest data loss, among one cluster's restore points.
+    """Find the restore points at which the database was much smaller than before, which suggests data loss.
 
-    `points` are ordered newest first. Return ({point name: drop in size}, names of the points to keep for recovery).
+    `points` are one cluster's restore points, newest first. Return (drops, names). `drops` is {restore point name:
+    {measure, before, after, from}}. `names` are the restore points to keep so that the data can be recovered.
     """
     return shrink.find_backups_after_size_drop(
         points,
@@ -40,9 +41,10 @@ def find_restore_points_after_size_drop(points):
 
 
 def _get_restore_point_sizes(point):
-    """Return the database sizes (total and per node) recorded with a restore point, to detect data loss.
+    """Return the database size at a restore point, in total and per node, as {label: bytes}.
 
-    A node is compared only while its shard count is unchanged, so that a rebalance is not taken for a loss.
+    Data loss is detected by comparing sizes that have the same label. A rebalance must not look like a loss, so each
+    node's label includes its shard count.
     """
     sizes = point.get("sizes", {})
     by_node = {f"bytes in the {shards} shards of {stanza}": size for stanza, (size, shards) in sizes.items()}

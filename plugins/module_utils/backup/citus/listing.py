@@ -25,10 +25,10 @@ def main(job):
 
 @contextlib.contextmanager
 def open_repository(job, request):
-    """Yield a PgBackRest for the requested stanza, in this node's repository or in another cluster's.
+    """Yield a pgBackRest client for the stanza in request["stanza"], by default this node's stanza.
 
-    request["source"] is {file name: content} of the other repository's configuration. The files are written to the
-    unit's private /tmp, which is deleted when the unit stops.
+    To read another cluster's repository, pass its configuration files in request["source"], as {file name: content}.
+    They are written to the systemd unit's private /tmp, which is deleted when the unit stops.
     """
     config, source = job.config, request.get("source") or {}
     if source:

@@ -36,8 +36,8 @@ METRICS = {
 def record_job_results(job, **runs):
     """Save the results of backup jobs in the state file, and write the Prometheus metrics file.
 
-    Each keyword argument (run, check, verify, point) is the result of one kind of job. Return the newest backup, or
-    None if there is none or the repository is unreachable.
+    The keyword arguments are the results of a backup (`run`), a repository check (`check`), a test restore (`verify`)
+    and a restore point (`point`). Return the newest backup, or None if there is none or the repository is unreachable.
     """
     known = job.load_state()
     facts: dict = {name: {**known.get(name, {}), **each} for name, each in runs.items()}

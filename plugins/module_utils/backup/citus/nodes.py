@@ -46,7 +46,7 @@ def connect_to_coordinator(job, local):
 def hold_cluster_backup_lock(job):
     """Hold the advisory lock on the coordinator that lets only one node run a backup at a time.
 
-    Yield '', or a warning if the coordinator is unreachable.
+    Yield '' once the lock is held. If the coordinator is unreachable, continue without the lock and yield a warning.
     """
     with contextlib.ExitStack() as stack:
         local = stack.enter_context(job.database())

@@ -19,9 +19,10 @@ REQUIRED_POINTS = "cistern_required_points.json"
 
 
 def write_restore_points_to_keep(job):
-    """Write the list of restore points that must stay restorable to the coordinator's data directory.
+    """Write the list of restore points that must stay restorable to a file in the coordinator's data directory.
 
-    If the database was much smaller at the newest restore point than before, return that drop in size, otherwise None.
+    Return None, unless the database was much smaller at the newest restore point than at an earlier one. In that case,
+    return both sizes as {measure, before, after, from}, where `from` names the earlier restore point.
     """
     listed = [each for each in listing.list_restore_points(job.pgbackrest.info()) if each["of"] == job.stanza]
     unlisted = [{"name": name, **record} for name, record in job.load_state().get("points", {}).items()]
@@ -60,9 +61,10 @@ def expire_old_backups(job):
 
 
 def build_retention_options(keep, backups, required, stanza):
-    """Return pgBackRest retention options that keep enough backups to reach every restore point in `required`.
+    """Return pgBackRest retention options that keep enough backups to recover to each restore point in `required`.
 
-    `keep` has the minimum numbers of full and differential backups. `backups` are ordered oldest first.
+    `keep` is the configured minimum number of backups, as {full, differential}. `backups` lists the existing backups,
+    oldest first.
     """
     full, differential = int(keep["full"]), int(keep.get("differential", 0))
     for point in required:

@@ -14,7 +14,10 @@ NUMBERS = ("keys", "bytes", "rdb", "aof_since", "aof_until", "aof_bytes", "taken
 
 
 def main(job):
-    """Run the `list` operation: return all Redis backups, newest first, and the one that was requested."""
+    """List the Redis backups in the repository, newest first, under the key `snapshots`.
+
+    If the request names a backup to restore, also return that backup under the key `snapshot`.
+    """
     with job.locked():
         request = job.request()
         restic, series = job.open_source_repository(request)
@@ -83,10 +86,10 @@ def list_backups(snapshots):
 
 
 def merge_backup_listings(listings, preferred=None):
-    """Merge the backup lists of several hosts into one, recording the host that stores each backup.
+    """Merge the backup lists of several hosts into one, and add `stored_on`, the host that stores each backup.
 
-    `listings` is {host: result of list_backups()}. The host is added as `stored_on`.
-    Hosts that mount the same directory report the same backups. Those count as stored on `preferred`.
+    `listings` is {host: result of list_backups()}. Hosts that mount the same directory list the same backup. It then
+    appears once, with the host `preferred` if that is one of them.
     """
     hosts = sorted(listings, key=lambda host: host == preferred)
     unique = {each["was"]: {**each, "stored_on": host} for host in hosts for each in listings[host]}
@@ -116,9 +119,10 @@ def _find_size_drop_between_backups(older, newer):
 
 
 def _get_backup_size_and_key_counts(backup, emptied):
-    """Return a backup's size and its key counts (total, per database and per shard), for detecting data loss.
+    """Return a backup's size and its key counts (total, per database and per shard), as {label: amount}.
 
-    A shard is compared only while its slots are unchanged, so that a rebalance is not taken for a loss.
+    Data loss is detected by comparing amounts that have the same label. A rebalance must not look like a loss, so each
+    shard's label includes its hash slots.
     """
     databases = {**emptied, **backup.get("databases", {})}
     shards = [part for part in backup.get("parts", ()) if "keys" in part]

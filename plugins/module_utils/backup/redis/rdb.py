@@ -72,7 +72,7 @@ def _monitor_rdb_download(copier, client, path):
 
 
 def require_free_space(path, expected):
-    """Raise BackupFailed if there is no space for a file of `expected` bytes at `path`."""
+    """Raise BackupFailed unless the file system of `path` has `expected` bytes free, plus a safety margin."""
     free = shutil.disk_usage(os.path.dirname(path)).free
     if free < expected + SPARE_BYTES:
         raise BackupFailed(

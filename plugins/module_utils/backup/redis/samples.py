@@ -34,7 +34,11 @@ def compute_key_digest(client, key):
 
 
 def select_unchanged_sampled_keys(connect, drawn):
-    """Return the sampled keys whose value and expiry have not changed since sampling, so the backup must match them."""
+    """Read the sampled Redis keys again, and return those whose value and expiry time have not changed.
+
+    A backup taken between the two reads must contain these values. `drawn` is the result of sample_keys(), and the
+    result has the same form.
+    """
     return {
         (number, key): was
         for (number, key), was in drawn.items()
@@ -48,7 +52,10 @@ def has_same_digest_and_expiry(one, other):
 
 
 def serialize_samples(drawn):
-    """Convert samples to a JSON-serializable list. Keys may contain arbitrary bytes."""
+    """Convert sampled Redis keys to a JSON-serializable list of [database number, key, value hash, expiry time].
+
+    Key names may contain arbitrary bytes, so they are decoded as Latin-1.
+    """
     return [[number, key.decode("latin-1"), *of] for (number, key), of in drawn.items()]
 
 

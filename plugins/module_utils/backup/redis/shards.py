@@ -105,7 +105,8 @@ def wait_for_slot_migrations(job):
 def copy_shard_and_retry_if_slots_moved(job, client, copy):
     """Call `copy()` to download the shard's data, and retry if hash slots migrated meanwhile.
 
-    Return (result of `copy()`, additional manifest fields).
+    Return (result of `copy()`, metadata to store with the backup). The metadata has the shard's hash slots and the
+    output of CLUSTER NODES.
     """
     for _try in range(TRIES):
         before = wait_for_slot_migrations(job)

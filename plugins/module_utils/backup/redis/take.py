@@ -98,7 +98,7 @@ def _elect_backup_source(job):
 
 
 def make_database_connector(job):
-    """Return a function that connects to a database of the instance by number."""
+    """Return a function that takes a Redis database number and returns a client connected to that database."""
     password = job.secret("redis.password").rstrip("\n")
 
     def open_database(number):

@@ -84,7 +84,11 @@ def _verify_shard(job):
 
 
 def _verify_snapshot(job, snapshot):
-    """Load a snapshot into a temporary server and return its manifest. Raise Damaged if the data does not match."""
+    """Test-restore a restic snapshot in a temporary Redis server, and return the backup's manifest.
+
+    The manifest has the key counts and value hashes recorded at backup time. Raise Damaged if the restored data differs
+    from them.
+    """
     shutil.rmtree(job.path("verify"), ignore_errors=True)
     manifest = download_snapshot(job.restic, snapshot, job.path("verify"))
     with TemporaryServer(job.path("verify"), manifest["memory"]) as shadow:

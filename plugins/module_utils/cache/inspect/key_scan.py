@@ -67,7 +67,10 @@ class Scan:
         self._measured_at = self._stats = None
 
     def iter_key_batches(self, client):
-        """Yield the keys of the client's database as lists of (key, TTL in milliseconds or -1, bytes, type)."""
+        """Scan the keys of one Redis database, and yield one list per SCAN page.
+
+        Each entry is (key, TTL, memory usage in bytes, type). The TTL is in milliseconds, or -1 if the key has none.
+        """
         scan_start = next_page_at = time.perf_counter()
         cursor = 0
         while True:

@@ -29,8 +29,8 @@ class Tally:
     def summary(self):
         """Return the key counts and memory use of the database, in total and per cache key family.
 
-        The totals are `keys`, `bytes` and `without_ttl`. `families` has the statistics of each family, and `unknown`
-        those of the keys that match no family's pattern.
+        The totals are `keys`, `bytes` and `without_ttl`. A key family is the set of keys that match one declared
+        pattern. `families` has the statistics of each family, and `unknown` has the statistics of all other keys.
         """
         families = {name: family.summary() for name, family in self._families.items()}
         parts = [*families.values(), unknown := self._unknown.summary()]

@@ -45,7 +45,11 @@ def _read_credential(name):
 
 
 def scan_keys_and_write_metrics(job):
-    """Scan the keys and write the metrics file, if this instance is the one chosen for scans. Return a log message."""
+    """Scan the Redis keys and write their statistics to a Prometheus metrics file. Return a log message.
+
+    Only one instance per deployment or cluster shard scans its keys, preferably a replica. The other instances skip the
+    scan.
+    """
 
     def connect_to_database(number):
         return connection.connect_to_first_address(job["addresses"], job["port"], job["password"], job["user"], number)

@@ -146,7 +146,8 @@ def _parse_slow_log_entry(entry):
 def measure_latency(client):
     """Measure the median PING time and read the events of the Redis latency monitor.
 
-    Return {threshold, events, doctor, ping_usec}. The server records no events while the threshold is 0.
+    Return {threshold, events, doctor, ping_usec}. `threshold` is latency-monitor-threshold in milliseconds (0 disables
+    the monitor), and `doctor` is the output of LATENCY DOCTOR.
     """
     threshold = read_setting(client, "latency-monitor-threshold")
     try:

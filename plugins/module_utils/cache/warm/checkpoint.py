@@ -47,15 +47,16 @@ class Checkpoint:
     def get_resume_position(self, name, digest, shortest):
         """Return the position in the data source at which cache warming resumes, or None to start from the beginning.
 
-        `shortest` is the shortest TTL of the warmed keys, in seconds.
+        `shortest` is the shortest TTL of the warmed keys, in seconds. If warming began longer ago than that, keys may
+        have expired, so the result is None.
         """
         positions = self._get_checkpoint_if_still_valid(read_json_file(self._path), name, digest)
         return tuple(positions["position"]) if positions and self._now() - positions["began"] <= shortest else None
 
     def get_first_warmed_keys(self, name):
-        """Return the first keys that an earlier warming run wrote for a cache key family.
+        """Return the names of the first few keys that an interrupted cache warming wrote for the key family `name`.
 
-        If Redis no longer has all of them, warming must start over instead of resuming.
+        The caller checks that these keys still exist in Redis before it resumes warming.
         """
         return read_json_file(self._path).get(name, {}).get("first", [])
 

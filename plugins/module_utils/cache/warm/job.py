@@ -84,11 +84,12 @@ def make_cancel_and_timeout_check(job, stops=None):
 
 
 def warm_all_key_families(job, directory, on_report=None, stops=None, probe=False):
-    """Warm all cache key families of a job and return a report for each. Does nothing on a replica.
+    """Load all of a warming job's cache key families into Redis. Does nothing on a replica.
 
-    The result has the `reports`, the number of `evicted` keys, whether the server is a `primary`, and if so its hash
-    `slots`. `on_report` receives the result whenever it changes. With `probe`, families that are already warm are
-    skipped.
+    Return {reports, evicted, primary}: one progress report per family, the number of keys that Redis evicted meanwhile,
+    and whether the server is a primary. For a primary, `slots` has its hash slots.
+
+    `on_report(result)` is called after each update. If `probe` is true, families that are already warm are skipped.
     """
     reports = [warm.create_progress_report(name) for name in job["families"]]
     result = {"reports": reports, "evicted": 0, "primary": True}
@@ -125,11 +126,18 @@ def warm_all_key_families(job, directory, on_report=None, stops=None, probe=Fals
 
 
 def preview_warming(job, samples):
-    """Estimate for check mode how many rows each cache key family would load, and how many keys are missing.
+    """Estimate what cache warming would load, for check mode. Return None on a replica.
 
-    Return one dict per family, or None on a replica. `certain` is whether `rows` is exact, `missing` counts the absent
-    keys among the `probed` ones, and `why` is any error. For source files that are not on this host, `samples` supplies
-    {family: {rows, keys}}.
+    Otherwise return one dict per cache key family:
+
+    * family: its name
+    * rows: the number of rows in its data source
+    * certain: whether that number is exact
+    * probed: how many of its keys were looked up in Redis
+    * missing: how many of those do not exist
+    * why: an error message, or ""
+
+    If a family's source file is not on this host, pass its row count and keys in `samples`, as {family: {rows, keys}}.
     """
     connection, found = connect_to_instance(job), []
     try:

@@ -23,9 +23,10 @@ class Slots:
         return not self.divided or compute_key_slot(key) in self._own
 
     def build_checkpoint_id(self, source):
-        """Return a digest of the warming source and this node's hash slots. Warming resumes only if it is unchanged.
+        """Return a string that identifies the cache warming's data source and this node's hash slots.
 
-        After a change of slots, rows that were skipped earlier may belong to this node.
+        The string is saved with the progress. If it differs at the next run, warming starts over instead of resuming,
+        because rows that were skipped for other nodes may now belong to this node.
         """
         return " ".join([source.digest, *convert_to_ranges(self._own)])
 

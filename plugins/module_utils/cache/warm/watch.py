@@ -34,8 +34,8 @@ def detect_restart_or_failover(before, now):
 def watch_for_restart_or_failover(job, directory, fill, stops=lambda: False, sleep=time.sleep):
     """Poll the Redis server, and call `fill(trigger)` to warm the cache after each restart or failover.
 
-    The server's run ID and role are saved on disk, so that a reboot is detected too. After a restart or failover, they
-    are saved only once `fill` returns True, so that an interrupted warming is repeated.
+    These events are detected by comparing the server's run ID and role with values saved on disk. The saved values are
+    updated once `fill` returns True. An interrupted warming is therefore repeated, even after a reboot.
     """
     path, connection = os.path.join(directory, "seen.json"), None
     before = checkpoint.read_json_file(path)

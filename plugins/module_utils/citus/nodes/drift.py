@@ -32,10 +32,11 @@ def read_nodes_and_shard_balance(connection, want: Want) -> Have:
 
 
 def detect_membership_drift(params):
-    """Check whether the cluster's nodes differ from the inventory, and report their health.
+    """Check whether the Citus cluster's nodes differ from the inventory, and report their health.
 
-    Return {differs, notes, health}. If a change would lose data, `refused` lists the reasons. An error sets `differs`
-    instead of raising, so that the citus_node module runs later and reports the error.
+    Return {differs, notes, health}: whether changes are needed, warnings, and health problems. If a change would lose
+    data, `refused` lists the reasons. If the check itself fails, `differs` is true; the citus_node module then runs and
+    reports the error.
     """
     want = typing.cast("Want", {**params, "check": True})
     try:

@@ -144,7 +144,7 @@ def _find_problems_blocking_plan(want: Want, have: Have, steps: list[Step], drai
 def _check_node_reachability_and_version(want: Want, have: Have, drained, forgotten):
     """Yield (message, is_fatal) for each node that is unreachable, lacks Citus or has another Citus version.
 
-    In check mode, a new node may not be installed yet.
+    In check mode, the first two problems are not fatal for a new node, because the playbook has not installed it yet.
     """
     hosts = map_endpoints_to_hosts(want)
     for endpoint, answer in have["answers"].items():

@@ -39,9 +39,9 @@ class Restore:
         self.unit = f"postgresql@{node['version']}-{node['cluster']}.service"
 
     def _create_restore_journal(self, **entries):
-        """Start a new restore progress file (the journal), discarding the entries of any earlier restore.
+        """Create the file that records this restore's progress, replacing the file of any earlier restore.
 
-        Otherwise, the data directory that an earlier restore replaced could be mistaken for this restore's.
+        The old file names a data directory from the earlier restore, which this restore must not use.
         """
         self.journal = journals.write_journal(self.programs.state, Journal(**entries))  # type: ignore[typeddict-item]
 
@@ -53,7 +53,10 @@ class Restore:
         return self.journal.get("state", "")
 
     def _is_in_progress(self):
-        """Whether this node has begun restoring the requested restore point, and some node has not finished yet."""
+        """Whether this node has already begun a restore to the requested restore point that is still unfinished.
+
+        A restore is unfinished until all nodes of the cluster have completed it.
+        """
         ended = self._restore_state == "done" and not self.plan.get("is_resumed")
         return not ended and self.journal.get("point") == self.plan["point"]
 

@@ -17,9 +17,10 @@ def _get_backup_path(want: Want) -> str:
 
 
 def back_up_settings(want: Want, have: Have) -> None:
-    """Copy the PostgreSQL settings file before it is replaced, so that the change can be rolled back.
+    """Back up the PostgreSQL settings file before it is replaced, so that the change can be rolled back.
 
-    An existing copy is kept unless the running server has applied every setting in the current file.
+    The backup should hold settings that are known to work. An existing backup is therefore overwritten only if the
+    server is running with all settings of the current file.
     """
     current, running = have["files"][want["conf"]["path"]], have["running"]
     is_in_effect = running and not any(row["pending_restart"] for row in running["settings"].values())
@@ -35,8 +36,8 @@ def discard_settings_backup(want: Want) -> None:
 def restore_previous_settings(want: Want, have: Have) -> bool:
     """Roll back the PostgreSQL configuration files. Return whether any file was restored.
 
-    The file with the server settings is restored from its backup copy. Other files, such as pg_hba.conf, get the
-    content that was recorded in `have` before the change.
+    The server settings are restored from the backup that back_up_settings() made. Other files, such as pg_hba.conf, are
+    restored from `have`, the node's state as read before the change.
     """
     restored = False
     for file in want["files"]:

@@ -81,7 +81,8 @@ def compute_default_settings(machine, cluster):
 def _compute_memory_settings(total, clients):
     """Compute the PostgreSQL memory settings from the host's memory (`total`, in MB) and the connection limit.
 
-    shared_buffers gets a quarter of the memory. work_mem is sized to use another quarter if one in four clients sorts.
+    shared_buffers gets 25% of the memory. Another 25% is divided up as work_mem, on the assumption that a quarter of
+    the clients run a sort at the same time.
     """
     return {
         "shared_buffers": _format_megabytes(max(128, total // 4)),

@@ -139,9 +139,9 @@ def _foreign_key_joins_distribution_columns(key: Key, tables: dict[str, Table], 
 
 
 def _check_citus_managed_local_table(name, have: Have):
-    """Yield an error if a table cannot be distributed because it is a Citus-managed local table with foreign keys.
+    """Yield an error if the table is a Citus-managed local table with foreign keys, which cannot be distributed.
 
-    A foreign key to a reference table converts a local table to a managed one.
+    Citus starts to manage a local table when a foreign key links it to a reference table.
     """
     if have["tables"][name]["managed"] and _find_tables_linked_by_foreign_keys(name, have) != {name}:
         yield (

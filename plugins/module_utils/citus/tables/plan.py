@@ -51,10 +51,10 @@ def _validate_tables_and_apply_defaults(want: Want) -> dict[str, Table]:
 
 
 def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, Group]:
-    """Assign each distributed table to its Citus colocation group. Return {table: group}.
+    """Assign each distributed table to its Citus colocation group. Return {table: {head, default, shards}}.
 
-    A group has an identifying name (`head`), whether it uses Citus' default colocation (`default`), and its shard count
-    or None (`shards`).
+    `head` is the name that identifies the group. `default` is whether the group uses Citus' default colocation.
+    `shards` is its shard count, or None if the inventory sets none.
     """
     distributed = {name: table for name, table in tables.items() if table["type"] == "distributed"}
     heads = {name: _resolve_colocation(name, distributed, tables, have) for name in distributed}
@@ -75,7 +75,10 @@ def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, 
 
 
 def _resolve_colocation(name, distributed, tables: dict[str, Table], have: Have):
-    """Follow a table's `colocate_with` setting from table to table, and return the last table or group name."""
+    """Return the name that identifies a table's colocation group.
+
+    A table's `colocate_with` can name another table, which can name a third. The result is the last name in that chain.
+    """
     seen = [name]
     while True:
         to = distributed[seen[-1]]["colocate_with"] or DEFAULT

@@ -13,9 +13,10 @@ ENABLED = "/etc/systemd/system/*.wants/*.service"
 def list_unmanaged_redis_units_enabled_at_boot(ours, directories, pattern=ENABLED):
     """List the Redis and Sentinel systemd units that start at boot but are not managed by Cistern.
 
-    Return [{unit, program, conf, port, addresses, directory}]. `ours` names the managed units. Units with an unreadable
-    configuration file are omitted. A data directory that is one of `directories` under another path, such as a symlink,
-    is reported with the path from `directories`.
+    Return [{unit, program, conf, port, addresses, directory}]. Units with an unreadable configuration file are omitted.
+
+    `ours` names Cistern's own units, and `directories` lists their data directories. If another unit reaches one of
+    these through a symlink, the result shows Cistern's path, so that the conflict is visible.
     """
     found = {os.path.basename(path): path for path in sorted(glob.glob(pattern))}
     units = [_parse_unit(name, path) for name, path in found.items() if name not in ours]

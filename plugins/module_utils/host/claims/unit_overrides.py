@@ -19,8 +19,9 @@ KNOWN = {"path": "", "value": ""}
 def find_custom_unit_overrides(name, directories=DIRECTORIES):
     """Find the custom unit files and drop-ins that override a systemd unit's ExecStart or User.
 
-    Return {setting: [{path, value}]} with the values in effect. Settings that are not overridden are omitted. For a
-    value from the package or from Cistern, `path` and `value` are "".
+    Return {setting: [{path, value}]}: each value in effect and the file that sets it. Only overridden settings are
+    included. ExecStart can have several values; any that come from the package or from Cistern appear as {path: "",
+    value: ""}.
     """
     found = {key: [KNOWN] for key in KEYS}
     for path in _find_unit_file(name, directories):
@@ -42,16 +43,20 @@ def _has_custom_value(values):
 
 
 def _attach_source_path_to_values(path, values):
-    """Pair each effective value of a systemd setting with the file that sets it, as [{path, value}].
+    """Return [{path, value}] for the values that the unit file at `path` assigns to one systemd setting.
 
-    An empty value resets the setting, so only the values after the last empty one count.
+    An empty assignment, such as `ExecStart=`, resets the setting, so the values before it are dropped.
     """
     last = max((number for number, value in enumerate(values, 1) if not value), default=0)
     return [KNOWN if is_managed_file(path) else {"path": path, "value": value} for value in values[last:]]
 
 
 def _list_drop_in_directory_names(unit):
-    """Return the names under which systemd looks for a unit's drop-ins: its own name, template, prefixes and type."""
+    """Return the names of the directories (without ".d") in which systemd looks for a unit's drop-ins.
+
+    For redis-server@main.service, they are redis-server@main.service, redis-server@.service, redis-.service and
+    service.
+    """
     stem, _dot, kind = unit.rpartition(".")
     names = [unit] + ([f"{stem.split('@')[0]}@.{kind}"] if "@" in stem else [])
     prefix = stem.split("@")[0]

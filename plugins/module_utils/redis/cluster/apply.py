@@ -62,7 +62,10 @@ class Run:
         return handlers[step["do"]](step)
 
     def _mark_pending_migrations_on_targets(self, steps: list[Step]):
-        """Set one slot to IMPORTING on each node that will receive slots, so a rerun detects unfinished migrations."""
+        """Before migrating slots, set one slot to IMPORTING on each node that will receive slots.
+
+        If the playbook is interrupted, the next run sees that slot and resumes the migration.
+        """
         # Skip nodes that are still replicas: they reject SETSLOT, and a failover would leave a marked slot without an
         # owner.
         replicas = {step["at"] for step in steps if step["do"] in ("fail over", "detach")}
@@ -176,8 +179,8 @@ class Run:
     def _wait_until_ready_to_migrate(self, source, target):
         """Wait until both nodes of a slot migration accept writes and know which slots the source node owns.
 
-        A new node needs a few seconds to learn the slot owners. It would never learn the owner of a slot that is set to
-        IMPORTING before then.
+        A new node needs a few seconds to learn the slot owners through gossip. It ignores gossip about IMPORTING slots,
+        so the migration must not start earlier.
         """
         until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
         for endpoint in (source, target):

@@ -60,9 +60,10 @@ class AtomicMigrator(SlotMigrator):
         self.chunk = max(1, int(len(remaining) * min(4.0, TARGET_TASK_SECONDS / (time.monotonic() - began))))
 
     def _find_partly_migrated_slots(self, slots: list[int]) -> list[int]:
-        """Set the slots to IMPORTING on the target node, and return those in which it already has keys.
+        """Set the slots to IMPORTING on the target node, and return the slots in which the target already has keys.
 
-        An atomic slot migration would delete these keys. Redis counts them only while the slot is IMPORTING.
+        Redis reports these keys only for IMPORTING slots. They must be found first, because an atomic slot migration
+        would delete them.
         """
         self._set_slots_importing([OpenSlot(slot=slot, state="importing", node=self._ids["source"]) for slot in slots])
         counts = self.target.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])

@@ -185,7 +185,11 @@ def has_no_address(endpoint: str) -> bool:
 def _find_nodes_needing_cluster_meet(views: dict[str, NodeView], members: list[str]) -> list[str]:
     """Return the endpoints of the nodes that need CLUSTER MEET to join the cluster.
 
-    A node needs it if a member does not know the node or has its old address, or if the node does not know a member.
+    That applies to a node in any of these cases:
+
+    * It does not list every member in CLUSTER NODES.
+    * A member does not list it.
+    * A member lists it with an old address.
     """
     member_ids = {views[endpoint]["id"] for endpoint in members}
     return [

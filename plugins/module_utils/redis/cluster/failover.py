@@ -19,9 +19,10 @@ ATTEMPT_SECONDS, ATTEMPTS = 7, 4
 
 
 def find_primary(have: Have, replica: str, hosts) -> str:
-    """Return the endpoint of a replica's primary, or "" if the node is itself a primary.
+    """Return the endpoint of the primary that a cluster replica follows, or "" if the node is itself a primary.
 
-    Raises Refused if the primary responds and the cluster is degraded.
+    Raises Refused if the replica is unreachable. While the primary is reachable, any health problem in the cluster also
+    raises Refused.
     """
     view = have["nodes"][replica]
     if not view["answers"]:
@@ -42,9 +43,10 @@ def find_primary(have: Have, replica: str, hosts) -> str:
 
 
 def plan_takeover(have: Have, replica: str, primary: str) -> list[dict]:
-    """Return the step that promotes a replica in place of `primary`, or [] if the node is already a primary.
+    """Return a list with the CLUSTER FAILOVER step that promotes `replica`.
 
-    `primary` is the result of find_primary(). The step's `how` is the CLUSTER FAILOVER option.
+    `primary` is the endpoint of its current primary. If it is "", the node is already a primary and the list is empty.
+    In the step, `how` is FORCE or TAKEOVER if the primary is unreachable, otherwise "".
     """
     view = have["nodes"][replica]
     responds = view["knows"][view["id"]]["of"] in {each["id"] for each in select_reachable_nodes(have).values()}

@@ -17,8 +17,10 @@ JOINING_FLAGS = ("handshake",)
 def find_cluster_members(views: dict[str, NodeView]) -> list[str]:
     """Return the endpoints of the nodes that already belong to the Redis Cluster, according to CLUSTER NODES.
 
-    A node is a member if it lists at least half of the nodes and at least half of them list it. The first test excludes
-    a node after CLUSTER RESET, and the second excludes one after CLUSTER FORGET.
+    A member must meet two conditions:
+
+    * It lists at least half of the nodes. A node after CLUSTER RESET does not.
+    * At least half of the nodes list it. After CLUSTER FORGET, they do not.
     """
     groups = _group_nodes_by_gossip_connection(views)
     if not groups:
@@ -80,10 +82,12 @@ def validate_unique_node_ids(views: dict[str, NodeView], hosts):
 
 
 def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endpoints: list[str], hosts, owner, served):
-    """Raise Refused if a joining node belongs to another cluster, or if adding it could lose keys.
+    """Raise Refused if a joining node belongs to another cluster, or LosesData if adding it could lose keys.
 
-    A node with keys may join only if it keeps all its slots, and either was a member before or has only slots that no
-    member owns. `served` has each slot's current owner, and `owner` its owner after the join.
+    A primary with keys may join only if it keeps all its slots. Unless it was a member before, these slots must also be
+    unassigned in the cluster.
+
+    Two lists give the ID of the node that owns each slot: `served` before the join, and `owner` after it.
     """
     # Match by ID, because a new node does not know its own address.
     member_ids = {name for endpoint in member_endpoints for name in views[endpoint]["knows"]} | {

@@ -126,9 +126,9 @@ class SlotMigrator:
         self._execute_with_asking_command(self.source, "DEL", key)
 
     def _overwrite_target_keys(self, keys):
-        """Migrate keys that already exist on the target node, overwriting the target's values (MIGRATE REPLACE).
+        """Migrate keys that exist on both nodes, overwriting the target node's values (MIGRATE REPLACE).
 
-        The source owns the slot, so clients have seen its values.
+        Clients read these keys from the source node, which still owns the slot, so its values are the ones to keep.
         """
         for key in keys:
             if not self._exists_on_source(key):

@@ -22,11 +22,13 @@ class Move(typing.NamedTuple):
 
 
 def plan_slot_migrations(want: Want, have: Have, now: Topology, chosen: list[str], settled: set[int]) -> list[Step]:
-    """Return the slot migrations that fill new primaries and empty the primaries that are no longer needed.
+    """Return the slot migrations that give slots to new primaries and drain the primaries that are no longer needed.
 
-    `chosen` lists the nodes that should be primaries. An interrupted rebalance is completed. Other imbalances are left
-    alone, because the operator may have balanced the slots by memory. Slots in `settled` already have a migration and
-    are skipped. The planned owners are recorded in `now`.
+    An interrupted rebalance is also completed. Any other uneven distribution is kept, because the operator may have
+    balanced the slots by memory usage.
+
+    `chosen` lists the IDs of the nodes that should be primaries. `settled` has the slots to skip because their
+    migration is already planned. The topology `now` is updated with the new slot owners.
     """
     serving = now.list_primaries()
     is_empty = any(name not in serving for name in chosen)
@@ -72,9 +74,10 @@ def divide_slots_by_weight(weights: typing.Mapping[str, float]) -> dict[str, int
 def compute_slot_moves(
     owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, float], weigh=None
 ) -> list[Move]:
-    """Return the slot moves that give each primary its `wanted` share. A primary not in `wanted` loses all slots.
+    """Return the slot moves that balance the primaries, moving slots from the most overloaded to the most underloaded.
 
-    Slots go from the largest surplus to the largest deficit. `weigh(slot)` returns a slot's weight, by default 1.
+    `owned` is {primary: its current slots}, and `wanted` is {primary: its target load}. A primary without a target
+    gives up all its slots. Load is the number of slots, or the sum of `weigh(slot)` if that function is given.
     """
     slots = {name: sorted(each) for name, each in owned.items()}
     is_unweighted, weigh = weigh is None, weigh or (lambda slot: 1)

@@ -60,8 +60,9 @@ def plan_open_slot_repairs(want: Want, have: Have, now: Topology, chosen: list[s
 def _find_migration_target(slot: int, owner: str, views: dict[str, NodeView], chosen: list[str]) -> str | None:
     """Return the ID of the node that was receiving a slot when its migration was interrupted, or None.
 
-    Only nodes in `chosen` count. Normally this is the node that the slot's owner reports as the target. If only other
-    nodes are importing the slot, it is the one of them with the most keys in that slot.
+    This is normally the node to which the slot's owner is MIGRATING it. If that node is not IMPORTING the slot but
+    others are, the one with the most keys in the slot is returned. Only the nodes that should be primaries (`chosen`)
+    are considered.
     """
     importing = {
         name: view.get("held", {}).get(slot, 0)

@@ -16,9 +16,10 @@ def compute_primary_count(nodes, replicas: int) -> int:
 
 
 def select_primaries(nodes: list[Member], wanted: int, present: typing.Sequence[str] = ()) -> list[str]:
-    """Choose `wanted` nodes as primaries, spread over machines and then zones, and return their endpoints.
+    """Choose which cluster nodes should be primaries, and return their endpoints. `wanted` is how many to choose.
 
-    The current primaries, `present`, are kept.
+    The current primaries (`present`) are chosen first. Further ones are spread over different machines and, as a second
+    priority, over different zones.
     """
     chosen = [each for each in nodes if each["endpoint"] in present][:wanted]
     while len(chosen) < min(wanted, len(nodes)):
@@ -42,10 +43,13 @@ def _count_nodes_in_same_failure_domain(node, others, domain):
 def assign_replicas(
     nodes: list[Member], of: typing.Sequence[str], wanted: int, present: typing.Mapping[str, str]
 ) -> dict[str, str]:
-    """Assign each node that is not a primary to a primary, and return {replica endpoint: primary endpoint}.
+    """Choose a primary for each cluster node that should be a replica. Return {replica endpoint: primary endpoint}.
 
-    `of` lists the primaries, and `present` is the current assignment. Where possible, each primary gets `wanted`
-    replicas on other machines and in other zones, and replicas keep their current primary.
+    * of: the endpoints of the primaries
+    * wanted: the number of replicas per primary
+    * present: the current assignment, in the same form as the result
+
+    Where possible, a replica is on another machine and in another zone than its primary, and keeps its current primary.
     """
     by_endpoint = {each["endpoint"]: each for each in nodes}
     free = [each for each in nodes if each["endpoint"] not in of]

@@ -53,9 +53,9 @@ def find_active_slot_import(client) -> Task | None:
 
 
 def list_open_slots(client) -> list[OpenSlot]:
-    """Return a list that describes the node's running atomic slot import, or [] if there is none.
+    """Report the node's running atomic slot migration as if it were a classic migration with one IMPORTING slot.
 
-    The list has one entry: the import's last slot, in the form of an IMPORTING slot from CLUSTER NODES.
+    Return [OpenSlot] for the last slot that the node is importing, or [] if no import is running.
     """
     found = find_active_slot_import(client)
     return [OpenSlot(slot=found.slots[-1], state="importing", node=found.source)] if found else []

@@ -18,8 +18,8 @@ class DefaultUserInUse(Refused):
 def plan_steps_before_tls_change(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that prepare a Redis instance for a TLS change.
 
-    Changed certificates are reloaded. If replication switches between the plaintext and TLS ports, the Sentinels are
-    stopped from reconfiguring replicas, because they would switch them back to the old port.
+    One step reloads changed certificates. Another is needed when replication moves between the plaintext and TLS ports:
+    it stops the Sentinels from reconfiguring replicas, because they would move them back to the old port.
     """
     steps: list[Step] = []
     if want["certificate"] and running.get("tls-port", "0") != "0" and not {*CERTIFICATES} & {*drift}:
@@ -36,8 +36,9 @@ def plan_steps_before_tls_change(want: Want, have: Have, running: Settings, drif
 def plan_acl_and_password_changes(want: Want, have: Have, running: Settings, drift) -> list[Step]:
     """Return the steps that change the ACL users and passwords of a running server.
 
-    While `default` is disabled, Cistern, replicas and Sentinels log in as dedicated users. When `default` is enabled
-    again, those users are still in use, so they are removed only by the next playbook run.
+    If the user `default` is disabled, Cistern, the replicas and the Sentinels each log in with their own ACL user. The
+    playbook run that enables `default` again keeps these three users, because they are still in use. The next run
+    removes them.
     """
     found = plan_acl_user_changes(have, running)
     if want["default_user"] and (want["default_returns"] or not have["default_on"]):
@@ -50,7 +51,10 @@ def plan_acl_and_password_changes(want: Want, have: Have, running: Settings, dri
 
 
 def plan_default_user_password_change(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps that set the ACL user `default`'s password if requirepass cannot, as with an ACL file."""
+    """Return the steps that set the password of the ACL user `default` with ACL SETUSER, or [] if none are needed.
+
+    They are needed where CONFIG SET requirepass is not enough, for example when the server uses an ACL file.
+    """
     state = have["acl_default"]
     if state:
         if running["aclfile"] != have["acl_file"]:

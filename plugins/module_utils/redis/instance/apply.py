@@ -48,10 +48,10 @@ STEP_FAILURES = (redis_server.RedisError, Failed, OSError, RuntimeError)
 
 
 def apply_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
-    """Apply the planned changes to a Redis instance. Before and after a restart, wait until replication is in sync.
+    """Apply the planned changes to a Redis instance. Raises RuntimeError, or its subclass rollback.StartFailed.
 
-    `replan(want, link)` returns the new state and steps after a switchover. `link` holds the connection to the server.
-    Raises RuntimeError, or its subclass rollback.StartFailed.
+    Before and after a restart, wait until the replicas are in sync. `link.client` is the connection to the server. A
+    switchover changes the instance's role, so `replan(want, link)` is then called to get (new state, remaining steps).
     """
     if want["restart"]:
         wait_until_replicas_in_sync(want, have, link, seconds=30)

@@ -70,9 +70,10 @@ def _list_save_points(rows):
 
 
 def _format_final_save_points(rows):
-    """Return the `save` lines for the end of redis.conf, which replace all earlier save points.
+    """Return the `save` lines for the end of redis.conf, which replace the save points of any included file.
 
-    After an include, Redis 7 keeps only the last save line. Redis 6 accepts only one save point per line.
+    For Redis 7 and later, all save points go on one line, because only the last `save` line counts after an include.
+    For Redis 6, each save point needs its own line.
     """
     points = _list_save_points(rows)
     if (

@@ -113,8 +113,9 @@ def _format_failure(connection, why):
 def verify_sentinel_connections_and_health(want, observe):
     """Test a Sentinel's connections, then wait until it reports no problems. Raises Refused if a connection fails.
 
-    Return ({monitor name: [remaining problem]}, errors). `errors` repeats the problems of those deployments whose hosts
-    are all in the current play; in other deployments, hosts may be down on purpose.
+    Return (problems, errors). `problems` is {monitor name: [message]} for all problems that remain after the wait.
+    `errors` lists those that must fail the playbook. A deployment's problems are errors only if all its hosts are in
+    the current play, because other hosts may be down on purpose.
     """
     verify_connections(list_sentinel_connections_to_test(want, observe()))
     complete = [each["name"] for each in want["deployments"] if _are_all_members_in_play(each, want["hosts_in_play"])]

@@ -21,7 +21,10 @@ AVAILABILITY_SETTINGS = re.compile(
 
 
 def could_step_fix_outage(step: Step) -> bool:
-    """Whether a planned change could fix an outage. If so, check mode does not fail because of that outage."""
+    """Whether a planned change to a Redis instance could fix an outage, as raising maxmemory can.
+
+    Check mode does not apply the change, so it uses this to avoid failing on an outage that a real run may fix.
+    """
     if step["do"] == "set":
         return any(map(AVAILABILITY_SETTINGS.match, step["want"]))
     return step["do"] != "write" or not step["path"].endswith(".conf")

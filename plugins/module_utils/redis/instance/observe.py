@@ -268,10 +268,13 @@ def _list_plaintext_clients(client, running):
 
 
 def _read_acl_user_rules(want: Want, have: Have, text, link: Link):
-    """Record in `have` each managed ACL user's rules: as desired, as in redis.conf and as on the running server.
+    """Read the rules of each ACL user that Cistern manages, and store them in the instance state `have`.
 
-    The rules are "" if the user does not exist. While an upgrade awaits a restart, existing users on the running server
-    are assumed to be correct, because Redis versions format the same rules differently.
+    Three versions are stored: from the inventory (`wanted`), from redis.conf (`on_disk`) and from the server
+    (`running`). "" means that the user does not exist.
+
+    Redis versions format the same rules differently. Between a package upgrade and the restart, the rules of the
+    server's existing users cannot be compared, and are assumed to be correct.
     """
     running = redis_users.read_users(link.client) if link.client else {}
     if running:

@@ -31,7 +31,10 @@ def find_data_settings_of_stopped_server(have: Have, text) -> Settings:
 
 
 def has_data_at_new_data_path(have: Have) -> bool:
-    """Whether an empty, running server is about to switch to a data directory or file name that already holds keys."""
+    """Whether the inventory changes the data directory or file names of a server to files that already contain keys.
+
+    This is checked only for a running server that has no keys; otherwise the result is False.
+    """
     if not have["running"] or have["keys"]:
         return False
     moved = _override_data_paths(have["running"], have["wanted"])
@@ -122,8 +125,10 @@ def save_data_before_restart(client, unit, old: Settings, new: Settings, carry):
 def needs_safety_copy(have: Have) -> bool:
     """Whether the RDB and AOF files must be copied before the change is applied.
 
-    They must if the operator confirmed a risk of data loss, or if `appendonly` in redis.conf does not match the data
-    files of a stopped server.
+    A copy is needed in two cases:
+
+    * The operator has confirmed a change that could lose data.
+    * A stopped server has its data in one format (RDB or AOF), but `appendonly` in redis.conf selects the other.
     """
     configured = have["running"] or have["on_disk"] or have["wanted"]
     return bool(have["confirmed"]) or configured.get("appendonly") != have["current"].get("appendonly")

@@ -206,8 +206,8 @@ def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step
 def select_restart_steps(steps: list[Step], want: Want, with_file=True) -> list[Step]:
     """Return the planned steps that belong to the restart of Redis, or [] if no restart is planned.
 
-    Writing redis.conf is one of them, because a switchover before the restart runs CONFIG REWRITE and would undo an
-    earlier write. It is left out if the operator requested the restart or `with_file` is false.
+    A switchover runs CONFIG REWRITE, so redis.conf must be written between the switchover and the restart. The result
+    therefore includes that write, unless `with_file` is false or the operator requested the restart.
     """
     if not any(step["do"] in RESTART for step in steps):
         return []

@@ -54,10 +54,10 @@ def find_risks_of_reconnecting_replica(_step: Step, want: Want, have: Have):
 
 
 def _find_risks_of_starting_primary(want: Want, have: Have):
-    """Yield a data loss risk for each replica whose data may or may not be newer than the stopped primary's.
+    """Yield a data loss risk for each replica where it is unclear whether it or the stopped primary has newer data.
 
-    Starting the primary would overwrite one of the two data sets. A replica that is certainly newer is no risk, because
-    the primary copies that replica's data before it starts.
+    Starting the primary would overwrite the data of one of the two. If the replica's data is clearly newer, the primary
+    copies it before starting, so there is no risk.
     """
     files, (source, own) = _summarize_local_data(have), _find_replica_to_recover_from(want, have)
     replicas, me = _summarize_data_of_replicas(want, have), want["host"]
@@ -119,12 +119,16 @@ def _build_unverified_replica_keys_risk(want: Want, have: Have, primary) -> Risk
 
 
 def summarize_primary_candidate(want: Want, have: Have) -> dict:
-    """Describe this instance as a candidate for primary in a deployment that has no primary yet.
+    """Describe this instance for the Ansible controller, which chooses the primary of a deployment that has none yet.
 
-    Return {"candidate": {data, running, is_elected, is_hidden, confirmed}}, or {} if it is no candidate, for example
-    because it has no data. `is_elected` means that it is running and found no other instance with keys. `is_hidden`
-    means that, in addition, the inventory's address and password do not reach it. `confirmed` means that the operator
-    accepted the loss of its data.
+    Return {} if the instance cannot be the primary, for example because it has no data. Otherwise return {"candidate":
+    details} with these keys:
+
+    * data: a description of its data, for messages
+    * running: whether it is running
+    * is_elected: whether it is running and found no other instance with keys
+    * is_hidden: whether `is_elected` is true but the inventory's address and password do not reach the instance
+    * confirmed: whether the operator has accepted the loss of its data
     """
     deployment, decision, data = want["deployment"], have["decision"], _summarize_local_data(have)
     if not decision or decision.why not in (topology.ONLY_ONE_WITH_KEYS, topology.NEW_DEPLOYMENT):
@@ -176,10 +180,13 @@ def describe_recovery_from_replica(want: Want, have: Have) -> list[str]:
 
 
 def select_start_mode(want: Want, have: Have) -> str:
-    """Return the start mode to pass to the data safety check that systemd runs before Redis starts.
+    """Return the instruction for Cistern's data safety check, which systemd runs before Redis starts.
 
-    RECOVER first copies a replica's newer data, CONFIRMED accepts a data loss that the operator has confirmed, and
-    START is a normal start. Call this only after the planned steps were checked for data loss.
+    * RECOVER: copy a replica's newer data, then start.
+    * CONFIRMED: start even if data is lost, because the operator has accepted that.
+    * START: start normally.
+
+    Call this only after the planned steps were checked for data loss.
     """
     if _find_replica_to_recover_from(want, have)[0]:
         return start_guard.RECOVER
@@ -242,7 +249,8 @@ def _summarize_data_of_replicas(want: Want, have: Have) -> dict[str, DataSet]:
 def _is_managed_by_sentinels(want: Want, have: Have) -> bool:
     """Whether any Sentinel lists this instance as a replica.
 
-    If so, losing the writes that it received after a Sentinel failover is expected and needs no confirmation.
+    After a failover, the Sentinels make the old primary a replica, which discards its unreplicated writes. That loss is
+    normal, so the operator need not confirm it.
     """
     sentinels = have["seen"]["sentinels"].values() if have["seen"] else ()
     return any(want["deployment"]["me"] in sentinel["replicas"] for sentinel in sentinels)

@@ -33,8 +33,9 @@ class StartFailed(RuntimeError):
 def record_running_config(want: Want, have: Have, client) -> dict:
     """Record the parts of a running server's configuration that CONFIG GET omits, for a later rollback.
 
-    Return the server's `run_id`, its systemd drop-ins (`files`) and its startup-only redis.conf `lines`. The record is
-    saved in /run and reused until Redis restarts, because a later playbook run may perform the restart.
+    Return {run_id, files, lines}: the server's run ID, its systemd drop-ins, and the rename-command and loadmodule
+    lines of its redis.conf. The rollback may be needed in a later playbook run, so the record is saved in /run and
+    reused until Redis restarts.
     """
     path, run_id = os.path.join(systemd.RUNTIME_DIRECTORY, f"{want['unit']}.rollback"), client.info("server")["run_id"]
     with contextlib.suppress(FileNotFoundError, ValueError), open(path, encoding="utf-8") as file:
@@ -94,12 +95,11 @@ def _format_config_line(name, value):
 
 
 def build_rollback_files_for_start(want: Want, have: Have) -> dict:
-    """Return the file contents that restore a stopped server's previous configuration if its start fails.
+    """Return the configuration files to put back if a stopped server fails to start with its new configuration.
 
-    The result is {path: observed file or None}.
-
-    The result is empty if the previous configuration is invalid, refers to other data, or is the package's default,
-    which has no password.
+    The result is {path: previous content and permissions, or None if the file did not exist}. It is {} if a rollback is
+    unsafe: the previous redis.conf is invalid, uses other data files, or is the package's default, which has no
+    password.
     """
     path, text, previous = want["conf"]["path"], _get_observed_config_text(want, have), have["on_disk"]
     identity = (*data_files.DEFAULTS, "cluster-enabled")

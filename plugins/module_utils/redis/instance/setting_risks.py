@@ -20,9 +20,10 @@ FSYNC_POLICIES = ("no", "everysec", "always")
 
 
 def get_settings_after_change(want: Want, have: Have) -> Settings:
-    """Return the Redis settings that will apply after the change, which are normally those from the inventory.
+    """Return the Redis settings that the server will have after this playbook run.
 
-    A restart that the operator requested does not rewrite redis.conf, so in that case return the file's settings.
+    These are normally the inventory's settings. If the operator requested only a restart, redis.conf is not rewritten,
+    so they are the settings in the existing file.
     """
     return (have["on_disk"] if want["force_restart"] else None) or have["wanted"]
 

@@ -11,9 +11,10 @@ CONNECT_TIMEOUT_SECONDS = 3
 
 
 def check_tls_ports(want: Want, have: Have) -> list[str]:
-    """If replication is about to switch to TLS, return an error for each member whose TLS port is blocked.
+    """Before replication switches to TLS, return an error for each instance whose TLS port a firewall blocks.
 
-    A refused connection is acceptable, because this run opens the port. A timeout indicates a firewall.
+    A connection timeout counts as blocked. "Connection refused" does not: the instance may not be listening on its TLS
+    port yet.
     """
     running, deployment = have["running"] or {}, want["deployment"]
     if redis_tls.detect_tls_migration_level(running) != "both" or str(want["port"]) != running["tls-port"]:

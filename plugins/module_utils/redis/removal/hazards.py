@@ -11,9 +11,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contrac
 
 
 def describe_data_missing_on_primary(have: Have) -> str:
-    """Return the size of the instance's data, such as "120 keys", if removing it could lose data; otherwise "".
+    """Check whether the instance to be removed has data that its primary lacks.
 
-    Data could be lost if the primary does not have all of it.
+    If so, return the amount of data on the instance, such as "120 keys". Otherwise return "".
     """
     state, stored, primary = have["state"], have["stored"], have["primary"]
     if primary and state and (state["keys"] or state["loading"]):

@@ -148,9 +148,10 @@ def _build_local_instance_entry(deployment: Deployment) -> Node:
 
 
 def list_data_files(directory, text, runs):
-    """Return the paths of an instance's data files. Other instances may use subdirectories of the same directory.
+    """Return the paths of an instance's RDB file, AOF files and nodes.conf. `text` is its redis.conf.
 
-    For a running instance, the snapshot is always included, because the shutdown or the removal may still write it.
+    Nothing else in `directory` is listed, because it may belong to other instances. If the server is running (`runs`),
+    the RDB file is listed even if it does not exist yet, because the server may write it before it stops.
     """
     default_names = {
         "dbfilename": "dump.rdb",

@@ -9,7 +9,7 @@ UNBLOCKED = "Writes are allowed again after success and after a rollback; a reru
 def find_risk_of_restoring_much_smaller_backup(deployment, snapshot, journal):
     """Yield a risk if the backup to restore is much smaller than an earlier one, which suggests data loss.
 
-    There is no risk if an interrupted run has already begun to restore this backup.
+    The check is skipped when resuming an interrupted restore of the same backup.
     """
     drop = snapshot.get("shrunk")
     if drop and (journal or {}).get("snapshot") != snapshot["id"]:

@@ -47,10 +47,10 @@ def _read_sentinel_down_after(servers, endpoint):
 
 
 def wait_for_primary_role(servers, endpoint):
-    """Wait until a Sentinel sees that the restored server reports the primary role again.
+    """Wait until a Sentinel reports the restored server's role as primary again.
 
-    Sentinel fails over a primary that reports the replica role for too long, counted from when it first saw that role
-    (sentinelCheckSubjectivelyDown in src/sentinel.c).
+    The server is temporarily a replica during the restore. If Sentinel sees it as a replica for too long, Sentinel
+    starts a failover (sentinelCheckSubjectivelyDown in src/sentinel.c).
     """
     until = time.monotonic() + ROLE_REFRESH_TIMEOUT_SECONDS
     while (

@@ -111,8 +111,10 @@ class TemporaryServer:
     def delete_excluded_keys(self, only, without):
         """Delete keys from the temporary server that holds the backup, so that they are not restored.
 
-        A key is deleted if it matches a regex in `without`. If `only` is set, a key must also match one of its regexes
-        to be kept.
+        Both arguments are lists of regular expressions:
+
+        * only: keep only the keys that match one of these. An empty list keeps all keys.
+        * without: delete the keys that match one of these, even if they also match the first list.
         """
         includes, excludes = ([re.compile(text.encode(), re.DOTALL) for text in texts] for texts in (only, without))
         for number in count_keys_by_database(self.client) if includes or excludes else ():

@@ -165,7 +165,8 @@ def _list_drop_ins(want: Want) -> list[str]:
 def _back_up_drop_in(step: Step, want: Want, have: Have):
     """Back up a systemd drop-in before it is replaced, so that a failed Sentinel start can be rolled back.
 
-    A drop-in that has changed since the Sentinel last started is not backed up, because it is not known to work.
+    The backup should be known to work. It is therefore skipped if the drop-in was modified after the Sentinel last
+    started.
     """
     found, started = have["files"].get(step["path"]), have["unit"]["started"]
     is_in_use = found and (not started or found["mtime"] <= started)

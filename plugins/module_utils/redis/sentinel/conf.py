@@ -178,10 +178,14 @@ def build_initial_config(content, monitors, hooks):
 
 
 def update_config(text, content, deployments, hooks):
-    """Return sentinel.conf (`text`) with Cistern's settings replaced by `content`, keeping Sentinel's saved state.
+    """Return an updated sentinel.conf: Cistern's new settings, followed by the state that Sentinel has saved.
 
-    For the monitors of `deployments`, also set the notification and reconfiguration scripts (`hooks`) and update the
-    saved server ports after a TLS change. Write the result only while Sentinel is stopped, or Sentinel overwrites it.
+    * text: the existing sentinel.conf
+    * content: Cistern's new settings, in sentinel.conf syntax
+    * deployments: the monitored deployments; their servers' ports are updated after a switch to or from TLS
+    * hooks: {Sentinel option: script path}, the notification and reconfiguration scripts for these deployments
+
+    Write the result only while Sentinel is stopped, or Sentinel overwrites it.
     """
     names = {each["name"]: each["settings"] for each in deployments}
     current_endpoints = redis_tls.map_tls_and_plaintext_endpoints_to_inventory(

@@ -85,9 +85,9 @@ def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
 
 
 def _has_replica_changed_address(have: Have, each: MonitoredDeployment) -> bool:
-    """Whether the Sentinel lists an unknown replica in place of one from the inventory, suggesting an address change.
+    """Whether a replica seems to have changed its address, in which case the Sentinel may need SENTINEL RESET.
 
-    The Sentinel may then need SENTINEL RESET.
+    That is assumed if the Sentinel lists a replica that is not in the inventory and lacks one that is.
     """
     unknown = redis_sentinel_state.list_replicas_not_in_inventory(have, each)
     return bool(unknown) and len(have["knows"][each["name"]]["replica"]) - len(unknown) < len(each["nodes"]) - 1

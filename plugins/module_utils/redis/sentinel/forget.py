@@ -7,11 +7,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 
 
 def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted, seconds=30):
-    """Run SENTINEL RESET, then wait until the Sentinel has rediscovered the expected members and no `unwanted` one.
+    """Run SENTINEL RESET for the monitor `name`, and wait until the Sentinel has rediscovered its replicas and peers.
 
-    `expected_replicas` and `expected_sentinels` are endpoints, the latter without this Sentinel. Reset one Sentinel at
-    a time, because a reset Sentinel has no peers for a quorum. Raises RuntimeError if the primary is down or failing
-    over, and TimeoutError if the members are not rediscovered within `seconds`.
+    The wait ends when the Sentinel lists all of `expected_replicas` and `expected_sentinels` (the other Sentinels), and
+    none of `unwanted`. All three contain endpoints. Until then it may lack a quorum, so reset one Sentinel at a time.
+
+    Raises RuntimeError if the primary is down or failing over, and TimeoutError after `seconds`.
     """
     before = _read_primary(client, name)
     if before["trouble"]:

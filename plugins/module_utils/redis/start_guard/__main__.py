@@ -155,10 +155,10 @@ class Guard:
             state.write_state_file(self.unit, "temporary", path)
 
     def make_safety_copy(self, is_confirmed=False):
-        """Make a safety copy of the local data files before they are overwritten.
+        """Make a safety copy of the local RDB and AOF files before they are overwritten.
 
-        `is_confirmed` means that the operator approved the overwrite. Without such approval, first delete the earlier
-        copies that were also made without approval, except the largest one.
+        The copy is labelled "confirmed" if the operator approved the overwrite (`is_confirmed`), otherwise "automatic".
+        Before an automatic copy is made, all earlier automatic copies except the largest are deleted.
         """
         if not is_confirmed:
             pattern = f"{glob.escape(data_files.get_path(self.settings))}/{data_files.COPY_PREFIX}automatic-*"

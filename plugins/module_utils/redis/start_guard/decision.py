@@ -63,9 +63,10 @@ def _decide_to_wait_for_loading_peer(peer: Peer) -> Decision:
 
 
 def _decide_whether_replica_may_start(situation: Situation) -> Decision:
-    """Decide whether a replica may start, given that its primary will overwrite its data.
+    """Decide whether a replica may start, given that synchronizing with its primary will overwrite its data.
 
-    A replica need not wait for an unreachable primary, because a starting primary waits for its replicas.
+    If the primary is unreachable, the replica may start. The primary runs its own check when it starts, and waits for
+    its replicas to compare their data with its own.
     """
     if not situation.data.has_data or not situation.is_persistent:
         return Decision(Action.START)
@@ -130,8 +131,9 @@ def _decide_whether_primary_may_start(situation: Situation) -> Decision:
 def _decide_start_as_primary(situation: Situation, followers) -> Decision:
     """Decide whether a stopped primary may start, given that no replica has newer data.
 
-    If the Sentinels have promoted another instance meanwhile, they will make this server a replica. Its data files are
-    then copied first, or the start is blocked if most of its keys would be lost.
+    If the Sentinels have promoted another instance meanwhile, this server will become a replica and its data will be
+    overwritten. It then starts only after a safety copy of its data files. If most of its keys would be lost, the start
+    can be blocked instead.
     """
     rivals = [peer for peer in situation.peers if peer.is_primary and not peer.is_loading]
     if not situation.has_sentinels or not rivals:

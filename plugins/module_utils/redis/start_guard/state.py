@@ -51,7 +51,11 @@ def remove_state_file(unit, kind):
 
 
 def consume_start_override_file(unit) -> str | None:
-    """Read and delete the override file, which alters the pre-start check for one start. None if missing or expired."""
+    """Read and delete the override file, with which an operator or a playbook controls the next pre-start check.
+
+    Return its content: "" if an operator created it, or a playbook's instruction such as "restart". Return None if the
+    file is missing or has expired.
+    """
     try:
         stat = os.stat(get_state_file_path(unit, "override"))
     except FileNotFoundError:
@@ -84,7 +88,11 @@ def record_data_files_at_shutdown(unit, settings, is_clean):
 def compare_data_files_with_last_shutdown(unit, settings) -> str:
     """Determine whether the RDB and AOF files are still as Redis left them when it last stopped.
 
-    Returns "complete" if they have the server's last write, "replaced" if they have changed since, or "unknown".
+    Return one of:
+
+    * "complete": they are unchanged and include the server's last write.
+    * "replaced": they have changed since the server stopped.
+    * "unknown": the stop was not recorded, or the files may lack the last writes.
     """
     try:
         record = json.loads(read_state_file(unit, "stopped") or "")

@@ -167,8 +167,8 @@ class Run(TemporaryChanges):
     def _demote_old_primary_early(self):
         """If writes are not paused (Redis 6.0), demote the old primary as soon as a replica has been promoted.
 
-        Otherwise, Sentinel's hello messages could push the old primary's replication offset past the new primary's, and
-        every replica would need a full synchronization.
+        Sentinels keep publishing hello messages on the old primary, which advance its replication offset. If that
+        offset got ahead of the new primary's, every replica would need a full synchronization.
         """
         if not self.paused and not self.early:
             self.early = next((endpoint for endpoint in self.waiting["among"] if self._is_primary(endpoint)), None)
@@ -207,7 +207,10 @@ class Run(TemporaryChanges):
     # -- Resuming writes
 
     def resume_writes(self, step):
-        """Let clients write again once all Sentinels report the new primary and it has a replica, or after 0.5 s."""
+        """End the write pause once the new primary is ready, waiting at most 0.5 s for that.
+
+        It is ready when all Sentinels report it as the primary and, if min-replicas-to-write is set, it has a replica.
+        """
         until = time.monotonic() + 0.5
         while time.monotonic() < until and not self._is_new_primary_ready():
             time.sleep(POLL_SECONDS)

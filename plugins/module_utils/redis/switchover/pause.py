@@ -45,7 +45,7 @@ class TemporaryChanges:
         self.priorities.pop(step["endpoint"], None)
 
     def restore_setting_after_interruption(self, step):
-        """Restore a setting that an interrupted switchover has left changed, and end that server's write pause."""
+        """Clean up after an interrupted switchover: undo a temporary setting on one server and unpause its writes."""
         endpoint, setting = step["endpoint"], step["setting"]
         self.servers.execute_transaction(
             endpoint,
@@ -110,8 +110,9 @@ class TemporaryChanges:
     def _delay_pause_to_match_sentinel_poll(self, moment):
         """Delay the failover until shortly before Sentinel's next INFO poll, to keep the write pause short.
 
-        Writes stay paused until a poll shows Sentinel that the replica was promoted. During a failover, Sentinel polls
-        every second, and the promotion takes 0.2 s. The best start is thus 0.6 to 0.7 s after the previous poll.
+        Writes stay paused until Sentinel sees the promotion in an INFO reply. Sentinel polls once per second, and the
+        promotion takes 0.2 s. A failover that starts 0.6 to 0.7 s after one poll is therefore complete just before the
+        next.
         """
         until = time.monotonic() + REFRESH_TIMEOUT_SECONDS
         while moment and time.monotonic() < until:

@@ -151,10 +151,10 @@ def supports_client_pause_write(version):
 
 
 def _select_sentinel_to_run_failover(deployment: Deployment, have: Have, needed):
-    """Return the endpoint of a Sentinel that has a quorum and can promote the `needed` replicas, or raise.
+    """Return the endpoint of the Sentinel that should run the failover. Raises SentinelsNotReady if none can.
 
-    Prefer the last one in the inventory: clients query the first, and the failover leader is the last to report the new
-    primary.
+    It must have a quorum and list the replicas in `needed` as healthy. The Sentinel that runs a failover reports the
+    new primary later than the others. Clients query the first Sentinel in the inventory, so the last one is preferred.
     """
     hosts, problems = redis_topology.map_endpoints_to_hosts(deployment), []
     for sentinel in reversed(deployment["sentinels"]):

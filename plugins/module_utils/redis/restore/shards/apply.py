@@ -51,7 +51,7 @@ class Restore:
     def apply_steps(self, steps, check_keys=None):
         """Apply all steps of the cluster restore. On an error, raise Failed with a description of the resulting state.
 
-        For `check_keys`, see ../apply.py.
+        `check_keys` is called with the backup's key count before anything changes, and may raise LosesData.
         """
         self._check_keys = check_keys
         try:
