@@ -53,9 +53,9 @@ class ActionModule(InventoryCheck):
         )
 
     def _find_cross_slot_warnings(self, hosts, policies):
-        """Yield a warning for each Redis Cluster in which one cache invalidation event deletes keys in several slots.
+        """Yield a warning for each Redis Cluster with a cache invalidation event that deletes keys in several slots.
 
-        It warns only if the task sets `hash_tags: true`, as cache_validate.yml does.
+        The check runs only if the task sets `hash_tags: true`.
         """
         if not boolean(self._task.args.get("hash_tags", False)):
             return

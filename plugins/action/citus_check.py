@@ -128,8 +128,7 @@ class ActionModule(InventoryCheck):
     def _select_health_check_host(self, nodes):
         """Return the host that runs the final health check of the Citus cluster, or "" to skip the check.
 
-        A run that applies no Citus changes (--check, --tags) skips it, unless a node has a problem that the role cannot
-        repair.
+        The check runs if this run applies the Citus tasks, or if a node has a problem that the role cannot repair.
         """
         hosts = self.vars["ansible_play_hosts_all"]
         observed = [self.inventory.get_registered_result(name, self._get_observation_variable_name()) for name in hosts]

@@ -97,7 +97,7 @@ class ActionModule(InventoryCheck):
         return []
 
     def _list_hosts_with_exposed_cluster_bus(self, names, deployments):
-        """Return the hosts whose machine has a Redis Cluster bus port that is reachable from outside the cluster."""
+        """Return the hosts in `names` whose machine has a Redis Cluster bus that no firewall or TLS protects."""
         machines = {
             self.inventory.get_ssh_address_and_port(name)
             for name in redis_advisories.list_hosts_with_exposed_cluster_bus(deployments)

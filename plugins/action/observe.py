@@ -53,9 +53,9 @@ CHANGE_PREDICATES = {
 
 
 def _select_health_checks(args, task_vars):
-    """Return the observe module's options that make one host per deployment check that deployment's health.
+    """Return the observe module's health check options for this host.
 
-    That host checks all members, including hosts excluded by --limit.
+    Only one host in each deployment runs the health check. It checks all members, even those excluded by --limit.
     """
     host, batch = task_vars["inventory_hostname"], task_vars["ansible_play_batch"]
     options: dict = {}
@@ -123,10 +123,7 @@ class ActionModule(ReportingAction):
         return {**result, "msg": f"{result['msg']} {reason}"}
 
     def _find_differing_apt_files(self, files, host_facts, task_vars):
-        """Return the paths of the APT files whose content or permissions on the host differ from the desired ones.
-
-        The files are rendered only now, because an APT source may depend on the host's OS release.
-        """
+        """Render the desired APT `files` for the host's OS release, and return the paths that differ on the host."""
         files = [{**file, "vars": {**file.get("vars", {}), "release": host_facts["release"]}} for file in files]
         return [
             file["path"]

@@ -153,7 +153,10 @@ def list_versions(options, name):
 
 
 def choose_version(options, package, sources):
-    """Return "name=version" for the newest matching package version, or raise Missing with the available ones."""
+    """Return "name=version" for the newest available version that matches the prefix `package["version"]`.
+
+    Raises Missing if no version matches. The error lists the available versions or similar packages.
+    """
     name, prefix = package["name"], package["version"]
     found = list_versions(options, name) or list_versions([], name)
     matching = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found

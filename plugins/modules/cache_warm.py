@@ -254,7 +254,10 @@ def create_state_directory(directory):
 
 
 def _try_start_job(job, directory, until):
-    """Start a warming job and return its ID, or None if another job still holds the lock at the deadline `until`."""
+    """Start a cache warming job and return its ID.
+
+    If another job is running, retry until the time.monotonic() value `until`, and then return None.
+    """
     while True:
         try:
             return warm_worker.start_background_job(job, directory)

@@ -201,10 +201,7 @@ def reconcile_cluster_nodes(module, connection, want: Want):
 
 
 def verify_inter_node_connections(module, connection, want: Want, result):
-    """After a change, fail the module if the nodes cannot open new connections to each other.
-
-    Existing connections would hide the problem.
-    """
+    """After a change, test new connections between the Citus nodes, and fail the module if any test fails."""
     if module.check_mode or "progress" in result or not (want["verify"] or result["steps"]):
         return
     failed = citus_health.find_failed_connections(connection, map_endpoints_to_hosts(want))

@@ -116,7 +116,8 @@ def create_roles_and_set_passwords(module):
 def wait_for_old_role_to_be_unused(module):
     """Wait for clients to stop using the old PostgreSQL login role during a password rotation.
 
-    Waits for the whole grace period. If all applications were restarted, it stops once the old role is idle.
+    The wait lasts `grace_seconds`. It ends earlier if all applications were restarted and the old role has had no
+    sessions for 10 seconds. The module then exits, and reports the remaining sessions in `old_connections`.
     """
     params, left = module.params, []
     others = [name for name in params["roles"] if name != params["role"]]

@@ -111,9 +111,9 @@ SPEC = {
 
 
 def select_restart_steps(steps: list[Step], reports_only) -> list[Step]:
-    """Return the planned steps that accompany a PostgreSQL restart, including the restart, or [] without one.
+    """Return the planned steps to run when PostgreSQL restarts, or [] if no restart is planned.
 
-    If `reports_only` is true (check mode), return the restart alone.
+    Reload steps are omitted. If `reports_only` is true (check mode), only the restart step is returned.
     """
     if not any(step["do"] == "restart" for step in steps):
         return []

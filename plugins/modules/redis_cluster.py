@@ -137,7 +137,10 @@ class Convergence:
         self.running = MARKER_DIRECTORY / f"redis-cluster-{self.want['name']}"
 
     def plan_cluster_changes(self, have: Have) -> list[Step]:
-        """Plan the next changes to the cluster. Raises Refused if they are impossible or risk unconfirmed data loss."""
+        """Return the next steps that change the Redis Cluster, given its current state `have`.
+
+        Raises Refused if the changes are impossible, or if they risk a data loss that the operator has not confirmed.
+        """
         expected = have
         if self.check_mode and not self.options["balance"]:
             # A removal changes no settings, so the running limits apply.

@@ -208,10 +208,11 @@ def select_backup_from_all_hosts(params, selector, hosts):
 
 
 def make_key_count_drop_check(planner, want, have):
-    """Return a callback that guards a point-in-time restore against restoring far fewer keys than expected.
+    """Return a function that stops a point-in-time restore if the restored data has too few keys.
 
-    The callback takes the restored key count. It refuses the restore if the count is far below that of an earlier
-    backup, unless the operator has confirmed the restore. Return None if there is no such backup.
+    The function takes the number of restored keys and compares it with the last good backup before the target time.
+    After a large drop, as defined by shrink.find_size_drop(), the operator must confirm the restore. Return None
+    instead of a function if there is no backup to compare with.
     """
     baseline = want["snapshot"].get("baseline")
 

@@ -153,9 +153,9 @@ def select_steps_for_phase(steps: list[Step], phase) -> list[Step]:
 
 
 def apply_sentinel_changes_for_phase(module, want: Want):
-    """Apply the Sentinel changes that the module option `phase` selects, such as "change" or "restart".
+    """Apply the Sentinel changes of one phase, such as "change" or "restart", and exit the module.
 
-    Fail if the same changes are still needed afterwards.
+    The module option `phase` selects the phase. The module fails if the changes did not take effect.
     """
     phase = want["phase"]
     link = redis_server.Link()

@@ -42,7 +42,10 @@ def get_source_position(value):
 
 
 def format_source_location(*values):
-    """Return "path:line" for the first value whose definition is known, or ""."""
+    """Return where an Ansible value is defined, as "path:line", or "" if that is unknown.
+
+    If several values are given, the first one with a known location is used.
+    """
     for tag in map(Origin.get_tag, values):
         if tag and tag.path:
             path = os.path.relpath(tag.path)

@@ -16,9 +16,10 @@ PLAIN = re.compile(r"[A-Za-z0-9_.:/@%+,=-]+")
 
 
 def format_lines(values):
-    """Return the KEY=value lines of an .env file.
+    """Convert {key: value} to the KEY=value lines of an .env file.
 
-    Values refer to hard-to-quote characters through variables, such as CISTERN_DOLLAR for $. These are defined first.
+    Some characters, such as $, are hard to quote. The first lines define them as variables, such as CISTERN_DOLLAR='$',
+    and the values refer to those variables.
     """
     quoted = {key: quote_value(format_value(value)) for key, value in values.items()}
     used = [

@@ -81,10 +81,21 @@ def _group_hosts_by_env_file(hosts, inventory):
 
 
 def build_env_file(host, inventory, deployments, baseline, cluster=None, policies=None):
-    """Return the location and contents of an application host's .env file. Raises InvalidVariables.
+    """Return the location and contents of an application host's .env file.
 
-    The result is {path, owner, group, values, notes, ca, policy}. `ca` is the path for the Citus CA certificate, or "".
-    `policy` is {path, content} of the cache policy file, or {}.
+    `deployments` is {name: Redis deployment}, `cluster` describes the Citus cluster, and `policies` is
+    {deployment name: cache policy}. They come from redis_check, citus_check and cache_check, and may be empty.
+    `baseline` is the default .env settings, {key: value}.
+
+    The result has these keys:
+
+    * path, owner, group: the location and ownership of the .env file.
+    * values: the file's settings, {key: value}.
+    * notes: messages for the operator.
+    * ca: the path for the Citus CA certificate, or "" if the application does not verify the database server.
+    * policy: {path, content} of the cache policy file, or {} if there are no cache key families.
+
+    Raises InvalidVariables with one message for each invalid variable.
     """
     variables = read_role_variables(inventory, host)
     messages, results = list(find_unknown_variables(inventory[host], "app_env")), []

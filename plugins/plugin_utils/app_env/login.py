@@ -15,10 +15,12 @@ CREDENTIAL_KEYS = ("REDIS_USERNAME", "REDIS_PASSWORD")
 
 
 def select_credentials(name, node, inventory, values):
-    """Return REDIS_USERNAME and REDIS_PASSWORD for the application's ACL user `name`, or {} if `name` is empty.
+    """Return {REDIS_USERNAME, REDIS_PASSWORD} for the application's ACL user `name`, or {} if `name` is empty.
 
-    Both are None for a user who logs in with a client certificate, so that the client sends no AUTH. Raises
-    InvalidVariables if the application cannot log in as this user.
+    `node` is the Redis instance whose redis_users are read. `values` is the .env settings built so far, {key: value}.
+    For a user who logs in with a client certificate, both results are None, so that the client sends no AUTH.
+
+    Raises InvalidVariables if the application cannot log in as this user.
     """
     if not name and boolean(read_host_variable(inventory, node["host"], "redis_default_user", True), strict=False):
         return {}

@@ -28,9 +28,10 @@ def build_key_rules(families):
 
 
 def build_application_rules(declared, divided):
-    """Return the minimal ACL rules for an application that uses the cache, or "" without key families.
+    """Return the minimal Redis ACL rules for an application that uses the cache, as one string.
 
-    `declared` is cache_families. `divided` is true in Redis Cluster.
+    `declared` is the value of cache_families. The result is "" if there are no cache key families. Pass `divided=True`
+    for a Redis Cluster, to also allow the commands that cluster clients need.
     """
     families = {} if declared is None else cache_policy.merge_key_families_with_defaults(declared)
     family_types = {family["type"] for family in families.values()}
@@ -47,9 +48,10 @@ def build_application_rules(declared, divided):
 
 
 def build_cache_warming_acl_rules(declared, divided):
-    """Return the ACL rules of the user that warms the cache, or "" if no family is warmed.
+    """Return the Redis ACL rules of the user that warms the cache, as one string.
 
-    `declared` is cache_families. `divided` is true in Redis Cluster, where the user must also read the slot map.
+    `declared` is the value of cache_families. The result is "" if no cache key family is warmed. Pass `divided=True`
+    for a Redis Cluster, to also allow CLUSTER NODES.
     """
     patterns = (
         build_key_rules(

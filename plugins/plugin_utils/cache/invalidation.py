@@ -30,9 +30,13 @@ def select_deployment(value, policies):
 
 
 def resolve_key_patterns_to_delete(variables, policies):
-    """Resolve cache_event, cache_family or cache_flush into the key patterns to delete.
+    """Determine which Redis keys a cache invalidation must delete, and return (request, errors).
 
-    Return ({deployment, targets, flush}, errors). `variables` is {name: value}.
+    `variables` is the playbook's variables, which must set one of cache_event, cache_family and cache_flush. `policies`
+    is {deployment: cache policy}.
+
+    The request is {deployment, targets, flush}, and may be None if there are errors. `targets` lists the key patterns
+    as [{family, pattern, values}]. `flush` is true if all keys must be deleted.
     """
     arguments = list_event_arguments(policies)
     if replaced := [name for name in REPLACED if variables.get(name) and name not in arguments]:

@@ -51,8 +51,10 @@ class Host(typing.NamedTuple):
 def resolve_and_validate_policies(hosts, options, baseline, cluster=None):
     """Build and validate each Redis deployment's cache policy: its key families, TTLs and invalidation events.
 
-    Return ({deployment: policy}, errors), omitting deployments with `cache_families: null`. `baseline` contains the
-    default policy. `cluster` is {host, port, name, ca} of the Citus cluster, if any.
+    Return ({deployment: policy}, errors). Deployments with `cache_families: null` are omitted.
+
+    `baseline` contains the defaults for cache_families, cache_ttls and cache_events. `cluster` is
+    {host, port, name, ca} of the Citus cluster, if there is one.
     """
     found: dict = {}
     policies = {}

@@ -25,7 +25,8 @@ class NothingScanned(Exception):
 def build_report(deployment, policy, reported, now=None):
     """Merge the key scans of a deployment's instances into one cache report, with recommendations.
 
-    `reported` is {host: cache_report result}, with only {reason} for unreachable hosts.
+    `reported` is {host: result of the cache_report module}. For an unreachable host, the value is {reason}. Raises
+    NothingScanned if no host scanned its keys.
     """
     scanned = cache_shards.select_scanned_hosts(reported)
     if not scanned:

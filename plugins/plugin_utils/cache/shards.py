@@ -19,7 +19,11 @@ def select_scanned_hosts(reported):
 
 
 def combine_key_scan_statistics(reported, hosts):
-    """Combine the key scan statistics of all shards: sum the counts and take the longest durations."""
+    """Combine the key scan statistics of all shards: sum the counts and take the longest durations.
+
+    `reported` is {host: result of the cache_report module}, and `hosts` has one host per shard. The result contains the
+    counts, the durations in seconds, and where and why the scan ran (`host`, `role`, `reason`).
+    """
     first = reported[hosts[0]]
     if "shard" not in first:
         return {"host": hosts[0], "role": first["role"], "reason": first["reason"], **first["keyspace"]["scan"]}

@@ -18,8 +18,12 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
 def check_for_lost_data(nodes, observed, operation, confirm):
     """Check whether any Citus node has lost its data, and return (errors, hosts to restore from a backup).
 
-    A loss is an error unless the operator has accepted it through `confirm` (cistern_confirm). `operation` is
-    "converge" (provisioning) or "maintenance", in which no loss can be accepted. `nodes` lists the coordinator first.
+    Lost data is an error. During provisioning, the operator can accept the loss with cistern_confirm.
+
+    * nodes: [{host, address, port, state}], with the coordinator first.
+    * observed: {host: result of the observe module}.
+    * operation: "converge" for provisioning, or "maintenance" for a removal, upgrade or password rotation.
+    * confirm: the names in cistern_confirm.
     """
     if nodes[0]["state"] == "absent":  # The whole cluster is being removed.
         return [], []
@@ -77,7 +81,7 @@ def _describe_unverifiable_empty_node(host, peers):
 def _find_risks_blocking_provisioning(_step, want, reports):
     """Return the signs of lost Citus data that must stop a provisioning run.
 
-    Missing shards do not stop the run, so that the operator can still change settings.
+    Missing shards are left out, because the operator must still be able to change settings while shards are missing.
     """
     return [
         risk
@@ -89,7 +93,8 @@ def _find_risks_blocking_provisioning(_step, want, reports):
 def _find_risks_blocking_maintenance(_step, want, reports):
     """Return the signs of lost Citus data that must stop a node removal, upgrade or password rotation.
 
-    The operator cannot override them: a restore needs the same nodes and versions as the backup, so it comes first.
+    cistern_confirm cannot override them. The operator must restore the data first, while the nodes and versions still
+    match the backup.
     """
     return [risk._replace(target=None) for risk in _find_data_loss_risks(want["nodes"], reports)]
 

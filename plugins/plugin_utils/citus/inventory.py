@@ -63,7 +63,8 @@ SHARED = (
 def validate_inventory(nodes, options, known):
     """Validate the Citus inventory and return (errors, warnings). A message shared by several hosts appears once.
 
-    `options` is the role's argument spec. `known` maps each Citus setting to the versions that support it.
+    `options` is the role's argument spec. `known` is {Citus setting: {since, until}}: the Citus versions that added and
+    removed each setting.
     """
     errors: dict = {}
     warnings: dict = {}
@@ -168,7 +169,10 @@ def _validate_postgresql_settings(node, options, known):
 
 
 def _validate_postgresql_setting(key, value, known, version):
-    """Return the error for one PostgreSQL or Citus setting, or None. PostgreSQL validates the value later."""
+    """Return the error for one PostgreSQL or Citus setting, or None.
+
+    This checks the name and the basic form of the value. PostgreSQL itself checks the value fully on the host.
+    """
     if key in MANAGED_SETTINGS:
         return f"[CITUS_SETTING_MANAGED] this setting is managed by Cistern; {MANAGED_SETTINGS[key]}"
     if not re.fullmatch(r"[a-z_][a-z_0-9]*(\.[a-z_][a-z_0-9]*)?", str(key)):

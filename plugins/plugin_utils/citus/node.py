@@ -61,9 +61,9 @@ class Node(typing.NamedTuple):
         return format_package_name(*(self.get(name, options) for name in names))
 
     def find_version_mismatch(self, installed, options):
-        """Return "package version" if the installed Citus differs from the requested version, otherwise ''.
+        """Return the name and version of the installed Citus package if it does not match citus_version, or else ''.
 
-        The package version 13.2.1.citus-1 matches 13.2.1.
+        `installed` is {package name: {version}}. Debian suffixes are ignored, so 13.2.1.citus-1 matches 13.2.1.
         """
         package, version, postgresql = (
             self.format_package_name(options),

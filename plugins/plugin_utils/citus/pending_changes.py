@@ -9,7 +9,11 @@ def find_apt_hold_mismatches(installed, names, hold):
 
 
 def has_package_drift(installed, apt):
-    """Whether a package is missing or its APT hold differs from the desired one. `apt` is {packages, held, hold}."""
+    """Whether a required package is missing, or a package's `apt-mark hold` state must change.
+
+    `apt["packages"]` lists the required packages. The packages in `apt["held"]` must be on hold if the boolean
+    `apt["hold"]` is true, and must not be on hold otherwise.
+    """
     missing = any(name not in installed for name in apt["packages"])
     return missing or bool(find_apt_hold_mismatches(installed, apt["held"], apt["hold"]))
 
@@ -24,9 +28,17 @@ def has_database_drift(database, role, observers):
 
 
 def needs_changes(observed, args):
-    """Whether the Citus node differs from its desired state (`args`) or has a health problem.
+    """Whether the Citus node differs from its desired state or has a health problem.
 
-    On the coordinator, differences in cluster membership and distributed tables also count.
+    On the coordinator, differences in cluster membership and distributed tables also count. `observed` is the node's
+    result of the observe module. `args` is the desired state:
+
+    * state: "present" or "absent".
+    * start_file: the path of the PostgreSQL cluster's start.conf.
+    * apt: the required packages, as for has_package_drift().
+    * role: the PostgreSQL role that owns the database.
+    * observers: the PostgreSQL roles of the monitoring services.
+    * backup: the name prefix of the systemd backup units to remove, or '' if backups are enabled.
     """
     node = observed["node"]
     if args["state"] == "absent":

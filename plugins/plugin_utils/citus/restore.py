@@ -29,10 +29,13 @@ PREVIOUS = "previous"
 
 
 def plan_cluster_restore(to, found, nodes, journals, source="", database="", confirm=None):
-    """Plan a Citus restore: select the restore point that `to` specifies, and each node's base backup.
+    """Plan a Citus restore: select the restore point and each node's base backup.
 
-    Return {errors, point, nodes: {host: Plan}}. `found` describes the available restore points, backups and disk space.
-    `journals` contains each host's saved progress from an earlier restore.
+    Return {errors, point: the restore point's name, nodes: {host: Plan}}. The main arguments are:
+
+    * to: the value of citus_restore_to: "latest", "previous", a restore point's name, or a timestamp.
+    * found: {points, backups, disks, repository_error}, as reported by the nodes.
+    * journals: {host: Journal}, the progress that each node saved during an earlier restore.
     """
     to = str(to)  # YAML parses a timestamp into a datetime.
     if to == FORMER:
@@ -143,7 +146,8 @@ def _has_downloaded_backup(journal, point):
 def _select_restore_points_of_cluster(points, nodes, source):
     """Return one Citus cluster's restore points from a backup repository that may contain several clusters.
 
-    The cluster is, in order of preference: the one named by `source`, the inventory's, or the only one.
+    `source` names the cluster. It defaults to the inventory's cluster, or else to the only cluster in the repository.
+    Raises BackupFailed if the choice is ambiguous.
     """
     known = sorted({each["of"] for each in points})
     own = [node["stanza"] for node in nodes if node["is_coordinator"] and node["stanza"] in known]

@@ -23,9 +23,10 @@ VAULT_HEADER = b"$ANSIBLE_VAULT"
 
 
 def get_default_ca_dir(inventory_dir, *names):
-    """Return the default CA directory, <inventory_dir>/.cistern-pki/<names>.
+    """Return the default CA directory, such as <inventory_dir>/.cistern-pki/citus.
 
-    If the older location, <inventory_dir>/pki/<names>, contains files, return it instead, to keep the existing CA.
+    `names` are the subdirectories: ("citus",) or ("redis", deployment name). Earlier releases used pki/ instead of
+    .cistern-pki/. If that older directory contains files, it is returned instead.
     """
     previous, current = (
         pathlib.Path(str(inventory_dir), parent, *map(str, names)) for parent in (PREVIOUS_PARENT, DEFAULT_PARENT)
@@ -44,8 +45,13 @@ def read_ca_settings(variables, role):
 def check_controller_has_ca(directory, variable, reports, host_copy, certificate=""):
     """Check that the controller has the CA that signed the hosts' certificates, and return (errors, warnings).
 
-    A lost CA is an error. If no CA exists yet, warn that provisioning creates one. `reports` lists (host, why it needs
-    a new certificate), with None as the reason if the host was not inspected.
+    A lost CA is an error. If no CA exists yet, a warning states that provisioning will create one.
+
+    * directory: the CA directory on the controller.
+    * variable: the name of the variable that sets `directory`, for messages.
+    * reports: [(host, why it needs a new certificate)]. The reason is None if the host was not inspected.
+    * host_copy: the path of ca.crt on the hosts, for messages.
+    * certificate: the CA certificate as PEM, if the inventory provides it in a variable.
     """
     holders = ", ".join(dict.fromkeys(host for host, reason in reports if reason in (CA_MISSING, UNTRUSTED)))
     unchecked = ", ".join(dict.fromkeys(host for host, reason in reports if reason is None))
@@ -99,7 +105,7 @@ def read_signing_ca(directory, certificate=""):
 
 
 def read_trusted_cas(directory):
-    """Return the concatenated PEM certificates in trusted/, sorted by file name."""
+    """Return the PEM certificates in the CA directory's trusted/ subdirectory as one string, in file name order."""
     return "".join(map(read_text_file, _list_trusted_ca_files(directory)))
 
 
@@ -146,9 +152,10 @@ def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
 
 
 def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
-    """Return the first error in the <role>_ca_certificate and <role>_ca_key variables, or "".
+    """Return the first error in the CA certificate and key variables, such as redis_ca_certificate, or "".
 
-    `own` is the path of ca.crt. `files` is {path: PEM} for ca.crt and the certificates in trusted/.
+    `own` is the path of ca.crt in the CA directory. `files` is {path: PEM content} for the certificates in that
+    directory and its trusted/ subdirectory.
     """
     name = f"{prefix}_certificate"
     if not certificate:
@@ -247,9 +254,10 @@ def _warn_of_deprecated_ca_dir(directory, variable):
 
 
 def check_ca_change_includes_all_hosts(variable, reasons, left_out):
-    """Yield an error if this run switches servers to a new CA while --limit excludes their peers (`left_out`).
+    """Yield an error if this run switches servers to a new CA while --limit excludes some of their peers.
 
-    The excluded peers may not trust the new CA. `reasons` lists why the included hosts need new certificates.
+    The excluded peers, listed in `left_out`, may not trust the new CA. `reasons` lists why the hosts in this run need
+    new certificates. `variable` is the variable to name in the error.
     """
     if OTHER_CA in reasons and left_out:
         yield (

@@ -98,16 +98,18 @@ class InventoryCheck(ActionBase):
             )
 
     def will_apply_tagged_tasks(self, tags):
-        """Whether this run applies the tasks that have these `tags` or the current task's tags.
+        """Whether tasks with these `tags` will make changes in this run.
 
-        It does not if --tags or --skip-tags excludes them, or in check mode.
+        The result is false in check mode, and if --tags or --skip-tags excludes the tasks. The current task's tags are
+        added to `tags`, because the other tasks inherit the same tags.
         """
         return health.will_apply_tagged_tasks(self.vars, {*tags, *self._task.tags} - {"always"})
 
     def find_hosts_that_skipped_role(self, members, register):
-        """Yield an error if a host of the play skipped the role, although Cistern counts it as a server.
+        """Yield an error if some hosts of the play skipped the role, and the inventory has no group for that role.
 
-        If the inventory has no group for the role, Cistern counts every host of the play as a server.
+        Without such a group, Cistern treats every host of the play as a database server, so all of them must run the
+        role.
         """
         batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
         if skipped := [
@@ -128,7 +130,10 @@ class InventoryCheck(ActionBase):
         return next((result for result in results if result and not result.get("unreachable")), None)
 
     def list_excluded_hosts(self):
-        """Return the hosts that --limit excludes from this play, except those that site.yml has already inspected."""
+        """Return the set of hosts that --limit excludes from this play.
+
+        A host does not count as excluded if site.yml inspected it earlier in this run.
+        """
         others = {*self.vars["groups"]["all"]} - {*self.vars["ansible_play_hosts_all"]}
         limited = others if self.vars.get("ansible_limit") else ()
         return {name for name in limited if not self.inventory.get_registered_result(name, "__observed")}

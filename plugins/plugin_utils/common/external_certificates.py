@@ -31,8 +31,11 @@ def parse_common_name(text):
 def find_certificate_errors(directory, host, address, role, values, is_shown=False):
     """Yield the errors in a host's externally issued certificate and in its CA.
 
-    `directory` is the CA directory, and `address` is the address that clients connect to. If `is_shown` is true, the
-    certificate must also be valid for client authentication.
+    * directory: the CA directory on the controller.
+    * address: the address that clients connect to.
+    * role: "redis" or "citus".
+    * values: the host's variables, {name: value}.
+    * is_shown: true if the server also uses the certificate as a client certificate when it connects to its peers.
     """
     given = {name: str(values.get(f"{role}_ca_{name}") or "") for name in ("passphrase", "certificate", "key")}
     ca_errors = [*certificates.find_ca_errors(directory, f"{role}_ca_dir", **given)]

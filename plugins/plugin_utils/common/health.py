@@ -108,7 +108,8 @@ def _find_quorum_errors_in_sentinel_only_run(hosts):
 def _collect_final_health_check_problems(hosts):
     """Return the problems that the final health checks found, as {deployment or cluster: messages}.
 
-    If several hosts checked a deployment, use the result with the fewest problems: a host may be partitioned.
+    A host that is cut off from the network reports healthy peers as down. So if several hosts checked a deployment, the
+    result with the fewest problems is used.
     """
     results = [
         result for registers in hosts.values() for name in VERIFIED if "scope" in (result := registers.get(name) or {})

@@ -50,9 +50,9 @@ def resolve_host_variables(templar, task_vars, role=""):
 
 
 def _find_calling_role(task_vars):
-    """Return the name of the running Redis, cache, Citus or application role, or None.
+    """Return the name of the Redis, cache, Citus or application role that is running, or None.
 
-    Parent roles count too, so that the firewall role can find out which role included it.
+    Inside an included role, such as firewall, the result is the role that included it.
     """
     paths = [task_vars.get("role_path"), *task_vars.get("ansible_parent_role_paths", [])]
     ours = [path.name for path in map(Path, filter(None, paths)) if path.resolve().parent == role_files.ROLES]
@@ -96,12 +96,12 @@ class Inventory(Mapping):
 
     @functools.cached_property
     def groups(self):
-        """The hosts of each group that the collection uses, after applying the group names in cistern_groups.
+        """The hosts of each inventory group that Cistern uses, as {group: hosts}.
 
-        The keys are all keys of cistern_groups, and "all". "monitoring" is empty without cistern_monitoring.
+        The keys are "all" and Cistern's standard group names, such as "redis". The variable cistern_groups can map a
+        standard name to another inventory group. The "monitoring" group is empty unless cistern_monitoring is true.
 
-        Raises:
-            AnsibleError: cistern_groups has an unknown key or names a group that does not exist.
+        Raises AnsibleError if cistern_groups has an unknown key or names a group that does not exist.
         """
         current = self.source.current
         names = self[current["inventory_hostname"]].get("cistern_groups") or {}
@@ -137,12 +137,15 @@ class Inventory(Mapping):
         return (str(normalize_ip(address) or normalize_host_name(address)), int(port) if str(port).isdigit() else port)
 
     def read(self, name, role, prefixes, layers):
-        """Read and evaluate a host's inventory variables whose names start with `prefixes`, for validation.
+        """Read the variables of host `name` that start with `prefixes`, and evaluate them for validation.
 
-        Return {values: {variable: value}, origins: {variable: "file:line"}, broken: {variable: error}}. For the
-        dictionary variables named in `layers`, `origins` also has an entry for each (variable, key). A misspelled or
-        obsolete variable has the value None. Other variables that `role` does not define are omitted, as are values of
-        the wrong type.
+        The result has three keys:
+
+        * values: {variable: value}. It contains the variables that `role` defines, unless their type is wrong. It also
+          contains misspelled and obsolete names, with the value None.
+        * origins: {variable: "file:line"}. `layers` names dictionary variables, such as redis_config, whose keys also
+          get an entry: {(variable, key): "file:line"}.
+        * broken: {variable: error} for template errors, wrong types and unintended YAML conversions.
         """
         host, options = self[name], role_files.load_role_argument_spec(role)
         values: dict = {}
@@ -299,7 +302,10 @@ class HostVariables(Mapping):
 
 
 def _is_role_default(variable, raw):
-    """Whether a variable, before templating, has the same value as in the role defaults. 0 differs from false."""
+    """Whether the untemplated value `raw` equals the role's default for `variable`.
+
+    A boolean never equals a number here, although 0 == False in Python.
+    """
     default = DEFAULTS.get(variable)
     return variable in DEFAULTS and raw == default and isinstance(raw, bool) == isinstance(default, bool)
 

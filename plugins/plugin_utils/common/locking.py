@@ -14,8 +14,9 @@ POLL_SECONDS = 3
 def list_hosts_that_can_store_lock(members, product, targets):
     """Return the hosts that can store the locks against concurrent playbook runs, as [{name: lock name, host}].
 
-    Each deployment has one lock. `targets` selects the deployments, by name or by host. The list is sorted, so that all
-    runs take the locks in the same order and cannot deadlock.
+    Each deployment has one lock, named <product>-<deployment>. `members` is {deployment: {instances, sentinels}}, and
+    only the hosts in `instances` store locks. `targets` contains the names of the deployments to lock, or of their
+    hosts. The result is sorted, so that all runs take the locks in the same order.
     """
     return [
         {"name": f"{product}-{deployment}", "host": host}
@@ -52,14 +53,17 @@ def is_lock_holder_running(holder):
 
 
 def acquire_deployment_lock(request, holder, on_wait):
-    """Try to acquire the lock that keeps concurrent playbook runs off a deployment.
+    """Try to acquire the lock that prevents concurrent playbook runs on a deployment.
 
-    `request(replace)` makes one attempt, and the last attempt's result is returned. The lock of a run that has ended is
-    taken over. If a run on another controller holds the lock, call `on_wait(lease)` and poll until that run renews or
-    releases the lock, or the lock expires.
+    If the run that holds the lock has ended, this run takes the lock over. If that run is on another controller, this
+    run waits until the lock is renewed, is released or expires.
 
-    If another run was active, the result names it in "overlapped". The hosts may then have changed since this run
-    inspected them.
+    * request: a function that makes one attempt. It takes the ID of the lock holder to replace, or "".
+    * holder: this run's record, from build_lock_holder_record().
+    * on_wait: a function that is called with the other run's lease when the wait starts.
+
+    Return the result of the last attempt. Its "lease" shows which run holds the lock now. Its "overlapped" key is
+    present only if another run was active, and identifies that run.
     """
     first, replace = None, ""
     while True:
@@ -92,7 +96,10 @@ def _read_pid_namespace():
 
 
 def _read_process_start_time(pid):
-    """Return a process's start time, to detect PID reuse: '' without /proc, or None if the process has exited."""
+    """Return the start time of process `pid`, which distinguishes it from a later process with the same PID.
+
+    Return None if the process has exited, and '' if it is running but the system has no /proc.
+    """
     try:
         if not os.path.exists("/proc/self/stat"):
             os.kill(pid, 0)

@@ -8,7 +8,10 @@ HIDDEN_DIRECTORIES = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
 
 
 def normalize_path(path, real=()):
-    """Return `path` normalized, with symlinks resolved if `real`, {path: resolved path}, has an entry for it."""
+    """Normalize an absolute path, and resolve its symlinks if the host has reported them.
+
+    `real` is the host's report, {path: the same path with symlinks resolved}. A relative path is not normalized.
+    """
     plain = posixpath.normpath("/" + path.lstrip("/")) if path.startswith("/") else path
     return dict(real).get(plain, plain)
 

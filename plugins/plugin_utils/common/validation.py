@@ -157,7 +157,7 @@ def validate_thresholds(host, variable, known):
 
 
 def is_unquoted_yaml_off(value, option):
-    """Whether a value is an unquoted `off`, which YAML reads as false, and `off` is a valid choice."""
+    """Whether `value` is false and `option` has the choice "off". YAML reads an unquoted `off` as false."""
     return value is False and "off" in option.get("choices", ())
 
 
@@ -223,6 +223,6 @@ def _validate_list_entry(entry, options, is_secret):
 
 
 def describe_type(value: object) -> str:
-    """Return a description of a non-scalar YAML value's type. Ansible uses subclasses of the built-in types."""
+    """Return the name of a value's type for error messages, such as "a mapping" or "a list"."""
     kinds: dict = {dict: "a mapping", list: "a list", type(None): "null", datetime.date: "a date"}
     return next((text for known, text in kinds.items() if isinstance(value, known)), type(value).__name__)

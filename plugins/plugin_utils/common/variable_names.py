@@ -125,9 +125,10 @@ def describe_unknown_variable(name, known):
 
 
 def _is_typo(name, known):
-    """Whether `name` is probably a misspelling of the variable name `known`: one edit away, or two in long words.
+    """Whether `name` is probably a misspelling of the valid variable name `known`.
 
-    Only the words that differ are compared, so redis_sentinel_host is not a typo of redis_sentinel_port.
+    A misspelling is one edit away from the valid name. Two edits are allowed if the misspelled words have at least
+    eight characters.
     """
     if abs(len(name) - len(known)) > 2:
         return False

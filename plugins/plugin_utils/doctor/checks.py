@@ -39,7 +39,8 @@ CHECKS = (
 def collect_findings(want, evidence):
     """Run all diagnostic checks and return their findings, sorted by severity and then by host.
 
-    `want` is the state that the inventory specifies. `evidence` is {host: result of the doctor_probe module}.
+    `want` is the state that the inventory specifies: {inventory, hosts, deployments, sentinels, cluster, limits}.
+    `evidence` is {host: result of the doctor_probe module}.
     """
     case, order = Diagnosis(want, evidence), list(evidence)
     redundant = replication.find_replica_hosts(case)

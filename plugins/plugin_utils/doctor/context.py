@@ -121,7 +121,7 @@ def quote_shell_argument(text):
 
 
 def format_port_test_command(end):
-    """Return a shell command that tests a TCP connection to `end`, an address and port such as "address:port"."""
+    """Return an `nc` command that tests a TCP connection to the endpoint `end`, given as "address:port"."""
     address, port = split_endpoint(end)
     return f"nc -vz {quote_shell_argument(address)} {port}"
 
@@ -147,7 +147,7 @@ def format_percent(part, whole):
 
 
 def format_duration(seconds):
-    """Format a duration in seconds, minutes, hours or days."""
+    """Format a number of seconds in a readable unit, such as "45.0 s", "5 min" or "3 days"."""
     for unit, size in (("days", 86400), ("h", 3600), ("min", 60)):
         if abs(seconds) >= 2 * size:
             return f"{seconds / size:.0f} {unit}"

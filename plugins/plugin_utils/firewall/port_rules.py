@@ -98,9 +98,9 @@ def _find_invalid_networks(host, options):
 
 
 def _find_machines_with_two_ansible_hosts(machines):
-    """Yield an error for each machine that appears under two different ansible_host values.
+    """Yield an error if two inventory hosts are the same machine but have different ansible_host values.
 
-    Only one host's rules would apply to such a machine.
+    Each host would then overwrite the other host's firewall rules.
     """
     seen: dict = {}
     for (_name, ssh_port), hosts in machines.items():
@@ -118,8 +118,8 @@ def _find_machines_with_two_ansible_hosts(machines):
 def build_port_rules(hosts, options, play_hosts):
     """Return the firewall rules for each inventory host's machine, as {host: {is_owner, protected_ports}}.
 
-    If hosts share a machine, `is_owner` marks the one that applies the rules. `protected_ports` is [{port, description,
-    networks}], where `networks` lists the allowed sources by address family.
+    `is_owner` is true for the one host that applies the rules on its machine. `protected_ports` is
+    [{port, description, networks}]. `networks` contains the allowed sources, as {"ip" or "ip6": [network]}.
     """
     machines, found = group_hosts_by_machine(hosts), {}
     for members in machines.values():

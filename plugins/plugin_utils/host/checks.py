@@ -13,9 +13,10 @@ def collect_observed_resource_usage(claims, hostvars, register, part=None):
 
 
 def get_facts(hostvars, host, register, part=None):
-    """Return the `facts` entry of a host's registered variable `register`, or {} if there is none.
+    """Return the `facts` entry of a host's registered result, or {} if there is none.
 
-    If `part` is given, read `register[part]` instead.
+    `register` is the name of the registered variable. If `part` is given, read result[part]["facts"] instead of
+    result["facts"].
     """
     result = hostvars.get_registered_result(host, register)
     return ((result if part is None else result.get(part)) or {}).get("facts") or {}

@@ -20,9 +20,10 @@ def find_installed_service_paths(inventory, host, registers):
 
 
 def find_services_installed_without_opt_in(inventory, hosts, registers):
-    """Return errors for hosts that have Cistern's firewall or exporters installed, but do not declare them.
+    """Return errors for hosts on which Cistern's firewall or exporters are installed without an inventory setting.
 
-    The firewall requires cistern_firewall to be set to true or false. The exporters require cistern_monitoring.
+    If the firewall is installed, cistern_firewall must be set to true or false. If the exporters are installed, the
+    same applies to cistern_monitoring.
     """
     programs = {host: find_installed_service_paths(inventory, host, registers) or [] for host in hosts}
     firewall, exporters = (

@@ -102,7 +102,15 @@ class Application(Client):
         return files
 
     def describe_client_certificate(self):
-        """Return the options for issuing the application's Redis client certificate, or {} if Redis requires none."""
+        """Return the options for issuing the application's Redis client certificate, or {} if Redis requires none.
+
+        The result has these keys:
+
+        * server: the certificate's paths, owner, common name and validity in days.
+        * authority: the CA settings.
+        * issuer: the PEM certificate of the signing CA.
+        * rotate: whether the operator requested a new certificate with redis_rotate_certificates.
+        """
         values = self.env["values"]
         if "REDIS_TLS_KEY" not in values:
             return {}

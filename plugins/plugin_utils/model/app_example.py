@@ -79,9 +79,9 @@ class Example(Application):
         return [*prefix, "--", *(f"{self.release['path']}/{name}" for name in names)]
 
     def describe_systemd_units(self):
-        """Return the systemd_units arguments for the example's service and socket.
+        """Return the systemd_units module's arguments for the example application's service and socket.
 
-        systemd holds the socket, so clients wait during a restart.
+        systemd keeps the socket open while the service restarts, so new connections wait instead of failing.
         """
         release = self.release["path"]
         socket, service = "/etc/systemd/system/chat.socket", "/etc/systemd/system/chat.service"

@@ -41,7 +41,10 @@ class Cache(Model):
 
     @functools.cached_property
     def instance(self):
-        """The deployment, name and addresses of this host's Redis instance, or {} if the host has no instance."""
+        """This host's Redis instance as {deployment, name, addresses, port, at}, or {} if the host has none.
+
+        Local clients connect to `addresses` and `port`. Other hosts connect to `at`, which is {address, port}.
+        """
         return self.check["instances"].get(self.host, {})
 
     @property
@@ -74,7 +77,11 @@ class Cache(Model):
         return self.check["databases"][self.host]["sslrootcert"] if self.database else ""
 
     def read_database_ca_certificates(self, may_be_missing=False):
-        """Return the PEM CA certificates for verifying the cache warming database, including those of a CA rotation."""
+        """Return the PEM CA certificates for verifying the database that cache warming reads from, or "" without a CA.
+
+        The result includes the certificates in the trusted/ directory next to the CA file. Raises AnsibleError if the
+        CA file is unreadable, unless `may_be_missing` is true or the run is in check mode.
+        """
         if not self.ca_path:
             return ""
         try:
@@ -86,7 +93,7 @@ class Cache(Model):
         return f"{certificate}\n{read_trusted_cas(os.path.dirname(self.ca_path))}"
 
     def _read_citus_ca_certificate(self):
-        """Return the PEM value of citus_ca_certificate if it is the CA of the cache warming database, otherwise ""."""
+        """Return citus_ca_certificate as PEM if cache warming verifies its database with the Citus CA, or else ""."""
         for name in self.groups["citus_coordinator"][:1]:
             node = self.inventory[name]
             if node["citus_ca_certificate"] and self.ca_path == f"{node['citus_ca_dir']}/ca.crt":

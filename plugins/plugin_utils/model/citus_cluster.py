@@ -105,10 +105,11 @@ class ClusterModel(Model):
         return self.get_registered_result(OBSERVED, host).get("node") or {}
 
     def list_application_database_role_states(self):
-        """Return the password rotation state of the application's PostgreSQL login on each node, coordinator first.
+        """Return the password rotation state of each Citus node, coordinator first, as [{name, next, whole}].
 
-        Each rotation switches between two login roles. A state is {name: the active role, next: the role for the next
-        password, whole: whether no role or password change is pending}.
+        The application has two PostgreSQL login roles, and each password rotation switches to the other one. `name` is
+        the role in use. `next` is the role that receives the next password. `whole` is true if no role or password
+        change is pending.
         """
         roles = ((self.get_observed_node_state(host).get("database") or {}).get("role") for host in self.present_hosts)
         return [role for role in roles if role]

@@ -28,7 +28,7 @@ DEFAULT_GRACE_SECONDS = 300
 class RestoreModel(ClusterModel):
     @property
     def source(self):
-        """The backup repository settings for restoring another environment's backup, or {} for this cluster's own."""
+        """The repository settings in citus_restore_backup, or {} if the restore uses this cluster's own repository."""
         return self.variables.get("citus_restore_backup") or {}
 
     @cached_property
@@ -130,10 +130,10 @@ class RestoreModel(ClusterModel):
         return next((result["role"] for result in (*results, *self.journals.values()) if result.get("role")), "")
 
     def _render_source_repository_config(self, paths):
-        """Return the pgBackRest configuration, SSH key and known_hosts for restoring another environment's backup.
+        """Return the pgBackRest configuration, SSH key and known_hosts for restoring another cluster's backup.
 
-        An unset key or known_hosts is "". A lone newline would make Ansible mask every newline in the result as a
-        secret.
+        An unset key or known_hosts file is returned as "", without a trailing newline. Otherwise Ansible would treat
+        the newline as a secret and mask every newline in its output.
         """
         key, known_hosts = self.source.get("ssh_key"), self.source.get("known_hosts")
         return {
@@ -174,8 +174,14 @@ class RotationModel(ClusterModel):
     def plan_password_rotation(self):
         """Return the plan for rotating the application's PostgreSQL password.
 
-        `next_role` receives the new password. The old password stays valid for `seconds`. If `ends_early` is true, it
-        is revoked as soon as no client uses it.
+        The result has these keys:
+
+        * next_role: the login role that receives the new password.
+        * seconds: the grace period, during which the old password stays valid.
+        * is_timed: whether the operator set the grace period with citus_rotate_grace_seconds.
+        * ends_early: whether the grace period ends as soon as no client uses the old password.
+        * stale_applications: the application hosts that did not receive their .env file in this run.
+        * common_names: the common names in the Citus nodes' certificates.
         """
         seconds, delivery = (
             self.variables.get("citus_rotate_grace_seconds"),

@@ -19,9 +19,9 @@ def attach_signing_key(source):
 
 
 def find_upgrades(offered, installed):
-    """Return the packages whose version would change, as {package: {has: installed, gets: candidate version}}.
+    """Return the packages whose version would change, as {package: {"has": installed version, "gets": new version}}.
 
-    `offered` contains "name=version" strings.
+    `offered` lists APT's candidates as "name=version" strings. `installed` is {package: {version}}.
     """
     upgrades = {}
     for candidate in offered:
@@ -64,9 +64,11 @@ class PackageModel(ClusterModel):
 
     @property
     def apt(self):
-        """The APT packages of a Citus node: {packages: all to install, held: the server packages, hold: a boolean}.
+        """The APT packages of a Citus node, as a dictionary with three keys.
 
-        `hold` (citus_package_hold) selects whether `apt-mark hold` applies to the server packages.
+        * packages: the names of all packages to install.
+        * held: the names of the PostgreSQL and Citus packages.
+        * hold: true if `apt-mark hold` must protect those two packages from upgrades (citus_package_hold).
         """
         packages = [*self.server_packages, "python3-psycopg2", "python3-cryptography"]
         if self.is_backed_up:

@@ -28,7 +28,11 @@ def format_pg_hba_address(address):
 
 
 def format_hba_rule(rule, roles):
-    """Format a citus_hba rule as a pg_hba.conf line. A rule for the application's user lists all of its `roles`."""
+    """Format one entry of citus_hba as a pg_hba.conf line.
+
+    `roles` lists the application's two PostgreSQL login roles. If the entry names the first role, the line also allows
+    the second, so that the rule still applies after a password rotation.
+    """
     users = str(rule["user"]).split(",")
     user = ",".join([*users, *(roles[1:] if roles[0] in users else [])])
     return "   ".join(str(value) for value in {**HBA_RULE, **rule, "user": user}.values() if value not in ("", None))

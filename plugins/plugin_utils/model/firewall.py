@@ -34,17 +34,18 @@ class Firewall(Model):
         }
 
     def find_missing_opt_in_error(self):
-        """Return an error if Cistern's firewall or exporters are installed but not declared, otherwise "".
+        """Return an error if Cistern's firewall or exporters are installed without an inventory setting, or else "".
 
-        The variables that declare them are cistern_firewall and cistern_monitoring.
+        The firewall's setting is cistern_firewall, and the exporters' setting is cistern_monitoring.
         """
         return "\n".join(opt_in.find_services_installed_without_opt_in(self.inventory, [self.host], OBSERVATIONS))
 
     def elect_host_to_apply_rules(self):
         """Choose which inventory host applies the firewall rules when several hosts share a machine.
 
-        Return {ticket, is_winner}. `ticket` is a hash of the machine and its rules. Each host that runs the role stores
-        its ticket in the fact __firewall_ticket, and `is_winner` is true for the first host with that ticket.
+        Return {ticket, is_winner}. `is_winner` is true if this host applies the rules. `ticket` is a hash of the
+        machine and its rules, which the caller must store in the fact __firewall_ticket. The first host that has stored
+        the same hash is chosen.
         """
         ticket = hashlib.sha256(
             json.dumps([self.inventory.get_ssh_address_and_port(self.host), self.ports]).encode()
@@ -53,9 +54,9 @@ class Firewall(Model):
         return {"ticket": ticket, "is_winner": next(holders, None) == self.host}
 
     def describe_systemd_units(self):
-        """Return the systemd_units options that install or remove the firewall service and its rules.
+        """Return the systemd_units module's options that install or remove the firewall service and its rules.
 
-        The module changes nothing while nftables is missing (`requires_packages`).
+        With these options, the module installs nothing until the nftables package is present.
         """
         unit = {
             "name": "cistern-firewall.service",

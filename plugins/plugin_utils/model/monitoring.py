@@ -50,7 +50,7 @@ def _format_drop_in_path(unit):
 
 
 def _build_template_file_spec(path, values=None, **options):
-    """Return the specification of a file rendered from the role's template at the same path under templates/."""
+    """Return a file specification that renders the role's templates/<path>.j2 to `path` on the host."""
     return build_file_spec(path, template=f"{path[1:]}.j2", vars=values or {}, **options)
 
 
@@ -69,7 +69,7 @@ def _bracket_ipv6(address):
 def _build_unit_removal_options(units, *paths):
     """Return the systemd_units module's options for removing `units` and then deleting `paths` in order.
 
-    The last path marks an installation by this role. If it does not exist, the module removes nothing.
+    The module removes nothing unless the last path exists. That path shows that this role installed the units.
     """
     return {
         "units": [{"name": name, "absent": True} for name in units],

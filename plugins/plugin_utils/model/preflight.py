@@ -11,7 +11,10 @@ GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "app", "monitoring")
 def check_groups_and_list_hosts_needing_facts(variables):
     """Check the inventory groups, and return the hosts whose variables use Ansible facts not yet gathered.
 
-    Raises AnsibleError if the playbook's groups are empty, or lack a host from the groups named in cistern_groups.
+    Raises AnsibleError in two cases:
+
+    * All groups that the playbook runs on are empty.
+    * cistern_groups maps a standard group, such as redis, to a group with hosts that the standard group lacks.
     """
     inventory, names = variables["hostvars"], variables["__cistern_groups"]
     actual = inventory.source.current["groups"]

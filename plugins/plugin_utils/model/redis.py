@@ -65,9 +65,9 @@ def list_required_deployment_locks(variables):
 
 
 def describe_switchover(variables):
-    """Return the host on which to run the redis_failover module, and the Redis and Sentinel passwords.
+    """Return the host that runs a Redis switchover and the passwords it needs: {host, password, sentinel_password}.
 
-    The action rejects an invalid request.
+    This function does not validate the request. The redis_failover action plugin does.
     """
     host = RedisHost(variables)
     deployment = host.deployments.get(variables.get("cistern_target", ""), {})

@@ -63,7 +63,7 @@ class Backup(RedisInstance):
 
     @property
     def copies_aof(self):
-        """Whether backups include the AOF. This requires AOF timestamps, which allow point-in-time recovery."""
+        """Whether backups include the AOF for point-in-time recovery: appendonly and aof-timestamp-enabled are on."""
         values = (self.settings.get(name) for name in ("appendonly", "aof-timestamp-enabled"))
         return all(str(value).lower() in ("true", "yes") for value in values)
 
@@ -318,9 +318,8 @@ class Backup(RedisInstance):
 def build_partial_restore_key_filters(names, declared):
     """Convert a comma-separated list of cache key families to key filters for a partial restore.
 
-    Return {only, without, errors}. In the list, "-name" excludes a family.
-
-    `only` and `without` are regular expressions that match keys. `declared` is cache_families.
+    In `names`, a family with a leading "-" is excluded. `declared` is the value of cache_families. Return
+    {include_patterns, exclude_patterns, errors}. The patterns are regular expressions that match Redis keys.
     """
     known = cache_policy.merge_key_families_with_defaults(declared)
     selection: dict = {"include_patterns": [], "exclude_patterns": [], "errors": []}

@@ -378,7 +378,11 @@ class RedisInstance(RedisHost):
 
     @property
     def restart_seconds(self):
-        """The systemd restart delay after a crash: twice the failure detection time, so that a failover comes first."""
+        """The seconds that systemd waits before it restarts a crashed Redis instance.
+
+        With Sentinel or Redis Cluster, the delay is twice the failure detection timeout. This gives a replica time to
+        take over before the crashed primary returns.
+        """
         if self.mode.has_sentinels:
             milliseconds = schema.merge_sentinel_settings_with_defaults(self["redis_sentinel_config"])[
                 "down-after-milliseconds"
@@ -510,9 +514,10 @@ class RedisInstance(RedisHost):
         )
 
     def list_service_files(self, max_clients=None, restart_seconds=None):
-        """Return the specifications of this instance's systemd drop-ins, pre-start data check and logrotate rule.
+        """Return the file specifications of this instance's systemd drop-ins, pre-start data check and logrotate rule.
 
-        Changing a file marked `unit` requires a Redis restart. Changing a file marked `manager` does not.
+        If a file with `unit=True` changes, Redis must restart. If a file with `manager=True` changes, only `systemctl
+        daemon-reload` is needed.
         """
         return [
             self._build_systemd_drop_in_spec("cistern.conf", unit=True, vars={"max_clients": max_clients}),
@@ -567,7 +572,7 @@ class RedisInstance(RedisHost):
     def describe_desired_instance_state(self):
         """Return this instance's desired state, as the `instance` option of the redis_config and observe actions.
 
-        Its files are not rendered yet.
+        The result names the configuration templates. The action plugins render them later.
         """
         conf = {"template": "etc/redis/redis.conf.j2", "vars": {"settings": self.settings}}
         return {
@@ -661,9 +666,12 @@ class RedisInstance(RedisHost):
     def plan_rolling_restart(self):
         """Plan the rolling restart, which restarts one instance per deployment at a time, replicas first.
 
-        Return {batches, batch, reverts, balances_cluster}. `batch` is this host's position in the order, or -1 if it
-        does not restart. `reverts` is true if it must undo its pending changes, because another instance failed to
-        start.
+        The result has these keys:
+
+        * batches: the batch numbers, starting at 0.
+        * batch: the number of the batch in which this host restarts, or -1 if it does not restart.
+        * reverts: whether this host must undo its pending changes, because an instance failed to start.
+        * balances_cluster: whether this host spreads the Redis Cluster's primaries over the machines afterwards.
         """
         if self.variables.get("__redis_forces_restart"):
             nodes = self.deployments[self["cistern_target"]]["nodes"]

@@ -172,7 +172,7 @@ class Sentinel(RedisHost):
 
     @property
     def service_files(self):
-        """The file specifications of the Sentinel's systemd drop-ins and other files that are removed with it."""
+        """The specifications of the files to install and remove with the Sentinel, such as its systemd drop-ins."""
         drop_ins = f"etc/systemd/system/{SENTINEL_UNIT}.d"
         sandbox = f"{DROP_IN_TEMPLATES}/cistern-sandbox.conf.j2"
         logrotate = {"template": "etc/logrotate.d/redis-sentinel.j2", "absent": not self.has_custom_log}
@@ -210,7 +210,7 @@ class Sentinel(RedisHost):
     def describe_desired_sentinel_state(self):
         """Return this Sentinel's desired state, as the `sentinel` option of the redis_sentinel and observe actions.
 
-        Its files are not rendered yet.
+        The result names the configuration templates. The action plugins render them later.
         """
         values = {"settings": self.settings, "options": self.global_options}
         has_exporter = self.is_monitored and self.is_enabled("monitoring_scrape_sentinels")

@@ -194,10 +194,10 @@ def group_hosts_by_machine(hosts):
 
 
 def assign_monitoring_services_to_hosts(hosts, options, playing):
-    """Return {host: the monitoring services on its machine}.
+    """Return {host: a description of the monitoring services on its machine}.
 
-    If inventory hosts share a machine, only one (`is_owner`) configures it. If the machine runs Prometheus, that host
-    must be in the monitoring group.
+    If several inventory hosts share a machine, only one of them configures the services, and has `is_owner` set to
+    true. On a machine that runs Prometheus, a host of the monitoring group is chosen.
     """
     found = {}
     for members in group_hosts_by_machine(hosts).values():

@@ -44,8 +44,8 @@ def list_hosts_with_exposed_cluster_bus(deployments):
 def find_vulnerabilities(host, buses=()):
     """Yield (is_error, message, hosts) if a host's Redis package has known vulnerabilities.
 
-    A vulnerability that this run would expose by enabling TLS is an error. All others are warnings. `buses` lists the
-    hosts whose cluster bus is unprotected.
+    It is an error if this run would expose a vulnerability by enabling TLS. Otherwise it is a warning. `host` is the
+    Instance of a Redis or Sentinel host. `buses` lists the names of the hosts whose cluster bus is unprotected.
     """
     facts = host.facts or {}
     name, version = get_installed_package(facts)
@@ -70,7 +70,10 @@ def find_vulnerabilities(host, buses=()):
 
 
 def needs_vulnerability_check_after_install(host):
-    """Whether to check Redis for TLS vulnerabilities after installing it, because APT gave no details beforehand."""
+    """Whether the check for Redis TLS vulnerabilities must wait until the package is installed.
+
+    This is the case if TLS is enabled and the version or changelog of APT's candidate package is unknown.
+    """
     facts = host.facts
     if facts is None or host.get_tls_setting() == "off" or get_installed_package(facts)[1]:
         return False
@@ -92,9 +95,9 @@ def get_installed_package(facts):
 
 
 def _get_installed_or_candidate_version(facts):
-    """Return the installed Redis version, or else the version that APT would install, as (version, phrase).
+    """Return (version, message template) for the installed Redis package, or else for APT's candidate package.
 
-    The phrase describes the package in messages, with {} in place of the version.
+    The template is a format string for the version, such as "the installed redis-server {}".
     """
     name, version = get_installed_package(facts)
     if version:

@@ -173,9 +173,9 @@ def _format_denial(one):
 
 
 def _format_commands_denied_by_cache_acl(each):
-    """Yield a report line for each command in use that an ACL user with `cache: true` would not be allowed to run.
+    """Yield a report line for each command in use that the ACL rules of `cache: true` would deny.
 
-    Commands that only applications send come first.
+    Commands that Redis, Sentinel or Cistern may have sent themselves are listed last.
     """
     for name, count in sorted(each["would_deny"].items(), key=lambda loss: loss[0] in each["shared_commands"]):
         also = f"; also sent by {each['shared_commands'][name]}" if name in each["shared_commands"] else ""

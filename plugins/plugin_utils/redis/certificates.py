@@ -15,8 +15,11 @@ HEADER = "# Written by Cistern (redis_tls, redis_tls_port): the TLS endpoints of
 def describe_server_certificate(authority, deployment, server, names, rotate=False, signed="", clients="no"):
     """Return a server's certificate paths, host names and trusted CAs, as the modules' `certificate` option.
 
-    `authority` is the result of read_ca_settings() plus the server's `host`. `signed` is a newly signed PEM
-    certificate. `clients` is the value of tls-auth-clients.
+    * authority: the result of read_ca_settings(), with the server's inventory name added as `host`.
+    * server: the base name of the .crt and .key files.
+    * names: the subject alternative names.
+    * signed: the PEM certificate that this run has just signed, or "".
+    * clients: the value of tls-auth-clients.
     """
     directory = f"{trust.DIRECTORY}/{deployment}"
     external = external_certificates.read_certificate(authority["dir"], authority.get("host", ""))
@@ -102,10 +105,10 @@ def get_client_certificate_paths(deployment, name=trust.CLIENT):
 
 
 def find_client_certificate(host, declared):
-    """Return the path, without .crt or .key, of a host's Redis client certificate, or "" without mTLS.
+    """Return the path of a host's Redis client certificate without the .crt extension, or "" without mTLS.
 
-    `declared` is {name: deployment}. Use the deployment of the host's Redis instance if it has mTLS, and otherwise the
-    first TLS deployment that the host's Sentinel monitors.
+    `declared` is {deployment name: deployment}. A host may have one certificate for its Redis instance and one for its
+    Sentinel. The Redis instance's certificate is preferred.
     """
     with_tls = [each for each in declared.values() if each["tls"] != "off"]
     for part in ("nodes", "sentinels"):

@@ -26,9 +26,11 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 
 
 def describe_cluster(members, nodes, options):
-    """Return a Redis Cluster's desired nodes, replica count and rebalance setting, or {} for other Redis modes.
+    """Return the desired topology of a Redis Cluster, or {} if the deployment is not a cluster.
 
-    The result also has the empty lists `leaving` and `gone`, which a node removal fills in.
+    The result is {nodes, replicas, rebalance, leaving, gone}. `replicas` is the number of replicas per primary, and
+    `rebalance` is a boolean. `leaving` (nodes to remove) and `gone` (names of removed hosts) are empty lists, which a
+    node removal fills in later.
     """
     first = members[0]
     if not modes.get_mode_by_name(first.get("redis_mode", options)).has_slots:

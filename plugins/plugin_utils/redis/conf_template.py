@@ -35,9 +35,10 @@ def build_validated_conf(action, name: str, template_vars: dict, baseline) -> tu
 
 
 def render_template(action, name: str, template_vars: dict) -> str:
-    """Render a custom template, located as Ansible's template module would locate it. Raises AnsibleError.
+    """Find the custom template `name` as Ansible's template module would, and return the rendered text.
 
-    The role's own templates come last, so that a copy of the default template may keep its name.
+    The role's templates/ directory is searched last, so a custom template may have the same name as the default one.
+    Raises AnsibleError if the template is missing or invalid.
     """
     role = ROLES / "redis"
     paths = [path for path in action._task.get_search_path() if not Path(path).resolve().is_relative_to(role)]
@@ -49,10 +50,10 @@ def render_template(action, name: str, template_vars: dict) -> str:
 
 
 def find_rendered_conf_errors(text: str, settings: dict, baseline) -> list[str]:
-    """Return the errors in the redis.conf that a custom template rendered.
+    """Return the errors in `text`, a redis.conf rendered from a custom template.
 
-    The file must contain all `settings`, except the role's defaults in `baseline`, which the template may change. It
-    must not add directives that the role manages (RESERVED).
+    The file must contain every directive in `settings` with the same value. The directives named in `baseline` are
+    exempt: they are only defaults. The template must not add directives that the role manages (RESERVED).
     """
     known = schema.load_directives()
     required = {name: value for name, value in settings.items() if name not in baseline}

@@ -19,13 +19,17 @@ LOOPBACK = ("127.0.0.1", "::1")
 def build_deployments(instances, sentinel_hosts, options):
     """Group the Redis instances and Sentinels into deployments, and return {name: deployment}.
 
-    Each deployment has these keys, plus those of clusters.describe_cluster() for a Redis Cluster:
+    `sentinel_hosts` are the hosts of the group redis_sentinel. Each deployment has these keys:
 
-    * name, mode, nodes, sentinels, quorum.
+    * name, mode, quorum: the deployment's name, its redis_mode and its Sentinel quorum.
+    * nodes, sentinels: the Redis instances and the Sentinels, each as [{host, address, port, endpoint}].
     * monitor: the Sentinel master name.
     * tls: the stage of the TLS migration that this run applies (see tls.py).
     * clients: the value of tls-auth-clients.
-    * initial_primary, initial: the host and the endpoint of the first primary.
+    * initial_primary: the host that is the primary when the deployment is created.
+    * initial: the endpoint of that host.
+
+    A Redis Cluster also has the keys that clusters.describe_cluster() returns.
     """
     declared, members_of = {}, group_by_deployment(instances)
     sentinels_of = _assign_sentinels_to_deployments(instances, sentinel_hosts, members_of, options)
@@ -91,9 +95,10 @@ def _list_tls_endpoints(members, sentinel_hosts, options):
 def _assign_sentinels_to_deployments(instances, sentinel_hosts, members_of, options):
     """Return {Redis deployment: the hosts whose Sentinels monitor it}.
 
-    A host in the group redis_sentinel monitors the deployments in its redis_sentinel_deployments. The default is the
-    deployments on the same machine, or all deployments if that machine has none. A deployment that no such host
-    monitors gets a Sentinel on each of its own machines.
+    A host in the group redis_sentinel monitors the deployments listed in its redis_sentinel_deployments. If that
+    variable is unset, the host monitors the deployments on its own machine. If there are none, it monitors all.
+
+    If no host in the group monitors a deployment, each machine of that deployment runs a Sentinel for it.
     """
     monitored = [
         name
@@ -150,11 +155,14 @@ def list_sentinels(declared):
 
 
 def split_remaining_and_removed_servers(instances, sentinel_hosts, names, options):
-    """Split the servers into (remaining, leaving) for the removal of the hosts or deployments in `names`.
+    """Determine which servers remain and which are stopped when the hosts or deployments in `names` are removed.
 
-    `remaining` is {instances, sentinel_hosts, deployments}, and `leaving` is {instances, sentinels}. A Sentinel leaves
-    if no remaining deployment uses it. Hosts named in redis_cluster_replaces do not remain, but leave only if they are
-    in `names`.
+    Return two dictionaries:
+
+    * The remaining servers: {instances, sentinel_hosts, deployments}.
+    * The servers to stop: {instances, sentinels}. A Sentinel is stopped if no remaining deployment uses it.
+
+    A host that was replaced (redis_cluster_replaces) and is not in `names` appears in neither.
     """
     before = build_deployments(instances, sentinel_hosts, options)
     removed_deployments = [before[name] for name in names if name in before]
@@ -190,9 +198,10 @@ def split_remaining_and_removed_servers(instances, sentinel_hosts, names, option
 
 
 def validate_target_deployment(value, declared, hosts=False, modes=None):
-    """Yield an error unless an operation's target, `value`, names a known deployment.
+    """Yield an error unless `value`, the operator's cistern_target, names a Redis deployment.
 
-    `modes` restricts the deployment's mode. With `hosts`, one of the deployment's hosts is also a valid target.
+    `declared` is {name: deployment}. If `modes` is given, only deployments with one of these Redis modes are valid. If
+    `hosts` is true, the name of a host in such a deployment is also valid.
     """
     known = [name for name, deployment in declared.items() if modes is None or deployment["mode"] in modes]
     known += [node["host"] for name in known for node in declared[name]["nodes"]] if hosts else []
@@ -211,10 +220,15 @@ def validate_target_deployment(value, declared, hosts=False, modes=None):
 
 
 def check_password_rotation_includes_all_hosts(value, declared, applications, playing):
-    """Yield an error if a password rotation includes only some of the hosts that share a password.
+    """Yield an error if --limit excludes a host that must take part in a Redis password rotation.
 
-    `applications` is {host: its deployment, or None if there is only one}. Deployments that share a Sentinel must be
-    rotated together: they share its password, and it stores theirs.
+    A deployment's instances, Sentinels and applications must all take part. So must every deployment that shares a
+    Sentinel with it.
+
+    * value: the name of the deployment to rotate.
+    * declared: {name: deployment}.
+    * applications: {application host: name of its deployment}. None means the only deployment.
+    * playing: the hosts in the play.
     """
     serves = {host: [name or next(iter(declared), None)] for host, name in applications.items()}
     for name, deployment in declared.items():
@@ -259,7 +273,8 @@ def _get_announced_port(instance, announced, port, options):
 def _describe_endpoint(instance, level, plain, with_tls):
     """Return the {host, address, port, endpoint} at which a server's peers connect to it.
 
-    If TLS is enabled, `other` is the server's second endpoint (plaintext or TLS), used while migrating to or from TLS.
+    With TLS enabled, a server has a plaintext port and a TLS port. The extra key `other` is then the endpoint of the
+    port that the peers do not use.
     """
     # Normalize the name: Sentinel would treat two variants of it as two replicas.
     address, ports = (

@@ -62,7 +62,7 @@ class Version(NamedTuple):
 
     @classmethod
     def is_parsable(cls, text: str) -> bool:
-        """Whether a string contains a version. A pin such as "5:*" does not."""
+        """Whether a string contains a major and a minor version number, such as "7.0"."""
         return bool(VERSION_PATTERN.search(text))
 
     def __str__(self) -> str:
@@ -75,7 +75,10 @@ def _parse_major_minor_version(text: str) -> tuple[int, int]:
 
 
 def _resolve_schema_value_for_version(value: object, version: Version) -> object:
-    """Return the value of a directive's schema field for a Redis version. The field may be {version: value}."""
+    """Return the value that one field of a directive's schema, such as its default, has in a Redis version.
+
+    `value` is either the same for all versions, or a dictionary {first Redis version: value from that version on}.
+    """
     if not isinstance(value, dict):
         return value
     if version.valkey and "valkey" in value:
@@ -250,10 +253,10 @@ def find_invalid_settings(
 
 
 def format_config_lines(config: dict, schema: dict) -> list[str]:
-    """Format settings as redis.conf lines: `save` first, then `include`, then the other directives sorted by name.
+    """Format {directive: value} as redis.conf lines, sorted by directive name.
 
-    Directives follow the includes so that they override included files. `save` is the exception, because after an
-    include Redis 7.0 keeps only the last `save` line (see setConfigSaveOption in config.c).
+    `include` lines precede the other directives, so that included files cannot override them. Only `save` lines precede
+    the includes: after an include, Redis 7.0 keeps only the last `save` line (see setConfigSaveOption in config.c).
     """
     out = []
     for name in sorted(config, key=lambda key: (key != "save" or not config.get("include"), key != "include", key)):

@@ -14,11 +14,16 @@ SECONDS_AFTER_CHANGE, SECONDS_UNCHANGED = 30, 10
 def select_hosts_to_change(instances, deployments, observed, clusters=()):
     """Select the Redis and Sentinel hosts that this run must provision.
 
-    A Redis host is selected if it needs changes, or shares a deployment or machine with a selected host. `clusters`
-    names the Redis Clusters whose topology needs changes.
+    A Redis host is selected if it needs changes, or shares a deployment or machine with a selected host. `deployments`
+    is {name: deployment}, and `observed` is {host: result of the observe module}. `clusters` names the Redis Clusters
+    whose topology needs changes.
 
-    Return {instances: selected Redis hosts, sentinels: selected Sentinel hosts, reached: hosts that responded,
-    clusters}.
+    The result has these keys:
+
+    * instances: the selected Redis hosts.
+    * sentinels: the selected Sentinel hosts.
+    * reached: all hosts that responded.
+    * clusters: the argument `clusters`, as a list.
     """
     differ = {each.name for each in instances if _needs_changes(observed.get(each.name), "instance")}
     differ |= {each.name for each in instances if each.values.get("redis_deployment") in clusters}
@@ -43,8 +48,9 @@ def select_hosts_to_change(instances, deployments, observed, clusters=()):
 def select_health_check_hosts(deployments, observed, changing, applies):
     """Choose the hosts that run the final Redis health check, and return {host: timeout in seconds}.
 
-    A deployment is checked if this run changes it, or if it is unavailable and provisioning cannot repair it.
-    `changing` is the result of select_hosts_to_change(). `applies` is false if --check or tags prevent changes.
+    Two kinds of deployment are checked: those that this run changes, and unavailable ones that provisioning cannot
+    repair. `changing` is the result of select_hosts_to_change(). Pass `applies=False` if --check or tags prevent this
+    run from making changes.
     """
     verifiers = {}
     for name, deployment in deployments.items():

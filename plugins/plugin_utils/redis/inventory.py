@@ -26,10 +26,8 @@ __all__ = ["Instance", "validate_inventory", "describe_machine_wide_settings"]
 def validate_inventory(instances, options, schema, sentinel_hosts=(), deployments=None):
     """Validate the Redis inventory and return (errors, warnings).
 
-    A message that applies to several hosts appears once, and lists them.
-
-    `sentinel_hosts` are the hosts of the group redis_sentinel. `deployments` defaults to those that the instances and
-    Sentinels form.
+    A message that applies to several hosts appears once, and lists them. `sentinel_hosts` are the hosts of the group
+    redis_sentinel. `deployments` is the result of build_deployments(), and is computed here if it is omitted.
     """
     errors: dict = {}
     warnings: dict = {}
@@ -104,12 +102,12 @@ def list_sentinel_only_hosts(instances, sentinel_hosts, declared):
 
 
 def describe_machine_wide_settings(instances, playing):
-    """Return the Redis settings that apply to a whole machine, for each inventory host on that machine.
+    """Return {inventory host: the Redis settings that depend on all instances of its machine}.
 
-    The result is {host: settings}, with these keys:
+    `playing` lists the hosts in the play. The settings are:
 
-    * is_owner: whether this host applies the machine's settings. It is the machine's first host in `playing`.
-    * is_first: whether this is its deployment's first host in `playing` on the machine.
+    * is_owner: whether this host applies the machine-wide settings. One host in the play does so for each machine.
+    * is_first: whether this host acts for its deployment on this machine. One host in the play does so.
     * unnamed: whether any instance on the machine uses the package's default systemd unit.
     * tcp_backlog: the highest tcp-backlog of the machine's instances.
     """

@@ -7,7 +7,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_tem
 def build_instance_args(action, task_vars, args):
     """Render a Redis instance's redis.conf and other templates, and return the redis_config module's arguments.
 
-    If `args["conf_template"]` names a custom template, it replaces the role's redis.conf template.
+    `args` is the instance's desired state. These keys control the rendering:
+
+    * conf: the file specification of redis.conf, with the role's template and `vars: {settings}`.
+    * conf_template: the name of a custom template that replaces the role's template, or "".
+    * baseline: {directive: value} for the role's defaults that the inventory does not override.
+    * files: the specifications of the other files.
+
+    Errors in the custom template are returned in the result's `template_errors`.
     """
     [conf] = render_file_templates(action, task_vars, [{**args["conf"], "secret": True}], "redis")
     errors: list[str] = []

@@ -21,7 +21,8 @@ def find_apt_hold_mismatches(installed, hold):
 def needs_package_changes(observed, args):
     """Whether the Redis packages, their APT hold, or the APT source, key or version pin need changes.
 
-    `args` is the desired state: {packages, apt: {version, hold}}.
+    `observed` is the host's result of the observe module. `args` is the desired state:
+    {packages: package names, apt: {version: the pinned version, hold: a boolean}}.
     """
     installed, apt = observed["facts"]["packages"], args["apt"]
     return bool(
@@ -32,7 +33,11 @@ def needs_package_changes(observed, args):
 
 
 def needs_instance_changes(observed, args):
-    """Whether a Redis instance is unavailable, or its configuration or packages need changes."""
+    """Whether a Redis instance is unavailable, or its configuration or packages need changes.
+
+    `observed` is the host's result of the observe module. `args` is the desired state of the packages:
+    {packages, apt: {version, hold}}.
+    """
     return (
         observed["instance"]["differs"]
         or bool(observed["instance"].get("unavailable"))
@@ -41,6 +46,10 @@ def needs_instance_changes(observed, args):
 
 
 def needs_sentinel_changes(observed, args):
-    """Whether a Sentinel's configuration needs changes, or its packages need to be installed."""
+    """Whether a Sentinel's configuration needs changes, or its packages need to be installed.
+
+    `observed` is the host's result of the observe module. `args` is the desired state of the packages:
+    {packages, apt: {version}}.
+    """
     missing = list_packages_to_install(args["packages"], observed["facts"]["packages"], args["apt"]["version"])
     return observed["sentinel"]["differs"] or bool(missing)

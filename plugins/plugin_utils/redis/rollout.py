@@ -37,8 +37,8 @@ def find_unsafe_address_changes_and_restarts(instances, deployments, observed, l
 def find_primaries_with_changed_endpoint(deployments, observed) -> dict[str, str]:
     """Return {deployment: host} for the primaries that must be reconfigured before their replicas.
 
-    A primary goes first if its address or port changes, or if it has data and its peers cannot reach it yet. Otherwise
-    the peers would elect another primary.
+    These are primaries whose address or port changes in this run, and primaries with data that their peers cannot reach
+    yet. If the peers were reconfigured first, they would elect another primary.
     """
     found = {}
     for name, deployment in deployments.items():

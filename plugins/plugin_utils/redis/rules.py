@@ -112,7 +112,8 @@ def _check_tls_files(config: Rows) -> list[tuple[str, str]]:
 def _check_io_threads(config: Rows, series: Series) -> list[tuple[str, str]]:
     """Return an error if maxclients is too low for the number of io-threads.
 
-    Since Redis 8.0, each I/O thread uses three file descriptors, and the server reserves maxclients + 128.
+    Since Redis 8.0, each I/O thread uses three file descriptors. Redis sizes its event loop for only maxclients + 128
+    descriptors, so a low maxclients leaves too few for the threads.
     """
     threads, clients = (
         _get_directive_as_integer(config, "io-threads", 1),

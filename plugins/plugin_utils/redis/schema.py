@@ -22,7 +22,10 @@ def load_role_argument_spec():
 
 
 def load_default_redis_settings():
-    """Return the role's default redis.conf settings: `baseline` for all modes, and overrides in `mode_baseline`."""
+    """Return the role's default redis.conf settings, as {baseline, mode_baseline}.
+
+    `baseline` is {directive: value} for all Redis modes. `mode_baseline` contains the overrides for each mode.
+    """
     derived = role_files.load_vars("redis")
     return {"baseline": derived["__redis_baseline"], "mode_baseline": derived["__redis_mode_baseline"]}
 
@@ -54,7 +57,7 @@ def get_min_versions_of_default_settings():
 
 
 def get_directive_aliases():
-    """Return {alias: canonical name}."""
+    """Return {alias: canonical name} for the redis.conf directives that have more than one name."""
     return {name: rule["alias"] for name, rule in load_directives().items() if "alias" in rule}
 
 

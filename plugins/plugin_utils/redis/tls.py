@@ -44,8 +44,10 @@ CERTIFICATE_LOGIN_MIN_VERSION = (8, 6)
 def plan_tls_migration_steps(members_of, sentinel_hosts):
     """Return {deployment: the stage of the migration to or from TLS that this run applies}.
 
-    The stages are "off", "both" (TLS port added), "linked" (servers use TLS between them) and "required" (TLS only).
-    Deployments that share a Sentinel switch together, because a Sentinel uses TLS for all of them or for none.
+    The stages are "off", "both" (TLS port added), "linked" (servers use TLS between them) and "required" (TLS only). A
+    Sentinel uses TLS for all of its deployments or for none, so deployments that share a Sentinel switch together.
+
+    `members_of` is {deployment: its instances}. `sentinel_hosts` is {deployment: the hosts whose Sentinels monitor it}.
     """
     found = {}
     for names in _group_deployments_by_shared_sentinel(
@@ -88,9 +90,10 @@ def _plan_tls_step_for_shared_sentinel_group(names, members_of, sentinel_hosts):
 
 
 def _is_tls_migration_step_complete(names, members, sentinel_hosts, by_tls):
-    """Whether the last step of a TLS migration has taken effect on all replicas and Sentinels.
+    """Whether the previous stage of a TLS migration has taken effect on all replicas and Sentinels.
 
-    Replicas must be connected. Sentinels must monitor over TLS if `by_tls` is true, and otherwise in plaintext.
+    All replicas must be connected to their primary. All Sentinels must monitor the deployments in `names`, over TLS if
+    `by_tls` is true and in plaintext otherwise.
     """
     known = [(name, each.sentinel) for name in names for each in sentinel_hosts.get(name, ()) if each.sentinel]
     is_monitored = all(sentinel["tls"] == by_tls and name in sentinel["watches"] for name, sentinel in known)
@@ -102,10 +105,11 @@ def _get_tls_migration_step_index(level):
 
 
 def get_next_tls_migration_step(target, found):
-    """Return the stage of the TLS migration that brings a deployment one step closer to the stage `target`.
+    """Return the next stage of a deployment's TLS migration on the way to the stage `target`.
 
-    The module docstring lists the stages. `found` has each server's current stage: "" if the server does not run yet,
-    and None if it was not inspected.
+    The stages are "off", "both" (TLS port added), "linked" (servers use TLS between them) and "required" (TLS only).
+    `found` lists each server's current stage. An entry is "" if the server does not run yet, and None if it was not
+    inspected.
     """
     wanted, known = _get_tls_migration_step_index(target), [LEVELS.index(each) for each in found if each]
     if not known or {*known} == {wanted}:
@@ -167,9 +171,10 @@ def describe_unfinished_tls_migrations(members_of, deployments):
 
 
 def plan_client_authentication(members):
-    """Return the value of tls-auth-clients: "no", "optional" or "yes".
+    """Return the value of tls-auth-clients for a deployment: "no", "optional" or "yes".
 
-    It is "optional" until every machine of the deployment has a client certificate. The next run sets it to "yes".
+    The value is "no" without mTLS. While mTLS is being enabled, it is "optional". It becomes "yes" in the first run
+    that finds a client certificate on every machine of the deployment.
     """
     if members[0].get_tls_setting() == OFF or members[0].get_client_authentication() == "password":
         return "no"

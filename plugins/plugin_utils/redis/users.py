@@ -69,9 +69,10 @@ def list_users_to_remove(declared, policy):
 
 
 def build_user_args(declared, of_cache=""):
-    """Convert redis_users to [{name, rules, digests}], where `digests` are the SHA-256 hashes of the passwords.
+    """Convert `declared`, the value of redis_users, to the modules' [{name, rules, digests}].
 
-    For users with `cache: true`, the ACL rules in `of_cache` are placed before the user's own rules.
+    `digests` are the SHA-256 hashes of the user's passwords. `of_cache` is a string of ACL rules that grant access to
+    the cache keys. A user with `cache: true` gets these rules first, and then its own.
     """
     return [
         {
@@ -118,10 +119,10 @@ def _has_name(user):
 
 
 def find_removed_application_users(members_of, applications):
-    """Yield an error for each user that the run would remove although an application connects as it.
+    """Yield an error for each Redis ACL user that this run would remove while an application still uses it.
 
-    `members_of` is {deployment: instances}. `applications()` returns {host: {app_env_deployment, app_env_redis_user}}
-    and is called only if users are removed. An application that names no deployment uses the only one.
+    `members_of` is {deployment: its instances}. `applications` is a function that returns
+    {application host: {app_env_deployment, app_env_redis_user}}.
     """
     for deployment, members in members_of.items():
         declared, policy = (members[0].values.get(name) for name in (VARIABLE, "redis_users_policy"))

@@ -168,7 +168,10 @@ def reject_redis_downgrade(instance):
 
 
 def get_redis_version(instance):
-    """Return the Redis version to validate against: installed, APT candidate or redis_version; None if unknown."""
+    """Return the Redis version to validate the settings against, or None if it is unknown.
+
+    The sources are, in order of preference: the installed package, APT's candidate package, and redis_version.
+    """
     return (instance.facts and _get_package_version(instance.facts)) or _get_pinned_version(instance)
 
 
@@ -179,7 +182,10 @@ def _get_pinned_version(instance):
 
 
 def _get_package_version(facts):
-    """Return the upstream version of the installed or candidate package: 7.0.15 for 5:7.0.15-1~deb12u1."""
+    """Return the Redis version of the installed package, or else of APT's candidate package, or None.
+
+    Debian's prefix and suffix are removed from the package version, which leaves a value such as "7.0.15".
+    """
     # The candidate is unknown if the run will change the repository or the version pin.
     offered = "" if facts.get("differing_files") else facts.get("offered", "")
     text = (facts["packages"].get("redis-server") or {}).get("version") or offered

@@ -148,7 +148,10 @@ def _check_package_vulnerabilities_and_upgrades(case):
 
 
 def check_package_upgrade_available(case, part, host, package, fix):
-    """Yield a finding if APT has a newer version of a package. `package` is {version, offered, security}."""
+    """Yield a finding if APT has a newer version of a package.
+
+    `package` is {version: installed version, offered: available version, security: whether it is a security update}.
+    """
     if package["version"] and package["offered"] not in ("", package["version"]):
         evidence = {"installed": package["version"], "available": package["offered"]}
         if package.get("security"):

@@ -150,9 +150,10 @@ def _check_nodes_missing_from_inventory(case, cluster):
 
 
 def _may_be_unresponsive_inventory_node(cluster, unknown):
-    """Whether an unrecognized cluster node could be an inventory node that did not respond.
+    """Whether an unrecognized Redis Cluster node could be an inventory node that did not respond.
 
-    Peers list a node by IP address, even if the inventory uses a DNS name.
+    The cluster lists nodes by IP address. If an unresponsive node has a DNS name in the inventory, only its port can be
+    compared.
     """
     return any(
         endpoint not in cluster.now.ids and not normalize_ip(address) and unknown.endpoint.endswith(f" {port}")
@@ -241,9 +242,9 @@ def _check_announced_addresses(case, cluster):
 
 
 def _find_wrong_announced_address(cluster, endpoint):
-    """Return the address that most cluster peers have for a node if it differs from the inventory, otherwise "".
+    """Return the endpoint that most peers list for a cluster node, or "" if it matches the inventory's `endpoint`.
 
-    DNS names are not compared, because each client resolves them itself.
+    The result is also "" if the inventory uses a DNS name for the node.
     """
     name = cluster.now.ids.get(endpoint)
     others = [view["knows"] for other, view in cluster.views.items() if other != endpoint]

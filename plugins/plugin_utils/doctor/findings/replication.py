@@ -29,7 +29,10 @@ def collect_findings(case):
 
 
 def find_replica_hosts(case):
-    """Return the hosts whose Redis instance is known not to be a primary, so that writes do not depend on them."""
+    """Return the set of hosts whose Redis instance is a replica.
+
+    An instance that did not respond counts as a replica only if the primaries are known to be on other hosts.
+    """
     redundant = set()
     for deployment in case.want["deployments"].values():
         mode = modes.get_deployment_mode(deployment)

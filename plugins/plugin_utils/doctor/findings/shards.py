@@ -157,9 +157,9 @@ def _check_replica_placement(case, cluster):
 
 
 def _check_primary_placement(case, cluster):
-    """Report a machine that hosts at least half of the cluster's primaries.
+    """Report a machine that hosts at least half of a Redis Cluster's primaries.
 
-    A failover needs a majority of the primaries. Earlier failovers may have moved them to one machine.
+    If that machine fails, the remaining primaries lack the majority that an automatic failover needs.
     """
     primaries = cluster.now.list_primaries()
     machines = {cluster.now.ids.get(node["endpoint"]): node["machine"] for node in cluster.want["nodes"]}
