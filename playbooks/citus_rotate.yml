@@ -46,7 +46,7 @@
   vars: {__cistern_operation: citus_rotate}
   when: groups.app | default([]) != []
 
-- name: Wait for the Citus clients
+- name: Wait for the Citus clients to use the new password
   hosts: citus
   become: true
   gather_facts: false

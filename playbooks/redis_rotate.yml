@@ -41,7 +41,7 @@
   vars: {__cistern_operation: redis_rotate}
   when: groups.app | default([]) != []
 
-- name: Wait for the Redis clients
+- name: Wait for the Redis clients to use the new password
   hosts: redis
   become: true
   gather_facts: false

@@ -164,5 +164,6 @@ def test_cluster_survives_the_loss_of_a_machine(playbook, cluster):
         finally:
             faults.power_on(lost)
         load.wait_steady()
+    cluster.wait_until_healthy()  # a run fails over only to replicas that were connected when it inspected them
     playbook.run()
     assert len({node.address for node in cluster.primaries()}) == 3
