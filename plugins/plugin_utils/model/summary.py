@@ -22,9 +22,10 @@ def _find_observed_host_state(inventory, host, register, part):
     return next((result for result in results if part in result), {})
 
 
-def _format_health(inventory, problems, scopes, observations):
+def _format_health(inventory, problems, scopes, observations, failed_hosts=()):
     count = sum(any(f"] {scope}: " in text for scope in scopes) for text in problems)
     states = [f"{count} warning{'s' if count > 1 else ''}"] if count else []
+    states += [f"change failed on {', '.join(failed_hosts)}"] if failed_hosts else []
     if inventory.source.current["ansible_check_mode"] and any(
         any(each.get("needs_changes", {}).values()) for each in observations
     ):
@@ -66,7 +67,11 @@ def _format_redis_summary(inventory, deployment, problems):
         "Version": ", ".join(sorted({each["version"] for each in members.values() if each["version"]})),
         "Connect": _format_redis_cli(inventory, deployment, [*roles["primary"], *hosts][0]),
     }
-    health = _format_health(inventory, problems, [f"deployment {deployment['name']}", *hosts], results)
+    changes = ("__redis_configured", "__redis_restarted")
+    failed = [
+        host for host in hosts if any(inventory.get_registered_result(host, name).get("failed") for name in changes)
+    ]
+    health = _format_health(inventory, problems, [f"deployment {deployment['name']}", *hosts], results, failed)
     return _format_section(f"Redis deployment {deployment['name']} ({mode.name}): {health}", fields)
 
 

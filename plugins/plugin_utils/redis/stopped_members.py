@@ -42,13 +42,15 @@ def _find_data_loss_risks_in_stopped_deployment(name, stopped):
                 f"[REDIS_STOPPED_REPLICA_NEWER] The files on {host} contain {data[host]} and may be newer than those "
                 f"on {primary}, the stopped primary of {name} ({data[primary]}), which would overwrite them.",
                 f"To keep the data of {host}, run `systemctl start {member['unit']}` there and rerun with "
-                f"`-e cistern_confirm={primary}`. {primary} then keeps a copy of its files.",
+                f"`-e cistern_confirm={primary}`. {primary} then keeps a copy of its files. "
+                f"Confirming {host} instead replaces the data on {host}.",
                 host,
             )
         elif newest is Newest.REPLICA:
             yield Risk(
                 f"[REDIS_STOPPED_REPLICA_NEWER] The files on {host} contain {data[host]}, including writes that are "
                 f"missing on {primary}, the stopped primary of {name} ({data[primary]}).",
-                f"Run `systemctl start {member['unit']}` on {host} and rerun to recover them.",
+                f"Run `systemctl start {member['unit']}` on {host} and rerun to recover them. "
+                f"Confirming {host} instead discards those writes.",
                 host,
             )

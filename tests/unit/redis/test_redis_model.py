@@ -230,6 +230,15 @@ def test_run_summary_shows_the_primary_and_replicas_after_a_switchover():
     assert PASSWORD not in "".join(describe())
 
 
+@pytest.mark.parametrize("register", ["__redis_configured", "__redis_restarted"])
+def test_summary_names_the_host_on_which_a_change_failed(register):
+    facts = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u1"}}}
+    registers = {host: {"__redis_observed": {"facts": facts, "instance": {"role": "primary"}}} for host in "ab"}
+    registers["b"][register] = {"failed": True}
+    heading = summary.format_run_summary(resolve_checked(replicated("ab"), registers=registers).inventory, [])[0]
+    assert heading.endswith("failed on b")
+
+
 def test_summary_shows_a_standalone_instance_that_the_run_installed():
     registers = {"a": {"__redis_configured": {"available": True, "version": "7.0.15"}}}
     lines = summary.format_run_summary(resolve_checked({"a": {}}, registers=registers).inventory, [])

@@ -98,8 +98,9 @@ class Guard:
 
     def report_blocked_start(self, reason, waits_for=()):
         message = (
-            f"[REDIS_START_BLOCKED] {self.unit} was not started. {reason} See "
-            f"docs/redis-start-guard.md. To start it anyway: touch {state.get_state_file_path(self.unit, 'override')}"
+            f"[REDIS_START_BLOCKED] {self.unit} was not started. {reason} See docs/redis-start-guard.md for safe "
+            "remedies. To force the start, which can overwrite newer data on the other members: "
+            f"touch {state.get_state_file_path(self.unit, 'override')}"
         )
         if message not in self.messages:
             with contextlib.suppress(OSError):
