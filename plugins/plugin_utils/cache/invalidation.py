@@ -1,7 +1,8 @@
-"""Resolve an invalidation request (an event, a family or a flush) into the key patterns to delete."""
+"""Resolve an invalidation request (an event, a family or a flush) into the key patterns to delete.
 
-from ansible.module_utils.common.validation import check_type_list
-from ansible.module_utils.parsing.convert_bool import boolean
+The example application's tests import this module without Ansible.
+"""
+
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
@@ -41,7 +42,7 @@ def resolve_key_patterns_to_delete(variables, policies):
     arguments = list_event_arguments(policies)
     if replaced := [name for name in REPLACED if variables.get(name) and name not in arguments]:
         return None, [f"[VAR_REPLACED] {name}: no longer exists; use {REPLACED[name]}" for name in replaced]
-    is_flush = boolean(variables.get("cache_flush") or False, strict=False)
+    is_flush = str(variables.get("cache_flush")).lower() in ("true", "yes", "on", "1")
     selectors = [name for name in ("cache_event", "cache_family") if variables.get(name)]
     selectors += ["cache_flush"] if is_flush else []
     if len(selectors) > 1:
@@ -61,7 +62,9 @@ def resolve_key_patterns_to_delete(variables, policies):
         resolve = _resolve_key_patterns_for_event if variables.get("cache_event") else _resolve_key_patterns_for_family
         targets, errors = resolve(variables, policies[name])
         return {"deployment": name, "targets": targets, "flush": False}, errors
-    if name not in [str(each).strip() for each in check_type_list(variables.get("cistern_confirm") or [])]:
+    confirmed = variables.get("cistern_confirm") or []
+    confirmed = confirmed if isinstance(confirmed, list) else str(confirmed).split(",")
+    if name not in [str(each).strip() for each in confirmed]:
         return None, [
             f"[CACHE_FLUSH_UNCONFIRMED] cache_flush: deletes every key of {name}. "
             f"To proceed, rerun with -e cistern_confirm={name}"
