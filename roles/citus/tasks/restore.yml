@@ -109,6 +109,7 @@
         rolespec_validate: false
         apply:
           tags: [citus, citus_restore]
-      vars: {__cistern_operation: citus_restore}
+      # All roles share this variable, so it has no role prefix.
+      vars: {__cistern_operation: citus_restore}  # noqa: var-naming[no-role-prefix]
       when: not ansible_check_mode
       tags: [citus, citus_restore]
