@@ -8,6 +8,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes as citus_due
@@ -22,6 +23,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
 from ansible_collections.cistern.core.plugins.plugin_utils.model import citus  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_cluster as cluster_model
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import HOST_CA
+
+# cistern_confirm does not let these operations continue after a node has lost its data.
+MAINTENANCE = ("citus_remove", "citus_restart", "citus_switchover", "citus_rebuild")
 
 
 class ActionModule(InventoryCheck):
@@ -40,7 +44,8 @@ class ActionModule(InventoryCheck):
         names = [*coordinators, *[name for name in groups.get("citus", []) if name not in coordinators]]
         nodes = [citus_node.read_node_from_inventory(self.inventory, name) for name in names]
         options = citus_schema.load_role_argument_spec()
-        errors, warnings = citus_inventory.validate_inventory(nodes, options, citus_schema.load_known_settings())
+        known = citus_schema.load_known_settings()
+        errors, warnings = citus_inventory.validate_inventory(nodes, options, known, groups["citus_etcd"])
         if self.is_own_play:
             errors += citus_inventory.check_nodes_share_serial_batch(names, self.vars)
         errors = [*errors, *self._validate_target_variable(nodes, options)]
@@ -51,9 +56,10 @@ class ActionModule(InventoryCheck):
         if self._task.args.get("machines"):
             errors += self.find_hosts_that_skipped_role(names, self._get_observation_variable_name())
             if not errors:
-                errors, lost = self._check_nodes_for_lost_data(
-                    self._describe_cluster(nodes, options, removed, claims)["nodes"]
-                )
+                endpoints = self._describe_cluster(nodes, options, removed, claims)["nodes"]
+                errors = self._check_groups(nodes, options, endpoints)
+            if not errors:
+                errors, lost = self._check_nodes_for_lost_data(endpoints)
             observed = host_checks.collect_observed_resource_usage(
                 claims, self.vars["hostvars"], self._get_observation_variable_name(), "node"
             )
@@ -91,19 +97,45 @@ class ActionModule(InventoryCheck):
             yield from citus_removal.validate_target(nodes, options, self.target)
             if nodes and self.target == database:
                 yield from self.require_removal_confirmation(database)
+        elif self.operation in ("citus_switchover", "citus_rebuild"):
+            yield from citus_removal.validate_member_target(nodes, self.target)
+            yield from self._require_targets_in_play([self.target])
+        elif self.operation == "citus_restart":
+            hosts = citus_removal.select_hosts(nodes, options, self.target)
+            if not hosts:
+                yield f"[CITUS_TARGET_REQUIRED] cistern_target: must be {database}, or Citus hosts separated by commas"
+            yield from self._require_targets_in_play([] if self.target == database else hosts)
         elif (is_required or (self.operation == "citus_rebalance" and self.target)) and self.target != database:
             yield (
                 "[CITUS_TARGET_REQUIRED] cistern_target: must name the database of the Citus cluster. Rerun with "
                 f"-e cistern_target={database}"
             )
 
+    def _require_targets_in_play(self, hosts):
+        if excluded := sorted({*hosts} & self.list_excluded_hosts()):
+            yield f"[CITUS_TARGET_EXCLUDED] --limit: excludes the target {', '.join(excluded)}. Remove --limit"
+
+    def _collect_observations(self, endpoints):
+        register = self._get_observation_variable_name()
+        return {node["host"]: self.inventory.get_registered_result(node["host"], register) for node in endpoints}
+
+    def _collect_node_reports(self, endpoints):
+        return {host: each["node"] for host, each in self._collect_observations(endpoints).items() if each.get("node")}
+
+    def _check_groups(self, nodes, options, endpoints):
+        """Return the errors in the members and Patroni packages of a cluster with high availability."""
+        if not nodes[0].has_ha():
+            return []
+        reports = self._collect_node_reports(endpoints)
+        versions = {host: report["facts"]["packages"].get("patroni") for host, report in reports.items()}
+        errors = [citus_groups.check_patroni_version(host, each["version"]) for host, each in versions.items() if each]
+        may_restart = all(node.get("citus_restart_policy", options) == "rolling" for node in nodes)
+        errors += citus_groups.find_member_errors(endpoints, reports, may_restart)
+        return list(dict.fromkeys(filter(None, errors)))
+
     def _check_nodes_for_lost_data(self, endpoints):
-        args = self._task.args
-        observed = {
-            node["host"]: self.inventory.get_registered_result(node["host"], self._get_observation_variable_name())
-            for node in endpoints
-        }
-        is_maintenance = self.operation == "citus_remove" or any(
+        args, observed = self._task.args, self._collect_observations(endpoints)
+        is_maintenance = self.operation in MAINTENANCE or any(
             map(boolean, (args.get("upgrading", False), args.get("rotating", False)))
         )
         confirm = [str(target) for target in check_type_list(args.get("confirm") or [])]
@@ -118,12 +150,20 @@ class ActionModule(InventoryCheck):
         cluster = {"database": nodes[0].get("citus_database", options), "role": nodes[0].get("citus_user", options)}
         cluster.update(
             nodes=endpoints,
-            coordinator=endpoints[0],
+            ha=nodes[0].has_ha(),
+            coordinator=citus_groups.select_primaries(endpoints, {})[0],
             claims=claims,
             roles=citus_roles.derive_role_names(cluster["role"]),
             names=citus_inventory.list_external_certificate_common_names(nodes),
         )
-        return {**cluster, "verifier": self._select_health_check_host(endpoints)}
+        reports = self._collect_node_reports(endpoints) if self._task.args.get("machines") else {}
+        primaries = citus_groups.select_primaries(endpoints, reports)
+        cluster["without_patroni"] = [
+            host
+            for host, report in reports.items()
+            if cluster["ha"] and host in claims and "patroni" not in report["facts"]["packages"]
+        ]
+        return {**cluster, "verifier": self._select_health_check_host([*primaries, *endpoints])}
 
     def _select_health_check_host(self, nodes):
         """Return the host that runs the final health check of the Citus cluster, or "" to skip the check.

@@ -12,7 +12,10 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import health a
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint, format_refusal_reasons
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import read_nodes_and_shard_balance
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import (
+    follow_failovers,
+    read_nodes_and_shard_balance,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_and_check_data_safety
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
@@ -68,6 +71,12 @@ options:
       port: {description: TCP port., type: int, default: 5432}
       state: {description: Whether it belongs to the cluster., type: str, choices: [present, absent], default: present}
       shards: {description: Whether the worker may hold shards., type: bool, default: true}
+      group: {description: The worker's group number. By default Citus assigns it., type: int}
+      members:
+        description: The C(host), C(address) and C(port) of each member of the worker's Patroni group.
+        type: list
+        elements: dict
+        default: []
   rebalance: {description: Whether to rebalance the shards across the workers., type: bool, default: false}
   free_bytes: {description: "Free disk space of each node, keyed by C(address port).", type: dict, default: {}}
   verify: {description: Whether to test node-to-node connections even without changes., type: bool, default: false}
@@ -108,7 +117,10 @@ def apply_node_change(connection, step: Step, want: Want, until):
     elif do == "sync":
         wait_for_metadata_sync(connection)
     elif do == "add":
-        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_add_node(%s, %s)", address)
+        group = next(node["group"] for node in want["nodes"] if format_endpoint(node) == step["endpoint"])
+        # With -1, Citus assigns the next group number.
+        arguments = [*citus_cluster.split_endpoint(step["endpoint"]), group or -1]
+        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_add_node(%s, %s, %s)", arguments)
     elif do == "activate":
         citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_activate_node(%s, %s)", address)
     elif do in ("take_shards", "drain"):
@@ -229,6 +241,7 @@ def main():
     want = typing.cast("Want", {**module.params, "check": module.check_mode})
     try:
         with citus_sql.connect_with_advisory_lock(module) as connection:
+            want = follow_failovers(connection, want)
             result = reconcile_cluster_nodes(module, connection, want)
             verify_inter_node_connections(module, connection, want, result)
     except citus_sql.Absent as error:

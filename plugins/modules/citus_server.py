@@ -4,10 +4,16 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import apply as patroni
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.plan import (
+    is_cloned_by_patroni,
+    is_lowering_limits,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import (
     apply_server_step,
     get_old_data_directory_prefix,
+    revert_settings,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Step
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
@@ -85,6 +91,12 @@ options:
     type: str
     choices: [trust, change, restart, revert]
     default: change
+  force: {description: Whether V(restart) restarts even if no change requires it., type: bool, default: false}
+  patroni:
+    description:
+      - The node's Patroni service, if the cluster has high availability. Patroni then restarts the server. A
+        primary is restarted by a switchover. M(cistern.core.citus_patroni) starts Patroni for the first time.
+    type: dict
   packages: {description: Packages to inspect., type: list, elements: str, default: []}
   upgrades:
     description: Packages that APT is about to upgrade, each with its new version in C(gets).
@@ -100,6 +112,10 @@ EXAMPLES = r"""
 RETURN = r"""
 steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
 pending: {description: Changes that need a restart., type: list, returned: always}
+lowers_limits:
+  description: Whether this primary must restart with lower connection limits before its standbys can.
+  type: bool
+  returned: success
 notes: {description: Confirmed risks and settings overridden outside the inventory., type: list, returned: always}
 """
 
@@ -107,6 +123,7 @@ SPEC = {
     **NODE,
     "phase": {"type": "str", "choices": ["trust", "change", "restart", "revert"], "default": "change"},
     "upgrades": {"type": "dict", "default": {}},
+    "force": {"type": "bool", "default": False},
 }
 
 
@@ -146,15 +163,21 @@ def update_ca_bundle_and_pg_ident(module):
 def revert_postgresql_settings(module):
     """Roll back this node's PostgreSQL settings after another node failed to start with the new ones."""
     want, have = inspect_node(module.params)
-    changed = (
-        bool(have["running"])
-        and not module.check_mode
-        and rollback.restore_previous_settings({**want, "files": []}, have)
-    )
+    changed = bool(have["running"]) and not module.check_mode and revert_settings({**want, "files": []}, have)
     if changed:
         report_changed_on_failure(module)
         apply_server_step({"do": "reload"}, want, have)
     module.exit_json(changed=changed, steps=["[CITUS_CONFIG_REVERT] restore the previous settings"] if changed else [])
+
+
+def finish_patroni_start(module, want):
+    """Wait for a member whose Patroni was stopped, then apply the changes that need a running Patroni."""
+    patroni.wait_until_member_is_ready(want)
+    want, have = inspect_node(module.params)
+    steps = [step for step in plan_server_changes(want, have) if step["do"] in ("reload", "store settings")]
+    refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
+    for step in steps:
+        apply_server_step(step, want, have)
 
 
 def configure_postgresql_server(module):
@@ -166,7 +189,7 @@ def configure_postgresql_server(module):
     if want["restart"]:
         steps = select_restart_steps(steps, module.check_mode)
     confirmed = [risk.loss for risk in refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)]
-    if not have["exists"] and have["data"]["has_files"]:
+    if not have["exists"] and have["data"]["has_files"] and not is_cloned_by_patroni(want, have):
         confirmed.append(
             f"[CITUS_DATA_DIR_KEPT] The previous files are kept in {get_old_data_directory_prefix(have)}<time>. "
             f"To use them again, stop the server and move that directory back to {want['data_dir']}."
@@ -187,7 +210,9 @@ def configure_postgresql_server(module):
         make_step_runner(
             lambda step: apply_server_step(step, want, have), lambda step: describe_step(step, want), FAILURES
         )(actions)
-        module.params["tls"]["rotate"] = False
+        module.params["tls"]["rotate"] = module.params["force"] = False
+        if {"do": "start patroni"} in actions:
+            finish_patroni_start(module, want)
         want, have = inspect_node(module.params)
         steps = plan_server_changes(want, have)
         remaining = [step for step in steps if step["do"] != "report"]
@@ -195,7 +220,7 @@ def configure_postgresql_server(module):
         if not steps:
             rollback.discard_settings_backup(want)
     result["pending"] = [describe_step(step, want) for step in steps if step["do"] == "report"]
-    module.exit_json(changed=bool(actions), **result)
+    module.exit_json(changed=bool(actions), lowers_limits=is_lowering_limits(want, have), **result)
 
 
 def main():

@@ -167,12 +167,22 @@ PARTS = {
 }
 
 
+def inspect_components(params, check):
+    """Return {component: report}. Only the primary among the Citus coordinators reports on the cluster."""
+    reports: dict = {}
+    for name, inspect in PARTS.items():
+        is_standby = reports.get("node", {}).get("member", {}).get("role") == "standby"
+        if params[name] and not (is_standby and name in ("cluster", "tables")):
+            reports[name] = inspect(params[name], check)
+    return reports
+
+
 def main():
     os.umask(0o022)  # A stricter umask would hide files from the temporary Redis server.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     try:
-        reports = {name: observe(params[name], module.check_mode) for name, observe in PARTS.items() if params[name]}
+        reports = inspect_components(params, module.check_mode)
         if params["probe"] and not reports["instance"].get("may_recover", True):
             reports["instance"]["unavailable"] = check_redis_deployment_health(params["instance"])
     except LibraryMissing as error:

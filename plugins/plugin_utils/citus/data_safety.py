@@ -13,6 +13,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
     Risk,
     refuse_unconfirmed_risks,
 )
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups
+
+# Refusals to create a database cluster. They do not apply to a standby.
+NEW_CLUSTER_CODES = ("CITUS_DATA_DIR_MISSING", "CITUS_DATA_DIR_NOT_EMPTY")
 
 
 def check_for_lost_data(nodes, observed, operation, confirm):
@@ -25,11 +29,18 @@ def check_for_lost_data(nodes, observed, operation, confirm):
     * operation: "converge" for provisioning, or "maintenance" for a removal, upgrade or password rotation.
     * confirm: the names in cistern_confirm.
     """
-    if nodes[0]["state"] == "absent":  # The whole cluster is being removed.
-        return [], []
     reports = {host: result["node"] for host, result in observed.items() if result.get("node")}
     present = [node["host"] for node in nodes if node["state"] == "present"]
-    errors = [text for host in present for text in reports.get(host, {}).get("refused", [])]
+    # Patroni copies a standby's data from its primary, so only the primaries can have lost data.
+    nodes = groups.select_registered_endpoints(nodes, reports)
+    if nodes[0]["state"] == "absent":  # The whole cluster is being removed.
+        return [], []
+    errors = [
+        text
+        for host in present
+        for text in reports.get(host, {}).get("refused", [])
+        if any(node["host"] == host for node in nodes) or extract_error_code(text) not in NEW_CLUSTER_CODES
+    ]
     coordinator, lost = nodes[0]["host"], []
     try:
         confirmed = refuse_unconfirmed_risks(

@@ -15,6 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import 
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup as citus_backup
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import variables as citus_variables
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
@@ -57,14 +58,18 @@ SHARED = (
     "citus_ca_key",
     "citus_max_client_connections",
     "citus_backup",
+    "citus_ha",
+    "citus_etcd_endpoints",
+    "citus_patroni_scope",
+    "citus_patroni_config",
 )
 
 
-def validate_inventory(nodes, options, known):
+def validate_inventory(nodes, options, known, etcd_hosts=()):
     """Validate the Citus inventory and return (errors, warnings). A message shared by several hosts appears once.
 
     `options` is the role's argument spec. `known` is {Citus setting: {since, until}}: the Citus versions that added and
-    removed each setting.
+    removed each setting. `etcd_hosts` is the group citus_etcd.
     """
     errors: dict = {}
     warnings: dict = {}
@@ -83,11 +88,16 @@ def validate_inventory(nodes, options, known):
         *_validate_topology(nodes, options),
         *_validate_cluster_wide_variables(nodes, options),
         *_find_conflicts_between_nodes(nodes, options),
+        *(citus_groups.validate_high_availability(nodes, options, etcd_hosts) if _has_ha(nodes) else ()),
     ]:
         errors.setdefault(text, []).extend(names)
     for text, names in _find_inventory_warnings(nodes):
         warnings.setdefault(text, []).extend(names)
     return _append_host_names_to_messages(errors, len(nodes)), _append_host_names_to_messages(warnings, len(nodes))
+
+
+def _has_ha(nodes):
+    return bool(nodes) and all(node.has_ha() for node in nodes)
 
 
 def check_nodes_share_serial_batch(hosts, variables):
@@ -226,14 +236,15 @@ def _validate_topology(nodes, options):
             "own group with cistern_groups: {citus_coordinator: GROUP}",
             [],
         )
-    if len(coordinators) > 1:
+    if len(coordinators) > 1 and not _has_ha(nodes):
         yield (
             f"[CITUS_MULTIPLE_COORDINATORS] citus_coordinator: the group has {len(coordinators)} hosts, but must have "
-            "exactly one",
+            "exactly one. For a standby coordinator, set citus_ha: true",
             coordinators,
         )
+    has_coordinator = any(node.coordinates and node.get("citus_node_state", options) != "absent" for node in nodes)
     for node in nodes:
-        if node.coordinates and node.get("citus_node_state", options) == "absent":
+        if node.coordinates and not has_coordinator:
             problem = "the coordinator cannot be absent; to remove the whole cluster, run playbooks/citus_remove.yml"
             yield (
                 f"[CITUS_COORDINATOR_NOT_REMOVABLE] {format_variable_with_location(node, 'citus_node_state')}: "
@@ -284,6 +295,12 @@ def _find_conflicts_between_nodes(nodes, options):
                     "one",
                     names,
                 )
+        api_ports = {str(node.get("citus_patroni_port", options)) for node in (one, other)}
+        if is_same_machine and _has_ha(nodes) and len(api_ports) == 1:
+            yield (
+                "[CITUS_PORT_DUPLICATE] citus_patroni_port: two nodes on one machine use the same port; change one",
+                names,
+            )
         if is_same_machine and one.get("citus_cluster", options) == other.get("citus_cluster", options):
             yield (
                 "[CITUS_CLUSTER_NAME_DUPLICATE] citus_cluster: two nodes on one machine have the same cluster name; "

@@ -3,8 +3,10 @@
 import re
 import typing
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.schema import format_package_name
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import get_default_ca_dir
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 
 LAYERS = ("citus_config", "citus_group_config", "citus_host_config")
 PREFIXES = ("citus_", "postgresql_")
@@ -41,6 +43,14 @@ class Node(typing.NamedTuple):
         """Return the address at which other nodes and the application reach this node."""
         return self.values.get("citus_address") or self.machine[0]
 
+    def has_ha(self):
+        return boolean(self.values.get("citus_ha") or False, strict=False)
+
+    def get_group(self, options):
+        """Return citus_group, which defaults to 0 on a coordinator. Return None without citus_ha."""
+        default = 0 if self.coordinates else None
+        return parse_integer_or_default(self.get("citus_group", options), default) if self.has_ha() else None
+
     def get_data_dir(self, options):
         """Return citus_data_dir, or the role's default."""
         version, cluster = (self.get(name, options) for name in ("postgresql_version", "citus_cluster"))
@@ -50,6 +60,7 @@ class Node(typing.NamedTuple):
         return {
             "host": self.name,
             "is_coordinator": self.coordinates,
+            "group": self.get_group(options),
             "address": self.get_address(),
             "port": self.get("citus_port", options),
             "state": self.get("citus_node_state", options),

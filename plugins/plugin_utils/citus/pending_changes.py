@@ -48,7 +48,7 @@ def needs_changes(observed, args):
             node["differs"]
             or node["tls"]["why"] != ""
             or has_package_drift(node["facts"]["packages"], args["apt"])
-            or has_database_drift(node["database"], args["role"], args["observers"])
+            or (_owns_database(node) and has_database_drift(node["database"], args["role"], args["observers"]))
         )
     return (
         differs
@@ -56,6 +56,11 @@ def needs_changes(observed, args):
         or bool(_list_health_problems(observed))
         or (bool(args["backup"]) and has_backup_services_installed(node, args["backup"]))
     )
+
+
+def _owns_database(node):
+    """Whether the node's roles and database can be changed. A standby receives them by replication."""
+    return "member" not in node or node["member"]["role"] == "primary"
 
 
 def choose_health_check_host(nodes, hosts):

@@ -1,30 +1,47 @@
-"""Resolve the target of a removal: a worker's host name, or the database name for the whole cluster. Pure."""
+"""Resolve cistern_target to Citus hosts. Pure."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 
 
 def select_hosts(nodes, options, target):
-    """Return the hosts to remove: the worker named `target`, or all nodes if `target` is the database name."""
+    """Return the hosts that `target` names, separated by commas, or all nodes if it is the database name.
+
+    Return [] if any name is unknown.
+    """
     if not nodes or not target:
         return []
     if target == nodes[0].get("citus_database", options):
         return [node.name for node in nodes]
-    return [node.name for node in nodes if node.name == target and not node.coordinates]
+    names = {name.strip() for name in str(target).split(",")}
+    return [node.name for node in nodes if node.name in names] if names <= {node.name for node in nodes} else []
 
 
 def validate_target(nodes, options, target):
-    """Yield an error unless the removal `target` is the host name of a worker or the name of the database."""
-    if not nodes or select_hosts(nodes, options, target):
+    """Yield an error unless the removal `target` is the database name, or names hosts that the cluster can lose."""
+    if not nodes or target == (database := nodes[0].get("citus_database", options)):
         return
-    database = nodes[0].get("citus_database", options)
-    choice = (
-        f"specify one of {', '.join(node.name for node in nodes if not node.coordinates)}, or {database} for the "
-        "whole cluster"
-    )
+    leaving = select_hosts(nodes, options, target)
+    removable = [node.name for node in nodes if node.has_ha() or not node.coordinates]
+    staying = [node for node in nodes if node.name not in leaving and node.get("citus_node_state", options) != "absent"]
+    choice = f"specify one of {', '.join(removable)}, or {database} for the whole cluster"
     if not target:
         yield f"[VAR_MISSING] cistern_target: is missing; {choice}"
-    elif target in [node.name for node in nodes]:
+    elif not leaving:
+        yield f"[CITUS_REMOVE_TARGET_UNKNOWN] cistern_target: {target} is not a node of the cluster; {choice}"
+    elif not any(node.coordinates for node in staying):
         yield (
             f"[CITUS_COORDINATOR_NOT_REMOVABLE] cistern_target: {target} is the coordinator, which can be removed only "
             f"with the whole cluster; {choice}"
         )
-    else:
-        yield f"[CITUS_REMOVE_TARGET_UNKNOWN] cistern_target: {target} is not a node of the cluster; {choice}"
+
+
+def validate_member_target(nodes, target):
+    """Yield an error unless the cluster has high availability and `target` is one of its hosts."""
+    names = [node.name for node in nodes]
+    if not all(node.has_ha() for node in nodes):
+        yield "[CITUS_HA_REQUIRED] citus_ha: is false, so the cluster has no standbys. See docs/citus-ha.md"
+    elif target not in names:
+        yield (
+            f"[CITUS_TARGET_REQUIRED] cistern_target: must be one of {', '.join(names)}"
+            f"{format_spelling_hint(str(target), names)}"
+        )

@@ -18,12 +18,14 @@ PATTERNS = (
     ("citus_cluster", r"[a-z0-9][a-z0-9_]*", "lowercase letters, digits and underscores"),
     ("citus_database", NAME, "lowercase letters, digits and underscores"),
     ("citus_user", NAME, "lowercase letters, digits and underscores"),
+    ("citus_patroni_scope", r"[A-Za-z0-9_-]+", "letters, digits, hyphens and underscores"),
     ("citus_address", r"[A-Za-z0-9._:-]+", "an address or a host name"),
     ("citus_data_dir", r"/[^\n]*", "an absolute path"),
     ("citus_ca_dir", r"/[^\n]*", 'an absolute path, such as "{{ inventory_dir }}/.ca"'),
 )
 RANGES = (
     ("citus_port", 1, 65535),
+    ("citus_patroni_port", 1024, 65535),
     ("citus_max_client_connections", 1, 10000),
     ("citus_shard_move_timeout", 10, 7 * 86400),
     ("citus_certificate_days", 31, 3650),

@@ -43,6 +43,7 @@ CLUSTER = (
     ("__citus_observed", "cluster"),
     ("__observed", "cluster"),
 )
+PATRONI = (("__citus_observed", "node"), ("__observed", "node"))
 UNITS = (
     (("__cache_installed", None), ("__observed", "cache")),
     (("__redis_backup_installed", None), ("__observed", "backup")),
@@ -141,6 +142,7 @@ def _collect_health_problems(hosts):
         for name, texts in (_find_latest_health_result(registers, SENTINEL) or {}).items():
             yield from ((f"deployment {name}", add_context_to_message(host, text)) for text in texts)
         yield from (("Citus", text) for text in _find_latest_health_result(registers, CLUSTER) or [])
+        yield from (("Citus", text) for text in _find_latest_health_result(registers, PATRONI) or [])
         yield from ((host, text) for sources in UNITS for text in _find_latest_health_result(registers, sources) or [])
 
 

@@ -23,7 +23,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names
 from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_unintended_yaml_conversions
 
 # The keys of cistern_groups. Each is also the default name of its inventory group.
-GROUPS = ("redis", "redis_sentinel", "redis_restore_test", "citus", "citus_coordinator", "app", "monitoring")
+GROUPS = (
+    *("redis", "redis_sentinel", "redis_restore_test"),
+    *("citus", "citus_coordinator", "citus_etcd", "app", "monitoring"),
+)
 # The group that a role manages. If the play has no member of it, the role manages the hosts of the play.
 ROLE_GROUPS = {"redis": "redis", "cache": "redis", "citus": "citus", "app_env": "app", "app_example": "app"}
 OPT_INS = ("cistern_firewall", "cistern_monitoring")

@@ -208,8 +208,9 @@ def list_required_citus_resources(nodes, options):
             **EMPTY,
             "host": node.name,
             "ours": [
-                f"postgresql@{_format_postgresql_cluster_name(each, options).replace('/', '-')}.service"
+                f"{service}@{_format_postgresql_cluster_name(each, options).replace('/', '-')}.service"
                 for each in here
+                for service in ("postgresql", "patroni")
             ],
             "clusters": [_format_postgresql_cluster_name(each, options) for each in here],
             "ports": [_describe_required_port(node, "citus_port", node.get("citus_port", options), bind)],
@@ -233,12 +234,17 @@ def list_required_citus_resources(nodes, options):
                 {*(names if len(present) > 1 else []), *_list_host_names_in_bind_addresses({"binds": [bound]})}
             ),
         }
+        if node.has_ha():
+            port = node.get("citus_patroni_port", options)
+            found[node.name]["ports"].append(_describe_required_port(node, "citus_patroni_port", port, bind[:1]))
+            found[node.name]["units"] = []  # postgresql@ is masked.
     return found
 
 
 def list_citus_bind_addresses(node):
     bind = node.values.get("citus_bind")
-    return [str(each) for each in bind] if isinstance(bind, list) else ["127.0.0.1", node.get_address()]
+    default = [node.get_address()] if node.has_ha() else ["127.0.0.1", node.get_address()]
+    return [str(each) for each in bind] if isinstance(bind, list) else default
 
 
 def _format_postgresql_cluster_name(node, options):

@@ -3,6 +3,7 @@
 from functools import cached_property
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
 from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_hosts_that_can_store_lock
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model
 
@@ -26,7 +27,8 @@ def find_failed_hosts(hosts, variables):
 class ClusterModel(Model):
     """The validated Citus cluster, and the current host's role in it.
 
-    A node is {host, address, port, state, is_coordinator}. The play may also contain hosts that are not nodes.
+    A node is {host, address, port, state, is_coordinator, group}. With high availability, the nodes include the
+    standbys, and `is_coordinator` is true for all members of group 0. The play may contain hosts that are not nodes.
     """
 
     @cached_property
@@ -48,9 +50,39 @@ class ClusterModel(Model):
 
     @property
     def play_hosts(self):
-        """The Citus hosts within --limit, in the order for rolling changes: workers first, the coordinator last."""
-        coordinator, *workers = (node["host"] for node in self.nodes)
-        return [host for host in (*workers, coordinator) if host in self["ansible_play_hosts_all"]]
+        """The Citus hosts within --limit."""
+        return [node["host"] for node in self.nodes if node["host"] in self["ansible_play_hosts_all"]]
+
+    @property
+    def rolling_order(self):
+        """The Citus hosts within --limit, in the order for rolling changes: standbys, workers, the coordinator."""
+        coordinator, *workers = primaries = [node["host"] for node in self.primaries]
+        standbys = [host for host in self.play_hosts if host not in primaries]
+        return [host for host in (*standbys, *workers, coordinator) if host in self.play_hosts]
+
+    @property
+    def has_ha(self):
+        return self.check["ha"]
+
+    @cached_property
+    def node_groups(self):
+        """The members of each group, as lists of nodes. Without high availability, each node is a group."""
+        return citus_groups.split_into_groups(self.nodes)
+
+    @property
+    def members(self):
+        """The nodes of this host's group."""
+        return next((group for group in self.node_groups if any(node["host"] == self.host for node in group)), [])
+
+    @cached_property
+    def primaries(self):
+        """The primary of each group at the last inspection, coordinator first. `state` is that of the group."""
+        hosts = self.play_hosts if self.has_ha else []
+        return citus_groups.select_primaries(self.nodes, {host: self.get_observed_node_state(host) for host in hosts})
+
+    @property
+    def is_primary(self):
+        return any(node["host"] == self.host for node in self.primaries)
 
     @property
     def is_limited(self):
@@ -58,7 +90,7 @@ class ClusterModel(Model):
 
     @property
     def coordinator(self):
-        return self.check["coordinator"]
+        return self.primaries[0]
 
     @property
     def is_coordinator(self):
@@ -132,9 +164,13 @@ class ClusterModel(Model):
         return {
             "is_present": self.is_present,
             "is_coordinator": self.is_coordinator,
+            "is_primary": self.is_primary,
             "is_backed_up": self.is_backed_up,
+            "coordinator": self.coordinator["host"],
+            "is_group_leaving": all(node["state"] == "absent" for node in self.members),
+            "has_leaving_groups": any(node["state"] == "absent" for node in self.primaries),
             "has_failed_peer": bool(find_failed_hosts(self.play_hosts, self.variables)),
-            "rolling_order": self.play_hosts,
+            "rolling_order": self.rolling_order,
             "endpoints": [get_node_endpoint(node) for node in self.nodes],
             "unit": self.unit,
             "socket_dir": SOCKET_DIR,
@@ -151,24 +187,48 @@ class ClusterModel(Model):
             {"cluster": {"instances": [node["host"] for node in self.nodes]}}, "citus", ["cluster"]
         )
 
-    def build_cluster_args(self):
+    def list_restart_targets(self):
+        """Return the hosts that cistern_target selects for a restart, in the rolling order."""
+        target = str(self["cistern_target"])
+        names = self.present_hosts if target == self["citus_database"] else [*map(str.strip, target.split(","))]
+        return [host for host in self.rolling_order if host in names and host in self.present_hosts]
+
+    def build_cluster_args(self, keeps_patroni_groups=False):
+        """Return the desired topology, for this host as the coordinator.
+
+        With `keeps_patroni_groups`, a group that is leaving is only drained if Patroni still manages it.
+        """
+        workers = []
+        for primary, members in zip(self.primaries[1:], self.node_groups[1:]):
+            worker = {**get_node_endpoint(primary), "state": primary["state"]}
+            if self.has_ha:
+                worker.update(group=primary["group"], members=[get_node_endpoint(node) for node in members])
+            if keeps_patroni_groups and primary["state"] == "absent" and any(map(self._is_under_patroni, members)):
+                worker.update(state="present", shards=False)
+            workers.append(worker)
+        coordinator = next((node for node in self.node_groups[0] if node["host"] == self.host), self.coordinator)
         return {
             "database": self["citus_database"],
             "port": self["citus_port"],
-            "coordinator": get_node_endpoint(self.coordinator),
-            "nodes": [{**get_node_endpoint(node), "state": node["state"]} for node in self.nodes[1:]],
+            "coordinator": get_node_endpoint(coordinator),
+            "nodes": workers,
             "rebalance": self["citus_auto_rebalance"],
             "timeout": self["citus_shard_move_timeout"],
         }
 
-    def build_topology_args(self):
+    def _is_under_patroni(self, node):
+        """Whether Patroni manages the node. A node that was not inspected counts as managed."""
+        report = self.get_observed_node_state(node["host"])
+        return self.has_ha and (not report or report["member"]["is_managed"])
+
+    def build_topology_args(self, keeps_patroni_groups=True):
         """Return the citus_node module's arguments for adding and removing workers to match the inventory.
 
         If this run reconfigured a node, the arguments also request a test of the connections between nodes.
         """
         reports = {format_endpoint(node): self.get_observed_node_state(node["host"]) for node in self.nodes}
         return {
-            **self.build_cluster_args(),
+            **self.build_cluster_args(keeps_patroni_groups),
             "free_bytes": {name: report["free_bytes"] for name, report in reports.items() if "free_bytes" in report},
             "verify": any(
                 self.get_registered_result("__citus_configured", host).get("changed") for host in self.play_hosts

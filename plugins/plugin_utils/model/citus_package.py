@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups, pending_changes, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
@@ -71,6 +71,9 @@ class PackageModel(ClusterModel):
         * hold: true if `apt-mark hold` must protect those two packages from upgrades (citus_package_hold).
         """
         packages = [*self.server_packages, "python3-psycopg2", "python3-cryptography"]
+        if self.has_ha:
+            # Patroni's etcd3 driver needs python3-etcd, which is only one of the package's alternative dependencies.
+            packages += ["patroni", "python3-etcd"]
         if self.is_backed_up:
             packages += ["pgbackrest", "acl", "python3-prometheus-client"] if self.is_monitored else ["pgbackrest"]
         return {"packages": packages, "held": self.server_packages, "hold": self.is_enabled("citus_package_hold")}
@@ -111,6 +114,11 @@ class PackageModel(ClusterModel):
                 {"name": citus, "version": self["citus_version"], "suggest_prefix": self.citus_prefix},
             ],
         }
+
+    def check_patroni_candidate(self):
+        """Return an error if the Patroni version that APT would install is too old, or else ""."""
+        [candidate] = self.require_registered_result("__citus_patroni_offered")["install"]
+        return groups.check_patroni_version(self.host, candidate.partition("=")[2])
 
     def plan_package_changes(self):
         """Return the packages to install, upgrade and hold, and the APT files to write.

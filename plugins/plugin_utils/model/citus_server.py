@@ -3,7 +3,10 @@
 import ipaddress
 from functools import cached_property
 
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import format_unit_name
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import compute_patroni_parameters
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
@@ -36,6 +39,10 @@ def format_hba_rule(rule, roles):
     users = str(rule["user"]).split(",")
     user = ",".join([*users, *(roles[1:] if roles[0] in users else [])])
     return "   ".join(str(value) for value in {**HBA_RULE, **rule, "user": user}.values() if value not in ("", None))
+
+
+def format_host_and_port(address, port):
+    return f"[{address}]:{port}" if ":" in str(address) else f"{address}:{port}"
 
 
 def _deduplicate_names(names):
@@ -81,6 +88,7 @@ class ServerModel(ClusterModel):
             mapped_roles=self.mapped_roles,
             application_roles=self.check["roles"],
             rules=[format_hba_rule(rule, self.check["roles"]) for rule in self["citus_hba"] or []],
+            has_standbys=self.has_ha,
             is_restoring=is_restoring,
         )
 
@@ -105,6 +113,61 @@ class ServerModel(ClusterModel):
                 absent=not self.is_enabled("citus_package_hold"),
             ),
             *self.backup.list_wal_archiving_config_files(),
+            *(self._list_patroni_file_specs() if self.has_ha else []),
+        ]
+
+    @property
+    def etcd_endpoints(self):
+        """The client endpoints of etcd, as host:port."""
+        members = (self.inventory[host] for host in self.groups["citus_etcd"])
+        own = (format_host_and_port(each["etcd_address"], each["etcd_client_port"]) for each in members)
+        return [*(self["citus_etcd_endpoints"] or own)]
+
+    @property
+    def group_count(self):
+        return sum(node["state"] == "present" for node in self.primaries)
+
+    @cached_property
+    def patroni(self):
+        """The node's Patroni service, as the `patroni` option of the citus_server module."""
+        size = {"nodes": self.group_count, "clients": int(self["citus_max_client_connections"])}
+        parameters = compute_patroni_parameters(size, [self[layer] or {} for layer in LAYERS])
+        observed = (self.get_observed_node_state(host).get("member", {}) for host in self.play_hosts)
+        return {
+            "unit": format_unit_name(self["postgresql_version"], self["citus_cluster"]),
+            "config": f"/etc/patroni/{self['postgresql_version']}-{self['citus_cluster']}.yml",
+            "scope": str(self["citus_patroni_scope"]),
+            "group": self.members[0]["group"],
+            "port": int(self["citus_patroni_port"]),
+            "settings": {
+                **citus_groups.merge_patroni_config(self["citus_patroni_config"]),
+                # Patroni would drop replication slots that it did not create, such as those for change data capture.
+                "ignore_slots": [{"type": "logical"}],
+                "postgresql": {"use_pg_rewind": True, "parameters": parameters},
+            },
+            "hosts": [node["host"] for node in self.nodes],
+            "members": [node["host"] for node in self.members if node["state"] == "present"],
+            "is_primary": self.is_primary,
+            "is_moving_shards": any(member.get("is_moving_shards") for member in observed),
+        }
+
+    def _list_patroni_file_specs(self):
+        patroni, address = self.patroni, self["citus_address"]
+        values = {
+            **{key: patroni[key] for key in ("scope", "group", "settings")},
+            "tls": {key: self.tls[key] for key in ("ca", "certificate", "key")},
+            "etcd_endpoints": self.etcd_endpoints,
+            "endpoint": format_host_and_port(address, self["citus_port"]),
+            "api_endpoint": format_host_and_port(address, patroni["port"]),
+            "listen": f"{','.join(map(str, self['citus_bind']))}:{self['citus_port']}",
+            "node_addresses": list(dict.fromkeys(node["address"] for node in self.nodes)),
+        }
+        return [
+            build_file_spec(patroni["config"], template="etc/patroni/cluster.yml.j2", vars=values),
+            build_file_spec(
+                f"/etc/systemd/system/{patroni['unit']}.d/cistern.conf",
+                template="etc/systemd/system/patroni@.service.d/cistern.conf.j2",
+            ),
         ]
 
     def _needs_certificate(self, host):
@@ -142,7 +205,7 @@ class ServerModel(ClusterModel):
             "port": self["citus_port"],
             "address": self["citus_address"],
             "addresses": self["citus_bind"],
-            "nodes": len(self.present_nodes),
+            "nodes": self.group_count,
             "clients": self["citus_max_client_connections"],
             "layers": [self[layer] for layer in LAYERS],
             "conf": self._describe_config_file("conf.d/50-cistern.conf", "0644"),
@@ -152,6 +215,7 @@ class ServerModel(ClusterModel):
             "database": {"name": self["citus_database"], "roles": self.check["roles"]},
             "password": self["citus_password"],
             "packages": [*self.packages.apt["packages"], f"{self.packages.citus_prefix}*"],
+            "patroni": self.patroni if self.has_ha else None,
         }
 
     def build_host_inspection_options(self):
@@ -184,7 +248,10 @@ class ServerModel(ClusterModel):
                 }
             },
         }
-        if self.is_coordinator and self.is_present:
+        if self.has_ha:
+            # The primaries are not known yet. citus_check ignores the refusals that do not apply to a standby.
+            request["node"]["patroni"] = {**self.patroni, "is_primary": True}
+        if self.members[0]["is_coordinator"] and self.is_present:
             request["cluster"] = self.build_cluster_args()
             if tables := self["citus_tables"]:
                 request["tables"] = {"database": self["citus_database"], "port": self["citus_port"], "tables": tables}
@@ -199,18 +266,31 @@ class ServerModel(ClusterModel):
         """
         report, is_present, roles = self.report, self.is_present, self.list_application_database_role_states()
         configured = {host: self.get_registered_result("__citus_configured", host) for host in self.play_hosts}
-        pending = [host for host, result in configured.items() if result.get("pending")]
+        pending = [host for host in self.rolling_order if configured[host].get("pending")]
+        # These standbys can restart with lower limits only after their primaries have.
+        lowered = [
+            node["host"]
+            for primary, members in zip(self.primaries, self.node_groups)
+            for node in members
+            if configured.get(primary["host"], {}).get("lowers_limits")
+            and node["host"] != primary["host"]
+            and node["host"] in configured
+            and node["state"] == "present"
+        ]
         return {
             "needs_packages": is_present
             and pending_changes.has_package_drift(report["facts"]["packages"], self.packages.apt),
             "needs_configuration": is_present and (report["differs"] or self._needs_certificate(self.host)),
+            "needs_patroni": is_present and self.has_ha and not report["member"]["is_managed"],
+            "may_have_new_primaries": any(result.get("changed") for result in configured.values()) or bool(pending),
             "needs_database": is_present
+            and self.is_primary
             and pending_changes.has_database_drift(report["database"], self["citus_user"], self.observers),
             "needs_backup_units": self.is_backed_up
             or pending_changes.has_backup_services_installed(report, self.backup_unit),
             "needs_stop": not is_present and self.start_file["path"] in report["facts"]["files"],
             "needs_revert": self.host in pending and any(result.get("failed") for result in configured.values()),
-            "restarts": pending if self["citus_restart_policy"] == "rolling" else [],
+            "restarts": [*pending, *lowered] if self["citus_restart_policy"] == "rolling" else [],
             "role": roles[0]["name"] if roles else self["citus_user"],
             "observers": self.observers,
             "start_file": self.start_file,

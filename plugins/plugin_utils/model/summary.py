@@ -4,6 +4,7 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust, users
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.groups import select_primaries
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
 
 
@@ -107,10 +108,12 @@ def _format_citus_summary(inventory, cluster, problems):
     versions = {_format_version(facts, name) for facts in packages for name in facts["packages"] if "citus" in name}
     if not any(versions):
         return []
-    coordinator = cluster["coordinator"]
+    reports = {node["host"]: result.get("node", {}) for node, result in zip(nodes, results)}
+    coordinator, *workers = primaries = select_primaries(nodes, reports)
     fields = {
         "Coordinator": coordinator["host"],
-        "Workers": ", ".join(node["host"] for node in nodes if node["host"] != coordinator["host"]) or "none",
+        "Workers": ", ".join(node["host"] for node in workers) or "none",
+        "Standbys": ", ".join(host for host in reports if all(node["host"] != host for node in primaries)),
         "Version": ", ".join(sorted(filter(None, versions))),
         "Connect": "psql -h {address} -p {port} -U {role} {database}".format(**cluster, **coordinator),
     }

@@ -14,9 +14,16 @@ citus_package_hold: true
 citus_cluster: citus
 citus_address: "{{ ansible_host | default(inventory_hostname) }}"
 citus_port: 5432
-citus_bind: "{{ ['127.0.0.1', citus_address] }}"
+citus_bind: "{{ [citus_address] if citus_ha | bool else ['127.0.0.1', citus_address] }}"
 citus_data_dir: "/var/lib/postgresql/{{ postgresql_version }}/{{ citus_cluster }}"
 citus_node_state: present
+
+# High availability with Patroni, disabled by default. Workers also need citus_group.
+citus_ha: false
+citus_etcd_endpoints: []
+citus_patroni_scope: "{{ citus_database }}"
+citus_patroni_port: 8008
+citus_patroni_config: {}
 
 # Database and client access
 citus_database: chat

@@ -5,8 +5,8 @@ argument_specs:
     short_description: One node of a Citus cluster on an Ubuntu or Debian host
     description:
       - Installs PostgreSQL and Citus, creates a dedicated database cluster, and joins it to the other nodes in the inventory.
-      - The group C(citus_coordinator) has exactly one host, and the group C(citus_worker) any number. Nodes authenticate to each other with mutual
-        TLS (mTLS), using certificates from a dedicated CA instead of passwords.
+      - The group C(citus_coordinator) has one host, or with O(citus_ha) a primary and its standbys. The group C(citus_worker) has any number of hosts.
+      - Nodes authenticate to each other with mutual TLS (mTLS), using certificates from a dedicated CA instead of passwords.
     options:
       postgresql_version:
         description: Major version of PostgreSQL. Validation rejects a version that O(citus_version) does not support.
@@ -71,10 +71,10 @@ argument_specs:
         type: int
         default: 5432
       citus_bind:
-        description: Addresses the node listens on.
+        description: Addresses the node listens on. With O(citus_ha), the list must start with O(citus_address) and have no loopback or wildcard address.
         type: list
         elements: str
-        default: 127.0.0.1 and citus_address
+        default: citus_address, and 127.0.0.1 without citus_ha
       citus_data_dir:
         description: PostgreSQL data directory.
         type: path
@@ -82,9 +82,61 @@ argument_specs:
       citus_node_state:
         description:
           - Whether a worker belongs to the cluster. An V(absent) worker is drained, removed from the cluster and stopped.
+          - With O(citus_ha), an V(absent) standby is only stopped. A group is drained and removed when all of its members are V(absent).
         type: str
         choices: [present, absent]
         default: present
+      citus_ha:
+        description:
+          - Whether Patroni runs the nodes, with standbys and automatic failover. It needs three hosts in the group C(citus_etcd), or
+            O(citus_etcd_endpoints).
+          - Enabling it on a running cluster keeps the data and restarts each server once. It cannot be disabled again.
+        type: bool
+        default: false
+      citus_group:
+        description:
+          - With O(citus_ha), hosts with the same number form a primary and its standbys. Each worker needs a positive number. Coordinators are group V(0).
+          - For an existing worker, use its C(groupid) in C(pg_dist_node).
+        type: int
+      citus_etcd_endpoints:
+        description:
+          - The members of an existing etcd cluster as C(host:port), instead of the group C(citus_etcd).
+          - That cluster must accept client certificates from the Citus CA. If it has another CA, put the CA's certificate in C(trusted/) in
+            O(citus_ca_dir).
+        type: list
+        elements: str
+        default: []
+      citus_patroni_scope:
+        description: Name of the cluster in Patroni and etcd. Clusters that share an etcd cluster need different names.
+        type: str
+        default: citus_database
+      citus_patroni_port:
+        description: TCP port of Patroni's REST API, which requires a client certificate.
+        type: int
+        default: 8008
+      citus_patroni_config:
+        description: Patroni's failover settings, for all groups. PostgreSQL settings belong in O(citus_config).
+        type: dict
+        default: {}
+        options:
+          ttl: {description: Seconds after which an unresponsive primary is replaced., type: int, default: 30}
+          loop_wait: {description: Seconds between Patroni's checks., type: int, default: 5}
+          retry_timeout:
+            description: Timeout in seconds for requests to etcd, and for queries that delay the failover of a worker.
+            type: int
+            default: 5
+          synchronous_mode:
+            description: Whether commits wait for a standby. Without it, a failover can lose commits and leave distributed transactions partly committed.
+            type: bool
+            default: true
+          synchronous_mode_strict:
+            description: Whether commits block while a group has no standby. By default, the primary continues alone.
+            type: bool
+            default: false
+          failsafe_mode:
+            description: Whether a primary keeps accepting writes while etcd is down, as long as it reaches all of its standbys.
+            type: bool
+            default: true
       citus_database:
         description: Name of the application's database.
         type: str
@@ -306,6 +358,38 @@ argument_specs:
         description: Citus rebalance strategy, such as V(by_disk_size) or V(by_shard_count). If empty, the server's default is used.
         type: str
         default: ''
+  restart:
+    short_description: Restart the nodes one at a time
+    description:
+      - With high availability, the standbys restart first, and each primary is replaced by a switchover.
+      - Used by C(playbooks/citus_restart.yml).
+    options:
+      cistern_target:
+        description: Name of the cluster's database, or inventory host names separated by commas.
+        type: str
+        required: true
+  switchover:
+    short_description: Promote a standby in place of a primary
+    description:
+      - Used by C(playbooks/citus_switchover.yml). Requires high availability.
+    options:
+      cistern_target:
+        description: The host that must stop being a primary. Nothing changes if it is a standby.
+        type: str
+        required: true
+      citus_switchover_to:
+        description: The standby to promote. It must be the synchronous standby, which is also the default.
+        type: str
+        default: ''
+  rebuild:
+    short_description: Copy a standby's data from its primary again
+    description:
+      - Used by C(playbooks/citus_rebuild.yml). Requires high availability.
+    options:
+      cistern_target:
+        description: The standby's inventory host name.
+        type: str
+        required: true
   upgrade:
     short_description: Upgrade Citus and the PostgreSQL minor version
     description:
@@ -326,6 +410,7 @@ argument_specs:
       cistern_target:
         description:
           - The worker's inventory host name, or the database name to remove the whole cluster.
+          - With high availability, a standby, or all members of a worker group separated by commas.
           - Removing the whole cluster also requires the database name in C(cistern_confirm).
         type: str
         required: true

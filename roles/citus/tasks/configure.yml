@@ -19,10 +19,17 @@
 
 - name: Restart one node at a time, the coordinator last
   ansible.builtin.include_tasks:
-    file: restart.yml
+    file: restart_node.yml
     apply:
       tags: [citus, citus_configure]
   loop: "{{ __citus_changes.restarts }}"
   loop_control:
     loop_var: __citus_batch
   when: __citus_changes.restarts | length > 0
+
+- name: Find the primaries after switchovers and starts
+  ansible.builtin.include_tasks:
+    file: machine.yml
+    apply:
+      tags: [citus, citus_configure]
+  when: __citus_check.ha and __citus_changes.may_have_new_primaries

@@ -7,6 +7,14 @@
       ansible.builtin.import_tasks: observe.yml
       tags: [always]
 
+    - name: Check the Patroni version
+      ansible.builtin.include_tasks:
+        file: patroni_version.yml
+        apply:
+          tags: [always]
+      when: inventory_hostname in __citus_validated.without_patroni
+      tags: [always]
+
     # The firewall must admit a new node before it connects to its peers.
     - name: Apply the firewall rules
       ansible.builtin.include_role: {name: firewall, rolespec_validate: false, apply: {tags: [citus]}}
@@ -69,6 +77,14 @@
         tables: "{{ citus_tables }}"
       when: citus_tables | length > 0 and __citus_node.is_coordinator
       tags: [citus, citus_tables]
+
+    - name: Start Patroni
+      ansible.builtin.include_tasks:
+        file: patroni.yml
+        apply:
+          tags: [citus, citus_configure]
+      when: __citus_node.is_present and __citus_check.ha
+      tags: [citus, citus_configure]
 
     - name: Install the backup services and timers
       cistern.core.systemd_units:

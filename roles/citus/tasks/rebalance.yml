@@ -6,6 +6,14 @@
   vars: {__cistern_operation: citus_rebalance}
   tags: [always]
 
+- name: Find the primaries
+  ansible.builtin.include_tasks:
+    file: machine.yml
+    apply:
+      tags: [always]
+  when: __citus_check.ha
+  tags: [always]
+
 - name: Lock the cluster
   ansible.builtin.import_tasks: lock.yml
   when: not citus_rebalance_stop | default(false) | bool

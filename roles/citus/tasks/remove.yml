@@ -28,7 +28,7 @@
         argv: [pg_dropcluster, "{{ postgresql_version }}", "{{ citus_cluster }}"]
         removes: "{{ citus_data_dir }}"
       when: >-
-        not __citus_node.is_present and citus_remove_data | default(false) | bool and __citus_check.coordinator.host in ansible_play_hosts
+        not __citus_node.is_present and citus_remove_data | default(false) | bool and __citus_node.coordinator in ansible_play_hosts
       tags: [citus, citus_remove]
 
     - name: Check the health of the cluster

@@ -1,21 +1,27 @@
 ---
-- name: Restart the node unless another node has failed
-  cistern.core.citus_server:
-    phase: restart
-    node: "{{ __citus_server }}"
-  when: inventory_hostname == __citus_batch and not __citus_node.has_failed_peer
-  register: __citus_restarted
-  ignore_errors: true
+# Entry point of playbooks/citus_restart.yml.
 
-# They would otherwise fail to start at their next reboot.
-- name: Restore the previous settings on nodes that have not restarted
-  cistern.core.citus_server:
-    phase: revert
-    node: "{{ __citus_server }}"
-  when: hostvars[__citus_batch].__citus_restarted | default({}) is failed and inventory_hostname != __citus_batch
+- name: Restart the cluster
+  any_errors_fatal: true
+  block:
+    - name: Validate the inventory and inspect the nodes
+      ansible.builtin.import_tasks: observe.yml
+      vars: {__cistern_operation: citus_restart}
+      tags: [always]
 
-- name: Stop after a failed restart
-  ansible.builtin.fail:
-    msg: "{{ hostvars[__citus_batch].__citus_restarted.msg }} [{{ __citus_batch }}]"
-  run_once: true
-  when: hostvars[__citus_batch].__citus_restarted | default({}) is failed
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: lock.yml
+
+    - name: Restart one node at a time, standbys first and the coordinator last
+      ansible.builtin.include_tasks:
+        file: restart_node.yml
+        apply:
+          tags: [citus, citus_restart]
+      vars: {__citus_forces_restart: true}
+      loop: "{{ lookup('cistern.core.spec', 'citus.restart_targets') }}"
+      loop_control:
+        loop_var: __citus_batch
+      tags: [citus, citus_restart]
+
+    - name: Check the health of the cluster
+      ansible.builtin.import_tasks: recheck.yml

@@ -41,7 +41,7 @@
         password: "{{ citus_password }}"
       environment: "{{ __citus_local_session }}"
       register: __citus_rotated
-      when: __citus_node.is_present
+      when: __citus_node.is_present and __citus_node.is_primary
       tags: [citus, citus_rotate]
 
     - name: Fail if --tags skipped the task that sets the new password

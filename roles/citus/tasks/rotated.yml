@@ -37,7 +37,7 @@
         grace_seconds: "{{ __citus_rotation_plan.seconds }}"
         restarted: "{{ __citus_rotation_plan.ends_early }}"
       register: __citus_rotation
-      when: __citus_node.is_present
+      when: __citus_node.is_present and __citus_node.is_primary
       tags: [citus, citus_rotate]
 
     - name: Report connections that still use the old password

@@ -3,16 +3,20 @@
 
 - name: Refuse to stop a node that the coordinator has not drained
   ansible.builtin.assert:
-    that: __citus_check.coordinator.host in ansible_play_hosts
+    that: __citus_node.coordinator in ansible_play_hosts
     fail_msg: >-
       [CITUS_COORDINATOR_NOT_IN_PLAY]
-      Cannot remove {{ inventory_hostname }}: the coordinator {{ __citus_check.coordinator.host }} must drain it first, but is not in
-      this run. Nothing was stopped. Rerun without --limit, or add {{ __citus_check.coordinator.host }} to it.
+      Cannot remove {{ inventory_hostname }}: the coordinator {{ __citus_node.coordinator }} must drain it first, but is not in
+      this run. Nothing was stopped. Rerun without --limit, or add {{ __citus_node.coordinator }} to it.
     quiet: true
 
 - name: Disable the server's start at boot
   cistern.core.managed_files:
     files: ["{{ __citus_changes.start_file }}"]
+
+- name: Stop Patroni
+  cistern.core.citus_patroni: {operation: stop, node: "{{ __citus_server }}"}
+  when: __citus_check.ha
 
 - name: Stop the server
   ansible.builtin.systemd_service:

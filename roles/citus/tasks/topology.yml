@@ -7,6 +7,13 @@
   register: __citus_joined
   when: __citus_node.is_coordinator and __citus_node.is_present
 
+- name: Stop Patroni in the drained groups and remove them
+  ansible.builtin.include_tasks:
+    file: detach.yml
+    apply:
+      tags: [citus, citus_topology]
+  when: __citus_check.ha and __citus_node.has_leaving_groups
+
 - name: Stop the servers of removed nodes
   ansible.builtin.include_tasks:
     file: stop.yml

@@ -42,6 +42,14 @@
         loop_var: __citus_batch
       tags: [citus, citus_upgrade]
 
+    - name: Find the primaries after the switchovers
+      ansible.builtin.include_tasks:
+        file: machine.yml
+        apply:
+          tags: [citus, citus_upgrade]
+      when: __citus_check.ha
+      tags: [citus, citus_upgrade]
+
     - name: Update the extensions
       community.postgresql.postgresql_ext:
         name: "{{ __citus_extension }}"
@@ -60,7 +68,7 @@
       loop: "{{ __citus_packages.extensions }}"
       loop_control:
         loop_var: __citus_extension
-      when: not ansible_check_mode
+      when: __citus_node.is_primary and not ansible_check_mode
       tags: [citus, citus_upgrade]
 
     - name: Compare the versions of the nodes

@@ -10,6 +10,9 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.contract import
 class Worker(Node):
     state: str
     shards: bool
+    # With high availability: the group's number, and all hosts that can be its primary.
+    group: int | None
+    members: list[Node]
 
 
 class Want(typing.TypedDict):

@@ -18,6 +18,19 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 FAILURES = (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, Refused, OSError, RuntimeError)
 
 
+def follow_failovers(connection, want: Want) -> Want:
+    """Return `want` with each worker group represented by the member that Patroni has registered as its primary."""
+    if not any(node["members"] for node in want["nodes"]):
+        return want
+    citus_cluster.read_citus_version_group_and_port(connection)  # Raises Absent without the extension.
+    known = citus_cluster.read_nodes(connection)
+    nodes = [
+        {**node, **next((each for each in node["members"] if format_endpoint(each) in known), {})}
+        for node in want["nodes"]
+    ]
+    return typing.cast("Want", {**want, "nodes": nodes})
+
+
 def read_nodes_and_shard_balance(connection, want: Want) -> Have:
     have = citus_cluster.read_cluster_state(
         connection, [format_endpoint(node) for node in want["nodes"] if node["state"] == "present"]
@@ -41,6 +54,7 @@ def detect_membership_drift(params):
     want = typing.cast("Want", {**params, "check": True})
     try:
         with contextlib.closing(citus_sql.connect_to_local_server({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:
+            want = follow_failovers(connection, want)
             have = read_nodes_and_shard_balance(connection, want)
         health = citus_health.evaluate_health(have, map_endpoints_to_hosts(want))
         return {

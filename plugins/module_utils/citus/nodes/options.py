@@ -18,6 +18,8 @@ NODES = {
             **NODE,
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
             "shards": {"type": "bool", "default": True},
+            "group": {"type": "int"},
+            "members": {"type": "list", "elements": "dict", "default": []},
         },
     },
     "rebalance": {"type": "bool", "default": False},

@@ -2,11 +2,16 @@
 
 import contextlib
 import os
+import shutil
 import signal
 import subprocess
+import tempfile
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import apply as patroni
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import read_postmaster_status
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.plan import is_cloned_by_patroni, is_managed
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
@@ -20,7 +25,6 @@ from ansible_collections.cistern.core.plugins.module_utils.host import (
     certificate,
     directories,
     files,
-    reading,
     systemd,
     unit_start,
 )
@@ -35,8 +39,15 @@ def apply_server_step(step: Step, want: Want, have: Have) -> None:
     do = step["do"]
     if do == "create cluster":
         _create_cluster(want, have)
+    elif do == "create configuration":
+        _create_standby_configuration(want)
+    elif do == "start patroni":
+        patroni.start_patroni(want)
+    elif do == "store settings" and want["patroni"]:
+        patroni.store_settings(want, want["patroni"]["settings"])
     elif do in ("write", "remove"):
-        if step["path"] == want["conf"]["path"]:
+        # PostgreSQL cannot validate settings without a data directory, which a new standby does not have yet.
+        if step["path"] == want["conf"]["path"] and (have["exists"] or not is_cloned_by_patroni(want, have)):
             # Validate here too, because a new cluster did not exist at planning time.
             citus_server_candidate.validate_settings(want, [])
             rollback.back_up_settings(want, have)
@@ -50,7 +61,29 @@ def apply_server_step(step: Step, want: Want, have: Have) -> None:
     elif do == "restart":
         # After an upgrade, the installed libraries differ from the loaded ones.
         citus_server_candidate.validate_settings(want, [])
-        _start_or_roll_back("restart", want, have)
+        if is_managed(have):
+            _restart_by_patroni_or_roll_back(want, have)
+        else:
+            _start_or_roll_back("restart", want, have)
+
+
+def _restart_by_patroni_or_roll_back(want: Want, have: Have):
+    try:
+        patroni.restart_member(want, have)
+    except RuntimeError as error:
+        if read_postmaster_status(want) or not revert_settings(want, have):
+            raise
+        # Patroni keeps trying to start the server.
+        patroni.wait_until_member_is_ready(want)
+        raise _make_rollback_error(error) from error
+
+
+def revert_settings(want: Want, have: Have) -> bool:
+    """Restore the previous configuration files, and their values in etcd. Return whether any file was restored."""
+    is_restored = rollback.restore_previous_settings(want, have)
+    if is_restored and is_managed(have):
+        patroni.restore_parameters(want)
+    return is_restored
 
 
 def _start_and_wait_ready(action, want: Want, have: Have):
@@ -62,7 +95,9 @@ def _start_or_roll_back(action, want: Want, have: Have):
     try:
         _start_and_wait_ready(action, want, have)
     except RuntimeError as error:
-        if _is_starting_or_stopping(want) or not rollback.restore_previous_settings(want, have):
+        if read_postmaster_status(want) in ("starting", "stopping") or not rollback.restore_previous_settings(
+            want, have
+        ):
             raise
         try:
             _start_and_wait_ready("restart", want, have)
@@ -72,12 +107,6 @@ def _start_or_roll_back(action, want: Want, have: Have):
                 f"({strip_error_code(error)}) nor the previous one ({strip_error_code(second_error)})"
             ) from error
         raise _make_rollback_error(error) from error
-
-
-def _is_starting_or_stopping(want: Want):
-    """Whether the server is still replaying WAL or shutting down. Line 8 of postmaster.pid is its status."""
-    lines = reading.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").splitlines()
-    return len(lines) > 7 and lines[7].strip() in ("starting", "stopping") and os.path.exists(f"/proc/{lines[0]}")
 
 
 def _make_rollback_error(error):
@@ -111,16 +140,33 @@ def _create_cluster(want: Want, have: Have):
     if have["data"]["has_files"]:
         os.rename(have["data"]["path"], f"{get_old_data_directory_prefix(have)}{int(time.time())}")
         os.mkdir(have["data"]["path"], 0o700)  # citus_data_dir may be a symbolic link to it.
+    _run_pg_createcluster(want, want["data_dir"])
+
+
+def _create_standby_configuration(want: Want):
+    """Create the configuration directory that the primary has too, and an empty data directory for Patroni to fill."""
+    systemd.run_systemctl("mask", format_unit_name(want))
+    with tempfile.TemporaryDirectory(prefix="cistern-standby-") as work:
+        os.chmod(work, 0o755)
+        _run_pg_createcluster(want, f"{work}/data")
+    setting = ["pg_conftool", want["version"], want["cluster"], "set", "data_directory", want["data_dir"]]
+    subprocess.run(setting, check=True, timeout=CREATE_SECONDS)
+    directories.make_directory(want["data_dir"])
+    shutil.chown(want["data_dir"], USER, USER)
+    os.chmod(want["data_dir"], 0o700)
+
+
+def _run_pg_createcluster(want: Want, data_dir):
     path = get_config_dir(want)
     if os.path.isdir(path):
         # postgresql-common would start any directory that contains a postgresql.conf as a cluster at boot.
         with contextlib.suppress(FileNotFoundError):
             os.rename(f"{path}/postgresql.conf", f"{path}/postgresql.conf.replaced")
         os.rename(path, f"{path}.before-cistern-{int(time.time())}")
-    command = ["pg_createcluster", want["version"], want["cluster"], "--datadir", want["data_dir"]]
+    command = ["pg_createcluster", want["version"], want["cluster"], "--datadir", data_dir]
     command += ["--port", str(want["port"]), "--locale", "C.UTF-8", "--encoding", "UTF8", "--start-conf", "auto"]
     command += ["--", "--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"]
-    directories.make_directory(os.path.dirname(want["data_dir"]))
+    directories.make_directory(os.path.dirname(data_dir))
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=CREATE_SECONDS)
     if done.returncode:
         raise RuntimeError(
@@ -149,12 +195,19 @@ def _reload_config_or_roll_back(want: Want, have: Have):
                 raise
             _reload_config_and_wait(connection)
             raise _make_rollback_error(error) from error
+        if want.get("patroni") and have["patroni"]["is_running"]:
+            _reload_config_and_wait(connection, want["patroni"])
 
 
-def _reload_config_and_wait(connection):
+def _reload_config_and_wait(connection, service=None):
+    """Reload PostgreSQL. With a Patroni `service`, reload that instead; it reloads PostgreSQL in its next loop."""
     before = citus_sql.fetch_value(connection, "SELECT pg_conf_load_time()")
-    citus_sql.execute_statement(connection, "SELECT pg_reload_conf()")
-    until = time.monotonic() + 10
+    if service:
+        systemd.run_systemctl("daemon-reload")
+        systemd.run_systemctl("reload", service["unit"])
+    else:
+        citus_sql.execute_statement(connection, "SELECT pg_reload_conf()")
+    until = time.monotonic() + 10 + (service["settings"]["ttl"] if service else 0)
     while citus_sql.fetch_value(connection, "SELECT pg_conf_load_time()") == before:
         if time.monotonic() > until:
             raise RuntimeError("[CITUS_RELOAD_TIMEOUT] The server did not reload its configuration; check its log")

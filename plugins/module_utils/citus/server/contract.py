@@ -6,6 +6,7 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Metadata
 from ansible_collections.cistern.core.plugins.module_utils.citus.data_directory import DataDirectory
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.contract import FoundPatroni, Patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.roles import State
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate, CertificateState
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import FoundFile, UnitState, WantedFile
@@ -43,6 +44,8 @@ class Request(typing.TypedDict):
     packages: list[str]
     other_files: list[str]
     claims: dict
+    # None without high availability.
+    patroni: Patroni | None
 
 
 class Want(Request):
@@ -50,6 +53,8 @@ class Want(Request):
 
     settings: dict[str, typing.Any]
     restart: bool
+    # Whether to restart even if no change requires it.
+    force: bool
 
 
 class Running(typing.TypedDict):
@@ -86,6 +91,7 @@ class Have(typing.TypedDict):
     metadata: Metadata | None
     files: dict[str, FoundFile | None]
     unit: UnitState
+    patroni: FoundPatroni
     tls: CertificateState
     free_bytes: int
     # None if the server is not running.

@@ -4,6 +4,7 @@ import typing
 from subprocess import TimeoutExpired
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import find_group_problems
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Request, Running, Want
@@ -34,11 +35,13 @@ def build_desired_state(params, have: Have) -> Want:
     cluster = {
         key: params[key] for key in ("nodes", "clients", "address", "addresses", "port", "archive_command", "tls")
     }
+    cluster["patroni"] = params["patroni"]
     # Before the installation, assume the newest minor release.
     cluster["version"] = have["version"] or (int(params["version"]), 99)
     settings = citus_settings.merge_inventory_settings_over_defaults(machine, cluster, params["layers"])
     conf = {**params["conf"], "content": params["conf"]["content"] + citus_settings.render_settings(settings)}
     more = {"conf": conf, "settings": settings, "restart": params["phase"] == "restart"}
+    more["force"] = params.get("force", False)
     return typing.cast("Want", {**params, **more})
 
 
@@ -76,11 +79,13 @@ def detect_server_drift(params):
     try:
         steps = plan_server_changes(want, have)
         refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
-        found = {"differs": steps != [], "notes": collect_overridden_setting_warnings(want, have)}
+        awaits_patroni = bool(want["patroni"]) and not have["patroni"]["is_managed"]
+        found = {"differs": steps != [] or awaits_patroni, "notes": collect_overridden_setting_warnings(want, have)}
     except Refused as refusal:
         found = {"differs": True, "notes": [], "refused": list(refusal.args)}
     return {
         **found,
+        **(_describe_group_member(want, have) if want["patroni"] else {}),
         "metadata": have["metadata"],
         "replaces_data": not have["exists"] and bool(have["configured_data"] or have["data"]["has_databases"]),
         "facts": {**have["facts"], "version": have["version"], "wrong": find_host_problems(want)},
@@ -88,6 +93,22 @@ def detect_server_drift(params):
         "database": have["database"] or {"exists": False, "owner": None, "role": None, "extensions": {}},
         "free_bytes": have["free_bytes"],
     }
+
+
+def _describe_group_member(want: Want, have: Have):
+    """Return {member: the facts that select a group's primary, health: the group's warnings, on its primary}."""
+    found, running = have["patroni"], have["running"]
+    role = running and ("standby" if running["standby"] else "primary")
+    member = {
+        "role": role,
+        "is_managed": found["is_managed"],
+        "has_standby_signal": found["has_standby_signal"],
+        "is_moving_shards": found["is_moving_shards"],
+        "system_id": found["control"] and found["control"]["system_id"],
+        "has_files": have["data"]["has_files"],
+        "has_databases": have["data"]["has_databases"],
+    }
+    return {"member": member, "health": find_group_problems(want) if found["is_managed"] and role == "primary" else []}
 
 
 def format_node_error(error, params):

@@ -19,7 +19,7 @@ UNSAFE_SETTINGS = {
     "ignore_checksum_failure": (ON, DURABILITY, "corruption can spread"),
     "ignore_invalid_pages": (ON, DURABILITY, "crash recovery can skip changes"),
     "citus.recover_2pc_interval": ("-1.*", DURABILITY, "a crash leaves distributed transactions partly committed"),
-    "synchronous_standby_names": (".+", WRITES, "every commit waits for a standby, and Cistern provisions none"),
+    "synchronous_standby_names": (".+", WRITES, "every commit waits for a standby; use citus_ha instead"),
     "default_transaction_read_only": (ON, WRITES, "writes fail"),
     "citus.use_secondary_nodes": ("always", WRITES, "writes to distributed tables fail"),
     "citus.max_client_connections": ("0", WRITES, "only superusers can connect"),
@@ -64,15 +64,42 @@ def _find_risks_of_creating_cluster(_step: Step, want: Want, have: Have):
         )
 
 
+def _find_risks_of_storing_settings(_step: Step, want: Want, have: Have):
+    was_synchronous = (have["patroni"]["settings"] or {}).get("synchronous_mode")
+    if was_synchronous and want["patroni"] and not want["patroni"]["settings"]["synchronous_mode"]:
+        yield Risk(
+            f"{DURABILITY} Without synchronous_mode, a failover can lose commits and leave distributed transactions "
+            "partly committed.",
+            "Remove synchronous_mode from citus_patroni_config.",
+            want["database"]["name"],
+        )
+
+
+def _find_risks_of_restart(_step: Step, want: Want, have: Have):
+    patroni, running = want.get("patroni"), have["running"]
+    if patroni and patroni["is_moving_shards"] and running and not running["standby"]:
+        yield Risk(
+            f"[CITUS_SHARD_MOVE_RUNNING] Restarting the primary {want['host']} would abort the running shard move.",
+            "Wait for it, or cancel it with playbooks/citus_rebalance.yml -e citus_rebalance_stop=true.",
+        )
+
+
 STEP_HAZARDS = {
     "create cluster": Hazard(Effect.DESTROYS_DATA, _find_risks_of_creating_cluster),
     "write": Hazard(Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES, _find_risks_of_writing_config),
+    "create configuration": HARMLESS,
+    "start patroni": Hazard(
+        Effect.DESTROYS_DATA, safeguard="Patroni rewinds a former primary only after another member has replaced it."
+    ),
+    "store settings": Hazard(Effect.REDUCES_DURABILITY, _find_risks_of_storing_settings),
     "remove": HARMLESS,
     "certificate": HARMLESS,
     "start": HARMLESS,
     "reload": Hazard(Effect.BLOCKS_WRITES, safeguard="A configuration that rejects new sessions is rolled back."),
     "restart": Hazard(
-        Effect.BLOCKS_WRITES, safeguard="Nodes restart one at a time; a configuration that fails is rolled back."
+        Effect.BLOCKS_WRITES,
+        _find_risks_of_restart,
+        safeguard="Nodes restart one at a time; a configuration that fails is rolled back.",
     ),
     "report": HARMLESS,
 }

@@ -11,6 +11,8 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus import data_directory, membership
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import read_metadata
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import observe as patroni
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.plan import is_cloned_by_patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import (
     Database,
     FoundDatabase,
@@ -49,6 +51,10 @@ def read_server_state(want: Request) -> Have:
     configured = (
         data_directory.inspect_data_directory(clusters[0]["directory"] or want["data_dir"]) if clusters else None
     )
+    units = systemd.read_service_states(
+        [format_unit_name(want), patroni.format_unit_name(want["version"], want["cluster"])]
+    )
+    unit, patroni_unit = units.values()
     have: Have = {
         "facts": facts,
         "version": read_installed_version(want["version"]),
@@ -57,7 +63,8 @@ def read_server_state(want: Request) -> Have:
         "configured_data": configured,
         "metadata": membership.EMPTY,
         "files": files.read_file_states(paths),
-        "unit": systemd.read_service_state(format_unit_name(want)),
+        "unit": unit,
+        "patroni": patroni.read_patroni_state(want, patroni_unit),
         "tls": certificate.check_certificate_and_ca_bundle(want["tls"]),
         "free_bytes": _read_free_bytes(want["data_dir"]),
         "running": None,
@@ -67,9 +74,10 @@ def read_server_state(want: Request) -> Have:
         "versions": {},
     }
     if not have["exists"]:
-        # Leftover configuration files are moved away when the cluster is created.
-        have["files"].update({path: None for path in paths if path.startswith(f"{get_config_dir(want)}/")})
-    elif have["unit"]["active"] in ("active", "reloading"):
+        if not (configured and is_cloned_by_patroni(want, have)):
+            # Leftover configuration files are moved away when the cluster is created.
+            have["files"].update({path: None for path in paths if path.startswith(f"{get_config_dir(want)}/")})
+    elif _accepts_connections(want, have):
         with connect_to_local_database(want, have) as connection:
             running = have["running"] = _inspect_running_server(connection)
             database = have["database"] = _inspect_database(connection, want["database"])
@@ -77,6 +85,8 @@ def read_server_state(want: Request) -> Have:
             with connect_to_local_database(want, have, want["database"]["name"]) as connection:
                 database["extensions"], database["library"] = _inspect_extensions(connection)
                 have["metadata"] = read_metadata(connection)
+                if want["patroni"] and database["library"] and not running["standby"]:
+                    have["patroni"]["is_moving_shards"] = patroni.is_moving_shards(connection)
         have["unread"] = files.is_any_modified_after(
             paths, running["loaded"]
         ) or certificate.have_tls_files_changed_since(want["tls"], running["loaded"])
@@ -84,6 +94,12 @@ def read_server_state(want: Request) -> Have:
     elif configured != data or data["has_databases"]:
         have["metadata"] = None
     return have
+
+
+def _accepts_connections(want: Request, have: Have) -> bool:
+    if have["patroni"]["is_managed"]:
+        return patroni.read_postmaster_status(want) == "ready"
+    return have["unit"]["active"] in ("active", "reloading")
 
 
 def find_host_problems(want: Request) -> list[str]:

@@ -25,4 +25,5 @@ NODE = {
     "packages": {"type": "list", "elements": "str", "default": []},
     "other_files": {"type": "list", "elements": "str", "default": []},
     "claims": {"type": "dict", "default": {}},
+    "patroni": {"type": "dict"},
 }

@@ -1,7 +1,8 @@
 """Plan the steps that make a node's PostgreSQL server match the inventory. Does no I/O."""
 
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import plan as patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Running, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import format_value
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import PATRONI_PARAMETERS, format_value
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
@@ -12,15 +13,49 @@ NON_FILE_SOURCES = {
     "user": ("a setting of role postgres", "ALTER ROLE postgres RESET {name}"),
     "global": ("a setting for all roles", "ALTER ROLE ALL RESET {name}"),
 }
+# Patroni repeats these settings in postgresql.conf or on the command line, with the inventory's values.
+SET_BY_PATRONI = (*PATRONI_PARAMETERS, "listen_addresses", "port", "wal_level", "citus.local_hostname")
 
 
 def plan_server_changes(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that make the PostgreSQL server match the inventory. Raises Refused."""
+    _refuse_unsupported_changes(want, have)
     running = have["running"]
-    if running and running["standby"]:
+    steps: list[Step] = []
+    if patroni.is_cloned_by_patroni(want, have):
+        steps += [] if have["configured_data"] else [{"do": "create configuration"}]
+    elif not have["exists"]:
+        steps.append({"do": "create cluster"})
+    if have["tls"]["why"]:
+        # Install the certificate first, because the server opens it when it reads the settings.
+        steps.append({"do": "certificate", "why": have["tls"]["why"]})
+    steps += [
+        {"do": "remove" if file.get("absent") else "write", "path": file["path"]}
+        for file in [*want["files"], want["conf"]]
+        if files.list_differences(file, have["files"].get(file["path"]))
+    ]
+    if running is None and not patroni.is_cloned_by_patroni(want, have):
+        return [*steps, {"do": "start"}]
+    if running and (steps or have["unread"]):
+        steps.append({"do": "reload"})
+    if patroni.is_managed(have):
+        steps += _plan_patroni_steps(want, have)
+    elif want.get("patroni"):
+        # The citus_patroni module starts a new standby, and restarts a primary when it hands it over to Patroni.
+        return steps
+    why = find_restart_reasons(want, have, running) if running else []
+    if why:
+        steps.append({"do": "restart" if want["restart"] else "report", "why": why})
+    return steps
+
+
+def _refuse_unsupported_changes(want: Want, have: Have):
+    if reasons := patroni.find_refusals(want, have):
+        raise Refused(*reasons)
+    if have["running"] and have["running"]["standby"] and not patroni.is_managed(have):
         raise Refused(
-            f"[CITUS_SERVER_IS_STANDBY] {want['cluster']} on {want['host']} is a standby, but a Citus node must be a "
-            "primary; promote it, or remove the host from the inventory"
+            f"[CITUS_SERVER_IS_STANDBY] {want['cluster']} on {want['host']} is a standby that Patroni does not manage; "
+            "promote it, or remove the host from the inventory. With citus_ha, stop it so that Patroni can take it over"
         )
     configured = have["configured_data"]
     if have["exists"] and configured and configured["path"] != have["data"]["path"]:
@@ -30,33 +65,26 @@ def plan_server_changes(want: Want, have: Have) -> list[Step]:
             f"move the directory and run: pg_conftool {want['version']} {want['cluster']} set data_directory "
             f"{want['data_dir']}"
         )
-    steps: list[Step] = [] if have["exists"] else [{"do": "create cluster"}]
-    if have["tls"]["why"]:
-        # Install the certificate first, because the server opens it when it reads the settings.
-        steps.append({"do": "certificate", "why": have["tls"]["why"]})
-    steps += [
-        {"do": "remove" if file.get("absent") else "write", "path": file["path"]}
-        for file in [*want["files"], want["conf"]]
-        if files.list_differences(file, have["files"].get(file["path"]))
-    ]
-    if running is None:
-        return [*steps, {"do": "start"}]
-    if steps or have["unread"]:
-        steps.append({"do": "reload"})
-    why = find_restart_reasons(want, have, running)
-    if why:
-        steps.append({"do": "restart" if want["restart"] else "report", "why": why})
-    return steps
+
+
+def _plan_patroni_steps(want: Want, have: Have) -> list[Step]:
+    if not have["patroni"]["is_running"]:
+        return [{"do": "start patroni"}]
+    applied = have["patroni"]["settings"]
+    return [{"do": "store settings"}] if applied and patroni.has_settings_drift(want, applied) else []
 
 
 def find_restart_reasons(want: Want, have: Have, running: Running) -> list[str]:
     """Return the reasons why the server needs a restart, as short phrases."""
-    settings, new_values = running["settings"], have["meant"]
-    reasons = []
+    settings, is_managed = running["settings"], patroni.is_managed(have)
+    limits = patroni.predict_limits_after_restart(want, have) if is_managed else {}
+    new_values = {**have["meant"], **limits}
+    reasons = ["requested"] if want.get("force") else []
     for name, known in sorted(settings.items()):
-        if not known["pending_restart"] and new_values.get(name, known["setting"]) == known["setting"]:
+        is_pending = known["pending_restart"] and name not in limits
+        if not is_pending and new_values.get(name, known["setting"]) == known["setting"]:
             continue
-        if known.get("source") == "command line":
+        if known.get("source") == "command line" and not is_managed:
             # A restart would apply the same override. collect_overridden_setting_warnings() reports it.
             continue
         if name in want["settings"]:
@@ -80,6 +108,9 @@ def describe_step(step: Step, want: Want) -> str:
         "create cluster": (
             f"[CITUS_CLUSTER_CREATE] create the database cluster {name} in {want['data_dir']}, with checksums"
         ),
+        "create configuration": f"[CITUS_STANDBY_CREATE] create the configuration of the standby {name}",
+        "start patroni": f"[UNIT_START] start Patroni for {name}",
+        "store settings": "[CITUS_PATRONI_CONFIGURE] store the settings of the group in etcd",
         "write": f"[FILE_WRITE] write {step.get('path')}",
         "remove": f"[FILE_REMOVE] remove {step.get('path')}",
         "certificate": f"[TLS_INSTALL_CERTIFICATE] install a certificate from the CA: {reason}",
@@ -95,7 +126,8 @@ def collect_overridden_setting_warnings(want: Want, have: Have) -> list[str]:
     """Return a warning for each inventory setting that is overridden on the server, as by ALTER SYSTEM."""
     found = []
     settings = have["running"]["settings"] if have["running"] else {}
-    for name in sorted(set(want["settings"]) & set(settings)):
+    repeated = {*SET_BY_PATRONI} if patroni.is_managed(have) else set()
+    for name in sorted((set(want["settings"]) & set(settings)) - repeated):
         known = settings[name]
         origin, remedy = known.get("sourcefile"), "remove it from that file"
         if known.get("source") in NON_FILE_SOURCES:

@@ -2,7 +2,8 @@
 
 `machine` is {memory_mb, cores}.
 `cluster` is {version, citus, nodes, clients, address, addresses, port, archive_command, tls: {ca, certificate, key}}.
-`version` is that of the installed server, such as (15, 20). `nodes` is the node count, including the coordinator.
+`version` is that of the installed server, such as (15, 20). `nodes` is the node count, including the coordinator and
+excluding standbys. `cluster` may also have `patroni`, which is true with high availability.
 """
 
 import re
@@ -19,6 +20,14 @@ RESERVED = 10
 # Concurrent shard moves: citus.max_background_task_executors.
 MOVES = 4
 GB = 1024
+# Patroni overrides these settings with the values that it stores in etcd, which apply to a primary and its standbys.
+PATRONI_PARAMETERS = (
+    *("max_connections", "max_prepared_transactions", "max_locks_per_transaction", "max_worker_processes"),
+    *("max_wal_senders", "max_replication_slots", "wal_keep_size", "wal_log_hints", "track_commit_timestamp"),
+    "shared_preload_libraries",
+)
+# With Patroni, max_worker_processes is sized for this many cores, because it must not depend on a member's hardware.
+PATRONI_CORES = 32
 
 
 def compute_settings(machine, cluster):
@@ -65,6 +74,7 @@ def compute_default_settings(machine, cluster):
         **_compute_memory_settings(machine["memory_mb"], compute_connection_limits(cluster)["max_connections"]),
         **compute_connection_limits(cluster),
         **_compute_background_worker_settings(machine["cores"], cluster["nodes"]),
+        **(compute_patroni_parameters(cluster, []) if cluster.get("patroni") else {}),
         "checkpoint_completion_target": 0.9,
         "max_wal_size": "4GB",
         "min_wal_size": "512MB",
@@ -76,6 +86,18 @@ def compute_default_settings(machine, cluster):
         "log_autovacuum_min_duration": "10s",
         "log_temp_files": "64MB",
     }
+
+
+def compute_patroni_parameters(cluster, layers):
+    """Return the settings in PATRONI_PARAMETERS as strings. `cluster` needs only `nodes` and `clients`."""
+    found = {
+        "shared_preload_libraries": "citus",
+        **compute_connection_limits(cluster),
+        **_compute_background_worker_settings(PATRONI_CORES, cluster["nodes"]),
+    }
+    for layer in layers:
+        found.update(layer)
+    return {name: format_value(found[name]) for name in PATRONI_PARAMETERS if name in found}
 
 
 def _compute_memory_settings(total, clients):

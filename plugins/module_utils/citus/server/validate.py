@@ -57,10 +57,12 @@ def _stage_new_config(want: Want):
             if os.path.exists(f"{want['data_dir']}/{name}"):
                 shutil.copy(f"{want['data_dir']}/{name}", f"{work}/data/{name}")
         _chown_to_postgres(work)
+        # Patroni's postgresql.conf includes this file, and overrides it with the values that are still in etcd.
+        main = "postgresql.base.conf" if os.path.exists(f"{work}/conf/postgresql.base.conf") else "postgresql.conf"
         program = f"/usr/lib/postgresql/{want['version']}/bin/postgres"
         yield [
             *["runuser", "-u", USER, "--", program],
-            *["-c", f"config_file={work}/conf/postgresql.conf", "-c", f"data_directory={work}/data"],
+            *["-c", f"config_file={work}/conf/{main}", "-c", f"data_directory={work}/data"],
         ]
     finally:
         shutil.rmtree(work)

@@ -21,7 +21,8 @@ def list_postgres_clusters(pattern=DIRECTORIES):
 def _read_cluster_config(path):
     directory = os.path.dirname(path)
     settings = {"port": "5432", "data_directory": ""}
-    for source in [path, *sorted(glob.glob(f"{directory}/conf.d/*.conf"))]:
+    # Patroni renames the original file to postgresql.base.conf.
+    for source in [f"{directory}/postgresql.base.conf", path, *sorted(glob.glob(f"{directory}/conf.d/*.conf"))]:
         settings.update(SETTING.findall(read_text_or_empty(source)))
     if settings["data_directory"]:
         # ALTER SYSTEM takes precedence.

@@ -1,0 +1,12 @@
+"""Render the files of a Citus node and run the module of the same name."""
+
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import module_args
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+
+
+class ActionModule(ReportingAction):
+    """Renders a Citus node's configuration files and runs the citus_patroni module."""
+
+    def execute(self, args, task_vars):
+        args["node"] = module_args.build_citus_server_args(self, task_vars, args["node"])
+        return self._execute_module(module_args=args, task_vars=task_vars)

@@ -1,0 +1,220 @@
+"""Start, reconfigure and stop Patroni, and request restarts and switchovers from it.
+
+Patroni alone decides which member is the primary.
+"""
+
+import contextlib
+import os
+import re
+import subprocess
+import time
+
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api, observe, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import format_unit_name, get_config_dir
+from ansible_collections.cistern.core.plugins.module_utils.host import reading, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+
+# Timeouts for a change of state in Patroni, and for a restart, which includes a checkpoint.
+STATE_SECONDS, RESTART_SECONDS = 120, 3600
+
+
+class StateTimeout(RuntimeError):
+    """The group did not reach the expected state."""
+
+
+def wait_for(want, condition, description, seconds=STATE_SECONDS):
+    """Wait until `condition()` is true. Raises StateTimeout with the last lines of Patroni's log."""
+    until, problem = time.monotonic() + seconds, ""
+    while True:
+        try:
+            if condition():
+                return
+        except api.ApiError as error:
+            problem = f" ({strip_error_code(error)})"
+        if time.monotonic() > until:
+            raise StateTimeout(
+                f"[CITUS_PATRONI_TIMEOUT] Timed out after {seconds} s waiting until {description}{problem}. "
+                f"The log of {want['patroni']['unit']} ends with:\n{systemd.read_journal_tail(want['patroni']['unit'])}"
+            )
+        time.sleep(0.5)
+
+
+def wait_until_member_is_ready(want):
+    """Wait until this node is the running leader or a streaming standby. A copy of the data may take any time."""
+
+    def is_ready():
+        group = api.read_group(want)
+        return want["host"] in (group.leader, *group.streaming) and observe.read_postmaster_status(want) == "ready"
+
+    def is_copying():
+        return '"creating replica"' in api.send_request(want, "GET", "/patroni")
+
+    while True:
+        try:
+            return wait_for(want, is_ready, f"{want['host']} is the primary or a streaming standby")
+        except StateTimeout:
+            with contextlib.suppress(api.ApiError):
+                if is_copying():
+                    continue
+            raise
+
+
+def wait_until_failover_is_possible(want):
+    """Wait until the group has a leader and a standby that Patroni may promote."""
+
+    def is_redundant():
+        group = api.read_group(want)
+        return group.leader and group.candidates
+
+    wait_for(want, is_redundant, f"group {want['patroni']['group']} has an up-to-date standby")
+
+
+def start_patroni(want):
+    """Enable and start Patroni. The postgresql@ unit is masked, because it would start a second primary at boot."""
+    systemd.run_systemctl("enable", want["patroni"]["unit"])
+    systemd.run_systemctl("mask", "--now", format_unit_name(want))
+    systemd.run_systemctl("start", want["patroni"]["unit"])
+
+
+def hand_over_primary(want):
+    """Restart the group's only server under Patroni. If that fails, the postgresql@ unit runs it again."""
+    patroni = want["patroni"]
+    members = api.list_registered_members(want)
+    others = [each for each in members if each["Member"] not in patroni["hosts"] or each["Group"] == patroni["group"]]
+    if others:
+        names = ", ".join(f"{each['Member']} ({each.get('Host')})" for each in others)
+        raise Refused(
+            f"[CITUS_PATRONI_SCOPE_IN_USE] etcd already has running members in the scope {patroni['scope']}: {names}. "
+            "If they belong to another cluster, set another citus_patroni_scope"
+        )
+    # State from an earlier cluster would make Patroni reject this data directory, or start paused.
+    answers = (patroni["scope"], "Yes I am aware")
+    api.run_patronictl(want, "remove", patroni["scope"], "--group", str(patroni["group"]), answers=answers)
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(f"{want['data_dir']}/{observe.SETTINGS_FILE}")
+    # Patroni is enabled first, so that the server starts at boot even if this module is killed.
+    systemd.run_systemctl("enable", patroni["unit"])
+    systemd.run_systemctl("stop", format_unit_name(want))
+    try:
+        start_patroni(want)
+        wait_for(want, lambda: api.send_request(want, "GET", "/primary"), f"{want['host']} is the primary")
+    except RuntimeError as error:
+        stop_patroni_and_server(want)
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(f"{want['data_dir']}/standby.signal")
+        systemd.run_systemctl("start", format_unit_name(want))
+        raise RuntimeError(
+            f"[CITUS_HA_ROLLED_BACK] Patroni failed, so the server runs without it again: {strip_error_code(error)}"
+        ) from error
+    wait_until_member_is_ready(want)
+
+
+def store_settings(want, settings):
+    """Replace the group's dynamic configuration in etcd, and wait until this node's Patroni has applied it."""
+    paused = {"pause": True} if (observe.read_applied_settings(want) or {}).get("pause") else {}
+    api.send_request(want, "PUT", "/config", {**settings, **paused}, STATE_SECONDS)
+    # Unlike PUT, PATCH makes Patroni read the configuration immediately.
+    with contextlib.suppress(api.ApiError):
+        api.send_request(want, "PATCH", "/config", {"ttl": settings["ttl"]})
+    expected = {**settings, **paused}
+    wait_for(want, lambda: observe.read_applied_settings(want) == expected, "Patroni has applied the settings")
+
+
+def restore_parameters(want):
+    """Store the PostgreSQL settings of the restored settings file in etcd again, after a rollback."""
+    settings = want["patroni"]["settings"]
+    previous = dict(re.findall(r"^(\S+) = '?(.*?)'?$", reading.read_text_or_empty(want["conf"]["path"]), re.MULTILINE))
+    parameters = {name: previous[name] for name in settings["postgresql"]["parameters"] if name in previous}
+    store_settings(want, {**settings, "postgresql": {**settings["postgresql"], "parameters": parameters}})
+
+
+def switch_over(want, candidate=""):
+    """Make a standby the primary in place of this node, and wait until this node is an up-to-date standby."""
+    request = {"leader": want["host"], **({"candidate": candidate} if candidate else {})}
+    try:
+        api.send_request(want, "POST", "/switchover", request, STATE_SECONDS)
+    except api.ApiError as error:
+        # Patroni reports this after 20 s, for example during a long checkpoint, and continues the switchover.
+        if "status unknown" not in str(error):
+            raise
+
+    def has_new_leader():
+        return api.read_group(want).leader not in ("", want["host"])
+
+    wait_for(want, has_new_leader, "a standby has become the primary", RESTART_SECONDS)
+    wait_until_member_is_ready(want)
+    wait_until_failover_is_possible(want)
+
+
+def restart_member(want, have):
+    """Restart a standby in place, and a primary by a switchover if possible. Wait until the group is redundant."""
+    group = api.read_group(want)
+    if group.leader == want["host"] and group.streaming:
+        wait_until_failover_is_possible(want)
+        if not plan.is_lowering_limits(want, have):
+            switch_over(want)
+            return
+    api.send_request(want, "POST", "/restart", {}, RESTART_SECONDS)
+    wait_until_member_is_ready(want)
+    if group.streaming:
+        wait_until_failover_is_possible(want)
+
+
+def rebuild_standby(want):
+    """Delete this standby's data and copy it from the primary again."""
+    before = _identify_data_directory(want)
+    api.send_request(want, "POST", "/reinitialize", {"force": True}, STATE_SECONDS)
+    wait_for(want, lambda: _identify_data_directory(want) != before, "Patroni has deleted the data", RESTART_SECONDS)
+    wait_until_member_is_ready(want)
+    wait_until_failover_is_possible(want)
+
+
+def _identify_data_directory(want):
+    with contextlib.suppress(FileNotFoundError):
+        return os.stat(f"{want['data_dir']}/PG_VERSION").st_ctime_ns
+    return None
+
+
+def pause_group(want):
+    """Disable automatic failover in this node's group. A paused Patroni can stop without stopping PostgreSQL."""
+
+    def is_paused():
+        api.send_request(want, "PATCH", "/config", {"pause": True})
+        return (observe.read_applied_settings(want) or {}).get("pause")
+
+    wait_for(want, is_paused, "Patroni is paused")
+
+
+def detach_member(want):
+    """Stop a paused Patroni and wait until its keys in etcd expire. PostgreSQL keeps running.
+
+    Otherwise the coordinator's Patroni would add a removed worker to pg_dist_node again.
+    """
+    systemd.run_systemctl("disable", "--now", want["patroni"]["unit"])
+
+    def has_expired():
+        return all(each["Member"] != want["host"] for each in api.list_registered_members(want))
+
+    wait_for(want, has_expired, "the member has expired in etcd", STATE_SECONDS + want["patroni"]["settings"]["ttl"])
+
+
+def has_patroni_configuration(want):
+    """Whether Patroni has configured this server, and stop_patroni_and_server() has not run since."""
+    return os.path.exists(f"{get_config_dir(want)}/postgresql.base.conf")
+
+
+def stop_patroni_and_server(want):
+    """Stop and disable Patroni, stop PostgreSQL, and make the postgresql@ unit usable again."""
+    systemd.run_systemctl("disable", "--now", want["patroni"]["unit"])
+    if observe.read_postmaster_status(want):
+        command = [f"/usr/lib/postgresql/{want['version']}/bin/pg_ctl", "stop", "--mode=fast"]
+        command += [f"--timeout={RESTART_SECONDS}", "--pgdata", want["data_dir"]]
+        done = subprocess.run(
+            ["runuser", "-u", "postgres", "--", *command], capture_output=True, text=True, check=False, cwd="/"
+        )
+        if done.returncode:
+            raise RuntimeError(f"[CITUS_STOP_FAILED] pg_ctl stop failed: {done.stderr.strip()}")
+    systemd.run_systemctl("unmask", format_unit_name(want))
+    if has_patroni_configuration(want):
+        os.replace(f"{get_config_dir(want)}/postgresql.base.conf", f"{get_config_dir(want)}/postgresql.conf")

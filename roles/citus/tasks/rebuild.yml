@@ -1,0 +1,21 @@
+---
+# Entry point of playbooks/citus_rebuild.yml.
+
+- name: Rebuild a standby
+  any_errors_fatal: true
+  block:
+    - name: Validate the inventory and inspect the nodes
+      ansible.builtin.import_tasks: observe.yml
+      vars: {__cistern_operation: citus_rebuild}
+      tags: [always]
+
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: lock.yml
+
+    - name: Replace the standby's data with a copy of the primary's
+      cistern.core.citus_patroni: {operation: rebuild, node: "{{ __citus_server }}"}
+      when: inventory_hostname == cistern_target
+      tags: [citus, citus_rebuild]
+
+    - name: Check the health of the cluster
+      ansible.builtin.import_tasks: recheck.yml

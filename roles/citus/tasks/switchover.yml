@@ -1,0 +1,24 @@
+---
+# Entry point of playbooks/citus_switchover.yml.
+
+- name: Replace a primary with its standby
+  any_errors_fatal: true
+  block:
+    - name: Validate the inventory and inspect the nodes
+      ansible.builtin.import_tasks: observe.yml
+      vars: {__cistern_operation: citus_switchover}
+      tags: [always]
+
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: lock.yml
+
+    - name: Promote a standby in place of the primary
+      cistern.core.citus_patroni:
+        operation: switchover
+        node: "{{ __citus_server }}"
+        candidate: "{{ citus_switchover_to | default('') }}"
+      when: inventory_hostname == cistern_target
+      tags: [citus, citus_switchover]
+
+    - name: Check the health of the cluster
+      ansible.builtin.import_tasks: recheck.yml
