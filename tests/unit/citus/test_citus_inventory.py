@@ -124,6 +124,7 @@ def test_citus_node_endpoint_defaults_to_the_host_address_and_port_5432():
     assert coordinator.describe_endpoint(options) == {
         "host": "a",
         "is_coordinator": True,
+        "group": None,
         "address": "10.0.0.1",
         "port": 5432,
         "state": "present",

@@ -20,7 +20,14 @@ NODES = [
     {"host": "db2", "address": "10.0.0.2", "port": 6432, "state": "present", "is_coordinator": False},
     {"host": "db3", "address": "10.0.0.3", "port": 5432, "state": "absent", "is_coordinator": False},
 ]
-CHECK = {"nodes": NODES, "coordinator": NODES[0], "roles": ["chat_app", "chat_app_b"], "names": [], "claims": {}}
+CHECK = {
+    "nodes": NODES,
+    "coordinator": NODES[0],
+    "roles": ["chat_app", "chat_app_b"],
+    "names": [],
+    "claims": {},
+    "ha": False,
+}
 HOSTS = ["db1", "db2", "db3", "cache"]
 BACKUP = {"repository": {"path": "/srv/backup"}, "password": "repository password", "verify": ""}
 ROLE = {"name": "chat_app", "next": "chat_app_b", "whole": False}

@@ -18,7 +18,8 @@ def cluster():
 
 
 @pytest.mark.parametrize(
-    ("target", "gone"), [("db2", ["db2"]), ("chat", ["db1", "db2", "db3"]), ("db1", []), ("db9", []), ("", [])]
+    ("target", "gone"),
+    [("db2", ["db2"]), ("chat", ["db1", "db2", "db3"]), ("db2, db3", ["db2", "db3"]), ("db9", []), ("", [])],
 )
 def test_citus_remove_selects_the_hosts_named_by_cistern_target(target, gone):
     assert citus_removal.select_hosts(cluster(), OPTIONS, target) == gone

@@ -35,7 +35,7 @@ def build_desired_state(params, have: Have) -> Want:
     cluster = {
         key: params[key] for key in ("nodes", "clients", "address", "addresses", "port", "archive_command", "tls")
     }
-    cluster["patroni"] = params["patroni"]
+    cluster["patroni"] = params.get("patroni")
     # Before the installation, assume the newest minor release.
     cluster["version"] = have["version"] or (int(params["version"]), 99)
     settings = citus_settings.merge_inventory_settings_over_defaults(machine, cluster, params["layers"])
