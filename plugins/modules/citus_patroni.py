@@ -83,6 +83,11 @@ def plan_rebuild(want, have, _candidate):
     if leader in ("", want["host"]):
         problem = "is the primary" if leader else "may have the newest data, because its group has no primary"
         raise Refused(f"[CITUS_REBUILD_UNSAFE] {want['host']} {problem}. Only a standby of a primary can be rebuilt")
+    if os.path.islink(want["data_dir"]):
+        raise Refused(
+            f"[CITUS_REBUILD_UNSAFE] citus_data_dir is a symbolic link on {want['host']}, and Patroni would delete the "
+            "link instead of the data. Set citus_data_dir to the link's target"
+        )
     return [(f"[CITUS_STANDBY_REBUILD] delete the data and copy it from {leader}", apply.rebuild_standby)]
 
 

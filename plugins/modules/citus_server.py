@@ -5,7 +5,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import apply as patroni
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.plan import (
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.drift import (
     is_cloned_by_patroni,
     is_lowering_limits,
 )
@@ -127,14 +127,17 @@ SPEC = {
 }
 
 
-def select_restart_steps(steps: list[Step], reports_only) -> list[Step]:
+def select_restart_steps(steps: list[Step], reports_only, has_patroni=False) -> list[Step]:
     """Return the planned steps to run when PostgreSQL restarts, or [] if no restart is planned.
 
-    Reload steps are omitted. If `reports_only` is true (check mode), only the restart step is returned.
+    Reload steps are omitted, except with Patroni, which keeps running and must reread its own file.
+    If `reports_only` is true (check mode), only the restart step is returned.
     """
     if not any(step["do"] == "restart" for step in steps):
         return []
-    return [step for step in steps if step["do"] == "restart" or not (reports_only or step["do"] == "reload")]
+    if reports_only:
+        return [step for step in steps if step["do"] == "restart"]
+    return [step for step in steps if has_patroni or step["do"] != "reload"]
 
 
 def list_ca_and_ident_files(want, have):
@@ -187,7 +190,7 @@ def configure_postgresql_server(module):
         want["files"] = [file for file in want["files"] if file["path"] not in list_ca_and_ident_files(want, have)]
     steps = plan_server_changes(want, have)
     if want["restart"]:
-        steps = select_restart_steps(steps, module.check_mode)
+        steps = select_restart_steps(steps, module.check_mode, bool(want["patroni"]))
     confirmed = [risk.loss for risk in refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)]
     if not have["exists"] and have["data"]["has_files"] and not is_cloned_by_patroni(want, have):
         confirmed.append(

@@ -42,14 +42,21 @@ def split_into_groups(nodes):
 def select_primaries(nodes, reports):
     """Return the primary of each group, with the coordinator first. Its `state` is that of the whole group.
 
-    If no inspected member runs as a primary, this is the member that holds the data or, in a new group, the first one.
+    If no inspected member runs as a primary, this is a member of a Patroni group that --limit excludes, or else the
+    member that holds the data or, in a new group, the first one.
     """
 
+    def get_member(node):
+        return reports.get(node["host"], {}).get("member") or {}
+
+    managed_groups = {node["group"] for node in nodes if get_member(node).get("is_managed")}
+
     def rank(node):
-        member = reports.get(node["host"], {}).get("member") or {}
+        member = get_member(node)
         is_managed, has_data = bool(member.get("is_managed")), bool(member.get("has_databases"))
         return (
             is_managed and member["role"] == "primary",
+            not member and node["state"] == "present" and node.get("group") in managed_groups,
             is_managed and has_data,
             has_data and not member["has_standby_signal"],
             bool(member.get("system_id")),
@@ -123,7 +130,15 @@ def _check_group(primary, members, found):
             f"[CITUS_PRIMARY_NOT_REMOVABLE] {primary} is the primary of its group. Run playbooks/citus_switchover.yml "
             f"-e cistern_target={primary} first, or remove all members of the group"
         )
-    system_id = found.get(primary, {}).get("system_id")
+    leaving = [host for host, member in found.items() if host not in present and member["is_managed"]]
+    if leaving and primary in present and not is_known:
+        yield (
+            f"[CITUS_PRIMARY_UNKNOWN] {', '.join(leaving)} may have the newest data, because none of "
+            f"{', '.join(found)} is a running primary. Start the group, and do not exclude its primary with --limit"
+        )
+    if primary not in found:
+        return
+    system_id = found[primary]["system_id"]
     for host, member in found.items():
         if host == primary or host not in present or not member["has_files"]:
             continue

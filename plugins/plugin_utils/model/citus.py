@@ -12,6 +12,7 @@ SPECS = {
     "locks": lambda variables: ClusterModel(variables).list_cluster_lock_hosts(),
     "topology": lambda variables: ClusterModel(variables).build_topology_args(),
     "final_topology": lambda variables: ClusterModel(variables).build_topology_args(keeps_patroni_groups=False),
+    "verifier": lambda variables: ClusterModel(variables).select_health_check_host(),
     "restart_targets": lambda variables: ClusterModel(variables).list_restart_targets(),
     "patroni_error": lambda variables: PackageModel(variables).check_patroni_candidate(),
     "apt_query": lambda variables: PackageModel(variables).build_apt_candidates_args(),

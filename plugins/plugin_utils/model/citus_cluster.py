@@ -187,6 +187,14 @@ class ClusterModel(Model):
             {"cluster": {"instances": [node["host"] for node in self.nodes]}}, "citus", ["cluster"]
         )
 
+    def select_health_check_host(self):
+        """Return the host that citus_check chose for the final health check, or the primary that has replaced it."""
+        chosen = self.require_registered_result("__citus_validated")["verifier"]
+        for primary, members in zip(self.primaries, self.node_groups):
+            if primary["host"] in self.play_hosts and any(node["host"] == chosen for node in members):
+                return primary["host"]
+        return chosen
+
     def list_restart_targets(self):
         """Return the hosts that cistern_target selects for a restart, in the rolling order."""
         target = str(self["cistern_target"])

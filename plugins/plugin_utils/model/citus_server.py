@@ -110,6 +110,7 @@ class ServerModel(ClusterModel):
             build_file_spec(
                 f"/etc/needrestart/conf.d/cistern-citus-{self['citus_cluster']}.conf",
                 template="etc/needrestart/conf.d/cistern-citus.conf.j2",
+                vars={"has_patroni": self.has_ha},
                 absent=not self.is_enabled("citus_package_hold"),
             ),
             *self.backup.list_wal_archiving_config_files(),

@@ -20,6 +20,7 @@ citus_node_state: present
 
 # High availability with Patroni, disabled by default. Workers also need citus_group.
 citus_ha: false
+citus_group: 0
 citus_etcd_endpoints: []
 citus_patroni_scope: "{{ citus_database }}"
 citus_patroni_port: 8008

@@ -98,6 +98,7 @@ argument_specs:
           - With O(citus_ha), hosts with the same number form a primary and its standbys. Each worker needs a positive number. Coordinators are group V(0).
           - For an existing worker, use its C(groupid) in C(pg_dist_node).
         type: int
+        default: 0
       citus_etcd_endpoints:
         description:
           - The members of an existing etcd cluster as C(host:port), instead of the group C(citus_etcd).

@@ -7,7 +7,7 @@
     port: "{{ citus_port }}"
     nodes: "{{ __citus_check.nodes }}"
   register: __citus_verified
-  when: (__citus_verifies and not ansible_check_mode) if __citus_verifies is defined else inventory_hostname == __citus_validated.verifier
+  when: (__citus_verifies and not ansible_check_mode) if __citus_verifies is defined else inventory_hostname == __citus_verifier
   tags: [always, health]
 
 - name: Report the health of the cluster

@@ -4,6 +4,7 @@
 __citus_needs_run: "{{ lookup('cistern.core.spec', 'citus.needs_run') }}"
 __citus_node: "{{ lookup('cistern.core.spec', 'citus.node') }}"
 __citus_locks: "{{ lookup('cistern.core.spec', 'citus.locks') }}"
+__citus_verifier: "{{ lookup('cistern.core.spec', 'citus.verifier') }}"
 __citus_topology: "{{ lookup('cistern.core.spec', 'citus.topology') }}"
 __citus_apt_query: "{{ lookup('cistern.core.spec', 'citus.apt_query') }}"
 __citus_packages: "{{ lookup('cistern.core.spec', 'citus.packages') }}"

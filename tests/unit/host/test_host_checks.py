@@ -271,7 +271,7 @@ def test_lists_the_ports_paths_and_units_that_citus_nodes_need():
             }
         }
     )
-    ours = ["postgresql@17-citus.service", "postgresql@17-b.service"]
+    ours = [f"{service}@17-{name}.service" for name in ("citus", "b") for service in ("postgresql", "patroni")]
     assert {host: summarize(each) for host, each in claims.items()} == {
         "a": {
             "ours": ours,

@@ -9,8 +9,13 @@ import re
 import subprocess
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api, observe, plan
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import format_unit_name, get_config_dir
+from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api, drift, observe
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
+    connect_to_local_database,
+    format_unit_name,
+    get_config_dir,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host import reading, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -72,8 +77,11 @@ def wait_until_failover_is_possible(want):
 
 def start_patroni(want):
     """Enable and start Patroni. The postgresql@ unit is masked, because it would start a second primary at boot."""
+    # Patroni is enabled first, so that the server starts at boot even if this module is killed.
     systemd.run_systemctl("enable", want["patroni"]["unit"])
-    systemd.run_systemctl("mask", "--now", format_unit_name(want))
+    # A masked unit has no ExecStop, so it must stop first.
+    systemd.run_systemctl("stop", format_unit_name(want))
+    systemd.run_systemctl("mask", format_unit_name(want))
     systemd.run_systemctl("start", want["patroni"]["unit"])
 
 
@@ -93,9 +101,6 @@ def hand_over_primary(want):
     api.run_patronictl(want, "remove", patroni["scope"], "--group", str(patroni["group"]), answers=answers)
     with contextlib.suppress(FileNotFoundError):
         os.unlink(f"{want['data_dir']}/{observe.SETTINGS_FILE}")
-    # Patroni is enabled first, so that the server starts at boot even if this module is killed.
-    systemd.run_systemctl("enable", patroni["unit"])
-    systemd.run_systemctl("stop", format_unit_name(want))
     try:
         start_patroni(want)
         wait_for(want, lambda: api.send_request(want, "GET", "/primary"), f"{want['host']} is the primary")
@@ -152,13 +157,32 @@ def restart_member(want, have):
     group = api.read_group(want)
     if group.leader == want["host"] and group.streaming:
         wait_until_failover_is_possible(want)
-        if not plan.is_lowering_limits(want, have):
+        # A standby that this run is about to remove must not become the primary.
+        has_successor = {*api.read_group(want).candidates} <= {*want["patroni"]["members"]}
+        if has_successor and not drift.is_lowering_limits(want, have):
             switch_over(want)
             return
     api.send_request(want, "POST", "/restart", {}, RESTART_SECONDS)
     wait_until_member_is_ready(want)
     if group.streaming:
+        if group.leader == want["host"]:
+            _wait_until_standbys_have_replayed(want, have, group.streaming)
         wait_until_failover_is_possible(want)
+
+
+def _wait_until_standbys_have_replayed(want, have, standbys):
+    """Wait until the standbys have replayed this primary's restart, and with it the primary's new limits.
+
+    Patroni can still report the standbys' state from before the restart.
+    """
+    query = "SELECT count(*) FROM pg_stat_replication WHERE application_name = ANY(%s) AND replay_lsn >= %s::pg_lsn"
+    with connect_to_local_database(want, have) as connection:
+        position = citus_sql.fetch_value(connection, "SELECT pg_current_wal_flush_lsn()::text")
+
+        def has_replayed():
+            return citus_sql.fetch_value(connection, query, [standbys, position]) >= len(standbys)
+
+        wait_for(want, has_replayed, "the standbys have caught up")
 
 
 def rebuild_standby(want):

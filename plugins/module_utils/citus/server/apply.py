@@ -10,8 +10,8 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import apply as patroni
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.drift import is_cloned_by_patroni, is_managed
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import read_postmaster_status
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.plan import is_cloned_by_patroni, is_managed
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
@@ -196,7 +196,9 @@ def _reload_config_or_roll_back(want: Want, have: Have):
             _reload_config_and_wait(connection)
             raise _make_rollback_error(error) from error
         if want.get("patroni") and have["patroni"]["is_running"]:
-            _reload_config_and_wait(connection, want["patroni"])
+            # Patroni ignores a new certificate in a reload that finds its own file changed (Patroni.reload_config).
+            for _reload in range(2 if have["tls"]["why"] else 1):
+                _reload_config_and_wait(connection, want["patroni"])
 
 
 def _reload_config_and_wait(connection, service=None):

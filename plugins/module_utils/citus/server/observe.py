@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import data_dir
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import read_metadata
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import observe as patroni
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.plan import is_cloned_by_patroni
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.drift import is_cloned_by_patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import (
     Database,
     FoundDatabase,

@@ -1,6 +1,6 @@
 """Plan the steps that make a node's PostgreSQL server match the inventory. Does no I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import plan as patroni
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import drift as patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Running, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import PATRONI_PARAMETERS, format_value
 from ansible_collections.cistern.core.plugins.module_utils.host import files
