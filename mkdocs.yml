@@ -65,6 +65,8 @@ nav:
           - redis-remove.md
       - Citus:
           - citus.md
+          - citus-ha.md
+          - citus-ha-operations.md
           - citus-rebalance.md
           - citus-upgrade.md
           - citus-rotate.md
