@@ -55,9 +55,10 @@ molecule: setup-test    ## Run one scenario in full: make molecule S=default
 verify: setup           ## Check hosts against an inventory: make verify INVENTORY=inventories/production
 	@pytest -rfE tests/testinfra --ansible-inventory=$(INVENTORY)
 
-drill: setup-test       ## Measure data loss and downtime under faults; updates docs/reliability.md
+drill: setup-test       ## Measure data loss and downtime under faults; updates docs/reliability.md and docs/citus-ha.md
 	@python tests/drill/run.py
 	@python tests/drill/citus_downtime.py
+	@python tests/drill/citus_ha.py
 
 bench: setup-test       ## Measure speed and scaling against their limits
 	@python bench/preflight.py

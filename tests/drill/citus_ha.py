@@ -1,0 +1,242 @@
+#!/usr/bin/env python3
+"""Measure lost commits and write outages of Citus with high availability, on the hosts of molecule/citus_ha.
+
+Clients make transfers between two worker groups during each event. A run of all events updates docs/citus-ha.md.
+Exits with status 1 if an event misses a limit.
+"""
+
+import argparse
+import dataclasses
+import datetime
+import functools
+import os
+import subprocess
+import sys
+import time
+import traceback
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / path) for path in ("collections", "tests/support", "tests/scenarios")]
+
+import chat_tables  # noqa: E402
+import citus_groups  # noqa: E402
+import citus_transfers  # noqa: E402
+import faults  # noqa: E402
+from citus_groups import COORDINATORS, ETCD_UNIT, INVENTORY, JOINED, WORKERS  # noqa: E402
+from conftest import Playbook  # noqa: E402
+
+PAGE = ROOT / "docs/citus-ha.md"
+BEGIN, END = "<!-- written by tests/drill/citus_ha.py -->\n", "<!-- end of what tests/drill/citus_ha.py writes -->"
+TTL_SECONDS = 30  # the default in citus_patroni_config
+FAILOVER_SECONDS = TTL_SECONDS + 10
+ETCD_HOSTS = ("coord1", "coord2", "worker1a")  # the group citus_etcd
+# (inject, undo)
+KILL, PARTITION = (faults.power_off, faults.power_on), (faults.partition_host, faults.heal_partition)
+
+
+def run_playbook(name, target=None):
+    Playbook(INVENTORY).run(target and {"cistern_target": target}, JOINED, name=name)
+
+
+def convert(cluster):
+    # Before the conversion, clients have the address of one coordinator.
+    with citus_transfers.Transfers(citus_transfers.build_connection_options([cluster.nodes["coord1"]])) as load:
+        Playbook(INVENTORY).run()
+    return load
+
+
+def switch_over(group, cluster):
+    primary, standby = cluster.find_roles(group)
+    with cluster.create_load() as load:
+        run_playbook("citus_switchover", primary.name)
+        assert cluster.wait_until_redundant()[group] is standby
+    return load
+
+
+def restart_all(cluster):
+    with cluster.create_load() as load:
+        run_playbook("citus_restart", cluster.connection_options["dbname"])
+    return load
+
+
+def fail_over(group, fault, cluster):
+    """The fault lasts until the clients have recovered, so they cannot depend on the former primary."""
+    (inject, undo), (primary, standby) = fault, cluster.find_roles(group)
+    with cluster.create_load() as load:
+        inject(primary)
+        citus_groups.wait_until_promoted(standby)
+    undo(primary)
+    assert cluster.wait_until_redundant()[group] is standby
+    return load
+
+
+def stop_etcd(count, cluster):
+    primaries, members = cluster.wait_until_redundant(), [cluster.nodes[name] for name in ETCD_HOSTS[:count]]
+    with cluster.create_load() as load:
+        for node in members:
+            faults.kill_service(node, ETCD_UNIT, stays_down=True)
+        time.sleep(1.5 * TTL_SECONDS)  # A primary that cannot renew its leader lock would have stopped by now.
+        # A member's start can block until it has a quorum.
+        for node in members:
+            faults.run_on_host(node, f"rm /run/systemd/system/{ETCD_UNIT}.d/zz-fault.conf; systemctl daemon-reload")
+            faults.run_on_host(node, f"systemctl start --no-block {ETCD_UNIT}")
+        assert cluster.wait_until_redundant() == primaries
+    return load
+
+
+def restart_former_primary(cluster):
+    primary, standby = cluster.find_roles(WORKERS)
+    # The writes give the former primary WAL that it may have to rewind.
+    with cluster.create_load():
+        faults.power_off(primary)
+        citus_groups.wait_until_promoted(standby)
+    with cluster.create_load() as load:
+        faults.power_on(primary)
+        assert cluster.wait_until_redundant()[WORKERS] is standby
+    return load
+
+
+def reinstall_standby(cluster):
+    primary, standby = cluster.find_roles(COORDINATORS)
+    with cluster.create_load() as load:
+        citus_groups.reinstall_machine(standby)
+        run_playbook("site")
+        assert cluster.wait_until_redundant()[COORDINATORS] is primary
+    return load
+
+
+@dataclasses.dataclass
+class Event:
+    """`run` takes a Cluster and returns its finished Transfers. No event may lose a commit or change the total."""
+
+    title: str
+    run: object
+    max_outage_seconds: float = float("inf")
+    allows_errors: bool = True
+
+    def describe_limits(self):
+        limits = ["0 lost", *([] if self.allows_errors else ["no client error"])]
+        if self.max_outage_seconds < float("inf"):
+            limits.append(f"outage up to {self.max_outage_seconds} s")
+        return ", ".join(limits)
+
+
+def create_failover_event(title, group, fault):
+    return Event(title, functools.partial(fail_over, group, fault), FAILOVER_SECONDS)
+
+
+EVENTS = {
+    "conversion": Event("Conversion to high availability", convert),
+    "worker-switchover": Event("Planned worker switchover", functools.partial(switch_over, WORKERS), 5, False),
+    "coordinator-switchover": Event("Planned coordinator switchover", functools.partial(switch_over, COORDINATORS), 10),
+    "rolling-restart": Event("Rolling restart", restart_all, 10),
+    "worker-killed": create_failover_event("Worker machine killed", WORKERS, KILL),
+    "coordinator-killed": create_failover_event("Coordinator machine killed", COORDINATORS, KILL),
+    "worker-partitioned": create_failover_event("Worker machine partitioned", WORKERS, PARTITION),
+    "coordinator-partitioned": create_failover_event("Coordinator machine partitioned", COORDINATORS, PARTITION),
+    "etcd-member-down": Event("One etcd member down", functools.partial(stop_etcd, 1), 1),
+    "etcd-down": Event("All of etcd down", functools.partial(stop_etcd, len(ETCD_HOSTS)), 1),
+    "primary-returns": Event("Former primary returns as a standby", restart_former_primary),
+    "member-reinstalled": Event("Standby and etcd member reinstalled empty", reinstall_standby),
+}
+
+
+def measure(event, cluster):
+    """Run an event and return (its table row, whether it passed)."""
+    print(f"{event.title} ...", flush=True)
+    try:
+        load = event.run(cluster)
+        lost, outage, is_total_constant = load.find_lost_transfers(), load.measure_outage(), load.has_constant_total()
+    except Exception:  # The remaining events can still be measured.
+        traceback.print_exc()
+        cluster.clear_faults()
+        return [event.title, *["unknown"] * 4, event.describe_limits(), "**failed**"], False
+    for seconds, message in load.errors[:2] + load.errors[2:][-2:]:
+        print(f"  client error after {seconds} s: {message[:200]}")
+    is_available = outage <= event.max_outage_seconds and (event.allows_errors or not load.errors)
+    has_passed = is_available and is_total_constant and not lost
+    row = [
+        event.title,
+        f"{len(lost)} of {sum(map(len, load.acknowledged))}",
+        "constant" if is_total_constant else "changed",
+        f"{outage:.1f} s",
+        str(len(load.errors)),
+        event.describe_limits(),
+        "passed" if has_passed else "**failed**",
+    ]
+    print("  " + " | ".join(row[1:]), flush=True)
+    return row, has_passed
+
+
+def format_table(rows, node):
+    head = ["Event", "Acknowledged commits lost", "Total", "Longest write outage", "Client errors", "Limits", "Result"]
+    lines = ["| " + " | ".join(row) + " |" for row in (head, *rows)]
+    lines.insert(1, "|---|---:|---|---:|---:|---|---|")
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 1024**3
+    citus = " ".join(node.value("SELECT citus_version() AS v").split()[:2])
+    patroni = node.host.package("patroni").version.partition("-")[0]
+    return "\n".join(lines) + (
+        f"\n\nMeasured on {datetime.date.today()}, with the controller, clients and hosts on one machine "
+        f"({os.cpu_count()} cores, {memory:.0f} GB); {citus}, Patroni {patroni}, default `citus_patroni_config`.\n"
+    )
+
+
+def write_page(table):
+    before, begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN)
+    if END not in rest:
+        sys.exit(f"{PAGE} lacks the markers {BEGIN.strip()} and {END}")
+    PAGE.write_text(before + begin + table + END + rest.partition(END)[2], encoding="utf-8")
+
+
+def run_events(names):
+    """Measure the named events on prepared or converged hosts. Return the titles of the events that failed."""
+    cluster = citus_groups.Cluster(has_spare_workers=True)
+    node, results = cluster.nodes["coord1"], []
+    if node.host.file(citus_groups.get_patroni_config_path(node)).exists:
+        print("The cluster already uses Patroni, so its conversion cannot be measured.")
+    elif "conversion" in names:
+        results.append(measure(EVENTS["conversion"], cluster))
+    else:
+        Playbook(INVENTORY).run()
+    others = [event for name, event in EVENTS.items() if name in names and name != "conversion"]
+    if others:
+        print("Adding the second worker group ...", flush=True)
+        run_playbook("site")
+    for event in others:
+        cluster.wait_until_redundant()
+        results.append(measure(event, cluster))
+    table = format_table([row for row, _has_passed in results], node)
+    print(f"\n{table}")
+    if chat_tables.is_stand_in(node):
+        print("The Citus stand-in keeps all rows on the coordinator, so these results are not written to the page.")
+    elif len(results) == len(EVENTS):
+        write_page(table)
+    return [row[0] for row, has_passed in results if not has_passed]
+
+
+def run_molecule(command):
+    subprocess.run([sys.executable, "-m", "molecule", command, "--scenario-name", "citus_ha"], cwd=ROOT, check=True)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("events", nargs="*", metavar="EVENT", help=f"default: all of {', '.join(EVENTS)}")
+    parser.add_argument("--keep", action="store_true", help="keep the hosts afterwards")
+    parser.add_argument("--provisioned", action="store_true", help="use and keep hosts that Molecule has prepared")
+    args = parser.parse_args()
+    if unknown := set(args.events) - set(EVENTS):
+        parser.error(f"unknown event {', '.join(sorted(unknown))}; choose from {', '.join(EVENTS)}")
+    try:
+        for command in () if args.provisioned else ("destroy", "create", "prepare"):
+            run_molecule(command)
+        failed = run_events(args.events or list(EVENTS))
+    finally:
+        if not (args.keep or args.provisioned):
+            run_molecule("destroy")
+    if failed:
+        sys.exit(f"Failed: {', '.join(failed)}")
+
+
+if __name__ == "__main__":
+    main()

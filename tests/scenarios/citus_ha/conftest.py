@@ -1,0 +1,24 @@
+"""Fixtures of the citus_ha scenario. Each test accepts any member as a primary, and restores the inventory's state."""
+
+import citus_groups
+import pytest
+
+
+@pytest.fixture(scope="session")
+def cluster():
+    return citus_groups.Cluster()
+
+
+@pytest.fixture(scope="session")
+def joined():
+    """The cluster with the spare hosts as a second worker group."""
+    return citus_groups.Cluster(has_spare_workers=True)
+
+
+@pytest.fixture(autouse=True)
+def primaries(request, playbook, cluster):
+    """{group: its primary} at the start of the test. Converges only after a failed test."""
+    yield cluster.wait_until_redundant()
+    if getattr(request.node, "failed", False):
+        cluster.clear_faults()
+        playbook.run()

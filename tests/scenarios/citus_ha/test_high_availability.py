@@ -1,0 +1,179 @@
+"""Conversion, refusals, failover and maintenance of a Citus cluster under Patroni, while clients make transfers."""
+
+import citus_groups
+import citus_transfers
+import faults
+import psycopg
+import pytest
+import yaml
+from citus_groups import COORDINATORS, JOINED, SPARE_WORKERS, WORKERS
+from inventory import connect_over_ssh, read_host_vars
+from messages import Message
+
+NEW_PASSWORD = r"another\one#of$the%database's{}ä|=!"
+EXPECTED_TOTALS = (citus_transfers.ACCOUNTS, citus_transfers.TOTAL)
+
+
+def read_start_times(cluster):
+    return {name: node.started() for name, node in cluster.nodes.items()}
+
+
+def read_max_connections(cluster):
+    return {
+        name: node.value("SELECT current_setting('max_connections')::int AS v") for name, node in cluster.nodes.items()
+    }
+
+
+def count_shards(coordinator, group):
+    return coordinator.value(
+        "SELECT count(*) AS n FROM pg_dist_placement JOIN pg_dist_shard USING (shardid) "
+        f"WHERE logicalrelid = 'accounts'::regclass AND groupid = {group}"
+    )
+
+
+def assert_unchanged(playbook, options=()):
+    run = playbook.run(options=options)
+    assert run.changed == 0, run.output
+
+
+def test_conversion_keeps_the_data_and_puts_all_servers_under_patroni(cluster):
+    """Only prepare.yml inserts accounts, before the conversion."""
+    assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
+    for node in cluster.nodes.values():
+        patroni = node.host.service(node.unit.replace("postgresql@", "patroni@"))
+        assert patroni.is_running and patroni.is_enabled
+        assert node.run(f"systemctl show --property LoadState --value {node.unit}") == "masked"
+
+
+def test_rejects_a_standby_that_has_other_data(playbook, joined, tmp_path):
+    spare, directory = joined.nodes["worker2a"], "/srv/other-data"
+    overlay = tmp_path / "standby.yml"
+    hosts = {spare.name: {"citus_group": WORKERS, "citus_data_dir": directory}}
+    overlay.write_text(yaml.safe_dump({"citus_worker": {"hosts": hosts}}), encoding="utf-8")
+    spare.run(f"mkdir -p {directory}; echo 15 > {directory}/PG_VERSION")
+    try:
+        run = playbook.run(options=["--inventory", str(overlay)], fails=True)
+        assert Message("CITUS_STANDBY_HAS_OTHER_DATA", spare.name) in run.messages, run.output
+        assert run.changed == 0 and spare.run(f"ls -A {directory}") == "PG_VERSION"
+    finally:
+        spare.run(f"rm -r {directory}")
+
+
+def test_rejects_a_group_number_that_differs_from_the_metadata(playbook, primaries):
+    run = playbook.run({"citus_group": "{{ 0 if inventory_hostname in groups.citus_coordinator else 7 }}"}, fails=True)
+    assert Message("CITUS_GROUP_MISMATCH", primaries[WORKERS].name, 7) in run.messages, run.output
+    assert run.changed == 0
+
+
+def test_worker_switchover_causes_no_client_error(playbook, cluster, primaries):
+    primary, standby = cluster.find_roles(WORKERS)
+    with cluster.create_load() as load:
+        playbook.run({"cistern_target": primary.name}, name="citus_switchover")
+    assert load.errors == []
+    load.assert_nothing_lost()
+    assert cluster.wait_until_redundant() == {**primaries, WORKERS: standby}
+
+
+def test_max_connections_can_be_raised_and_lowered(playbook, cluster):
+    """A standby needs at least its primary's value, so the two directions restart the members in different orders."""
+    before = read_max_connections(cluster)
+    raised = max(before.values()) + 20
+    with cluster.create_load() as load:
+        playbook.run({"citus_config": {"max_connections": raised}})
+        assert set(read_max_connections(cluster).values()) == {raised}
+        cluster.wait_until_redundant()
+        playbook.run()
+        assert read_max_connections(cluster) == before
+    load.assert_nothing_lost()
+
+
+def test_killed_coordinator_is_replaced_and_returns_as_a_standby(playbook, cluster, primaries):
+    primary, standby = cluster.find_roles(COORDINATORS)
+    with cluster.create_load() as load:
+        faults.power_off(primary)
+        citus_groups.wait_until_promoted(standby)
+        load.wait_steady()
+        assert_unchanged(playbook, ["--limit", f"all:!{primary.name}"])
+        faults.power_on(primary)
+        assert cluster.wait_until_redundant() == {**primaries, COORDINATORS: standby}
+    load.assert_nothing_lost()
+    before = read_start_times(cluster)
+    assert_unchanged(playbook)
+    assert read_start_times(cluster) == before
+
+
+def test_rebuild_replaces_the_data_of_a_standby(playbook, cluster, primaries):
+    _primary, standby = cluster.find_roles(WORKERS)
+    marker = f"{standby.vars['citus_data_dir']}/before-rebuild"
+    standby.run(f"install -o postgres -g postgres /dev/null {marker}")
+    with cluster.create_load() as load:
+        playbook.run({"cistern_target": standby.name}, name="citus_rebuild")
+    assert not standby.host.file(marker).exists
+    assert cluster.wait_until_redundant() == primaries
+    load.assert_nothing_lost()
+
+
+def test_reinstalled_machine_rejoins_as_a_standby_and_an_etcd_member(playbook, cluster, primaries):
+    primary, standby = cluster.find_roles(COORDINATORS)
+    with cluster.create_load() as load:
+        citus_groups.reinstall_machine(standby)
+        playbook.run()
+        assert cluster.wait_until_redundant() == primaries
+    load.assert_nothing_lost()
+    # Without another member, etcd has a quorum only if the reinstalled one has joined.
+    faults.kill_service(primary, citus_groups.ETCD_UNIT, stays_down=True)
+    try:
+        assert set(citus_groups.retry(cluster.list_patroni_members)) == set(cluster.nodes)
+    finally:
+        faults.restart_killed_service(primary, citus_groups.ETCD_UNIT)
+
+
+def read_database_url(inventory):
+    """Return the parts of DATABASE_URL in the application's .env file."""
+    host_vars = read_host_vars(inventory, "app", "citus", ("app_",))["repository"]
+    host = connect_over_ssh(host_vars, host_vars["ansible_host"])
+    url = host.check_output("sh -c %s", "set -a; . /srv/app/.env; set +a; printenv DATABASE_URL")
+    return psycopg.conninfo.conninfo_to_dict(url)
+
+
+def test_password_rotation_reaches_all_members_after_a_failover(playbook, inventory, cluster, primaries):
+    def rotate(password):
+        variables = {"citus_password": password, "cistern_target": "chat", "citus_rotate_grace_seconds": 0}
+        playbook.run(variables, name="citus_rotate")
+
+    for group, (first, second) in cluster.groups.items():
+        if primaries[group] is first:
+            citus_groups.run_patronictl(first, f"switchover --group {group} --candidate {second.name} --force")
+    assert cluster.wait_until_redundant() == {group: second for group, (_first, second) in cluster.groups.items()}
+    playbook.run(name="app_env")
+
+    rotate(NEW_PASSWORD)
+    try:
+        url = read_database_url(inventory)
+        assert set(url["host"].split(",")) == {node.address for node in cluster.groups[COORDINATORS]}
+        login = {"user": url["user"], "password": NEW_PASSWORD}
+        assert url["password"] == NEW_PASSWORD
+        assert citus_transfers.read_totals({**cluster.connection_options, **login}) == EXPECTED_TOTALS
+        for node in cluster.nodes.values():
+            node.connect(**login).close()
+            with pytest.raises(psycopg.OperationalError, match="password authentication failed"):
+                node.connect()
+    finally:
+        rotate(cluster.connection_options["password"])
+    assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
+
+
+def test_added_worker_group_gets_shards_and_stays_removed_after_a_drain(playbook, cluster, joined):
+    spares = [node.name for node in joined.groups[SPARE_WORKERS]]
+    with cluster.create_load() as load:
+        playbook.run(options=JOINED)
+        assert count_shards(joined.wait_until_redundant()[COORDINATORS], SPARE_WORKERS) > 0
+        load.wait_steady()
+        playbook.run({"cistern_target": ",".join(spares), "citus_remove_data": True}, JOINED, name="citus_remove")
+        # The coordinator's Patroni adds every group that has a leader in etcd to pg_dist_node.
+        assert set(cluster.list_patroni_members()) == set(cluster.nodes)
+        playbook.run()  # Removes the group from pg_hba.conf and the firewall.
+    assert count_shards(cluster.wait_until_redundant()[COORDINATORS], WORKERS) == 4
+    load.assert_nothing_lost()
+    for node in joined.groups[SPARE_WORKERS]:
+        assert node.host.run("pgrep -x 'postgres|patroni'").failed

@@ -1,0 +1,106 @@
+"""The Patroni groups of molecule/citus_ha: find their primaries, wait for them, and reinstall their machines."""
+
+import contextlib
+import json
+import subprocess
+import sys
+import time
+
+import citus_transfers
+import faults
+import instances
+import nodes
+
+INVENTORY = str(instances.ROOT / "molecule/citus_ha/inventory.yml")
+JOINED = ["--inventory", str(instances.ROOT / "molecule/citus_ha/joined.yml")]
+COORDINATORS, WORKERS, SPARE_WORKERS = 0, 1, 2
+ETCD_UNIT = "cistern-etcd.service"
+TIMEOUT_SECONDS = 180
+
+
+def retry(check):
+    """Call `check` until it raises no AssertionError, and return its result. SSH failures are also retried."""
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while time.monotonic() < deadline:
+        # testinfra raises RuntimeError if SSH fails.
+        with contextlib.suppress(AssertionError, RuntimeError):
+            return check()
+        time.sleep(1)
+    return check()
+
+
+def is_standby(node):
+    return node.value("SELECT pg_is_in_recovery() AS v", "postgres")
+
+
+def get_patroni_config_path(node):
+    return f"/etc/patroni/{node.vars['postgresql_version']}-{node.vars['citus_cluster']}.yml"
+
+
+def run_patronictl(node, arguments):
+    return node.run(f"cd /; runuser -u postgres -- patronictl -c {get_patroni_config_path(node)} {arguments}")
+
+
+def wait_until_promoted(node):
+    def check():
+        assert not is_standby(node), f"{node} is still a standby"
+
+    retry(check)
+
+
+def reinstall_machine(node):
+    """Replace the node's machine with an empty one that has the same name and address."""
+    faults.run_podman("rm", "--force", "--time", "0", node.vars["lab_container"])
+    subprocess.run([sys.executable, instances.ROOT / "lab/hosts.py", "up", "--inventory", INVENTORY], check=True)
+    retry(lambda: node.run("true"))
+
+
+class Cluster:
+    """The scenario's nodes. `nodes` is {name: Node}, and `groups` is {citus_group: [two Nodes]}."""
+
+    def __init__(self, has_spare_workers=False):
+        self.nodes = nodes.read_nodes([INVENTORY, JOINED[1]] if has_spare_workers else INVENTORY)
+        self.groups = {}
+        for node in self.nodes.values():
+            self.groups.setdefault(node.vars.get("citus_group", COORDINATORS), []).append(node)
+        self.connection_options = citus_transfers.build_connection_options(self.groups[COORDINATORS])
+
+    def create_load(self):
+        return citus_transfers.Transfers(self.connection_options)
+
+    def find_roles(self, group):
+        """Return (primary, standby) of a group, as PostgreSQL reports them. Both must be running."""
+        primaries = [node for node in self.groups[group] if not is_standby(node)]
+        assert len(primaries) == 1, f"the primaries of group {group} are {primaries}"
+        [standby] = [node for node in self.groups[group] if node not in primaries]
+        return primaries[0], standby
+
+    def list_patroni_members(self):
+        """Return {name: {Group, Role, State, ...}} for the members that are registered in etcd."""
+        members = json.loads(run_patronictl(self.groups[COORDINATORS][0], "list --format json"))
+        return {member["Member"]: member for member in members}
+
+    def wait_until_redundant(self):
+        """Wait until each group can fail over and pg_dist_node has the primaries. Return {group: primary}."""
+        return retry(self._check_redundancy)
+
+    def _check_redundancy(self):
+        roles = {group: self.find_roles(group) for group in self.groups}
+        for primary, standby in roles.values():
+            streams = primary.rows("SELECT application_name FROM pg_stat_replication WHERE sync_state = 'sync'")
+            assert streams == [{"application_name": standby.name}], f"{standby} is not a synchronous standby"
+        members = self.list_patroni_members()
+        for primary, standby in roles.values():
+            found = [members.get(node.name, {}).get("Role") for node in (primary, standby)]
+            assert found == ["Leader", "Sync Standby"], members
+            assert members[standby.name]["State"] == "streaming", members
+        primaries = {group: primary for group, (primary, _standby) in roles.items()}
+        expected = {(group, node.address, True) for group, node in primaries.items()}
+        for node in primaries.values():
+            rows = node.rows("SELECT groupid, nodename, isactive AND metadatasynced AS is_ready FROM pg_dist_node")
+            assert {tuple(row.values()) for row in rows} == expected, f"pg_dist_node on {node} is {rows}"
+        return primaries
+
+    def clear_faults(self):
+        for node in self.nodes.values():
+            faults.clear_all_faults(node)
