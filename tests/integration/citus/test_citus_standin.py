@@ -5,6 +5,7 @@ import subprocess
 import citus_packages
 import pytest
 from local_citus import DATABASE, LocalCitus
+from waiting import wait_for
 
 FINISHED = "SELECT state FROM citus_rebalance_status()"
 
@@ -63,6 +64,17 @@ def test_citus_add_node_is_idempotent_and_connects_all_nodes(cluster):
         assert node.sql("SELECT count(*) FROM pg_dist_node WHERE isactive AND metadatasynced") == str(nodes)
     health = cluster.sql("SELECT result FROM citus_check_cluster_node_health()")
     assert health.splitlines() == ["t"] * nodes**2
+
+
+@pytest.mark.parametrize("index", [0, 1], ids=["coordinator", "worker"])
+def test_node_can_be_renamed_to_an_unreachable_host_within_a_transaction(cluster, index):
+    """Patroni does this during a switchover. Afterwards, Citus syncs the metadata of all workers."""
+    node = [cluster.coordinator, *cluster.workers][index]
+    node_id = cluster.sql(f"SELECT nodeid FROM pg_dist_node WHERE (nodename, nodeport) = ({node.at})")
+    demote = f"SELECT citus_update_node({node_id}, '{node.address}-demoted', 5432, true, 10000)"
+    cluster.sql(f"BEGIN; {demote}; SELECT citus_update_node({node_id}, {node.at}, true, 10000); COMMIT")
+    outdated = "SELECT count(*) FROM pg_dist_node WHERE NOT metadatasynced OR nodename LIKE '%-demoted'"
+    wait_for(lambda: {each.sql(outdated) for each in (cluster, *cluster.workers)} == {"0"}, 60)
 
 
 def test_citus_rejects_removing_a_node_from_a_worker_session_and_rejects_nonexistent_nodes(cluster):

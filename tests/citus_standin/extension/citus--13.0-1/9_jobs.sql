@@ -36,6 +36,15 @@ BEGIN
             pause := 1000;
         END;
     END LOOP;
+    -- The nodes that were synced first still list the later ones as outdated.
+    FOR target IN SELECT * FROM citus_internal.other_nodes() WHERE pause = 0 LOOP
+        BEGIN
+            PERFORM citus_internal.sync_node(target);
+        EXCEPTION WHEN OTHERS THEN
+            UPDATE pg_dist_node SET metadatasynced = false WHERE nodeid = target.nodeid;
+            pause := 1000;
+        END;
+    END LOOP;
     RETURN pause;
 END $$;
 
