@@ -7,6 +7,7 @@ added:
     Redis in standalone, replication, Sentinel and Cluster mode, with live configuration changes, rolling restarts, planned switchover,
     online resharding and instance removal.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
+  - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.
   - >-
     Citus high availability with Patroni (``citus_ha``): synchronous standbys, automatic failover, conversion of a running cluster, and
     playbooks for a switchover, a rolling restart and rebuilding a standby.
