@@ -183,6 +183,8 @@ class ActionModule(InventoryCheck):
         """Yield the errors found while inspecting a node, and an error if a restore is in progress on that node."""
         facts = self._get_facts(node)
         yield from (f"{text} [{node.name}]" for text in facts.get("wrong", []))
+        observed = self.inventory.get_registered_result(node.name, self._get_observation_variable_name())
+        yield from (f"{text} [{node.name}]" for text in observed.get("catalog", {}).get("errors", []))
         if any(path.endswith(f"/{journal.CLOSED}") for path in facts.get("files", {})):
             database = node.get("citus_database", citus_schema.load_role_argument_spec())
             yield (

@@ -149,4 +149,6 @@ def _list_pg_hba_client_networks(node):
     """Return the client networks that pg_hba.conf allows in addition to the nodes."""
     rules = [rule for rule in node.values.get("citus_hba") or [] if isinstance(rule, dict)]
     allowed = [rule["address"] for rule in rules if rule.get("address") and rule.get("method") != "reject"]
+    users = [user for user in node.values.get("citus_users") or [] if isinstance(user, dict)]
+    allowed += [network for user in users if user.get("state") != "absent" for network in user.get("networks") or []]
     return [*(node.values.get("citus_client_networks") or []), *allowed]

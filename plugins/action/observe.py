@@ -28,6 +28,7 @@ PARTS = {
     "node": citus.build_citus_server_args,
     "cluster": _return_args_unchanged,
     "tables": _return_args_unchanged,
+    "catalog": _return_args_unchanged,
     "cache": _make_systemd_file_renderer("cache"),
     "backup": _make_systemd_file_renderer("redis"),
     "node_backup": _make_systemd_file_renderer("citus"),

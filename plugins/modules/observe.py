@@ -5,7 +5,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
-from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
+from ansible_collections.cistern.core.plugins.module_utils.citus.options import CATALOG, CONNECTION
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
 from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts
@@ -43,6 +43,7 @@ options:
   node: {description: A Citus node. Takes the options of M(cistern.core.citus_server)., type: dict}
   cluster: {description: The coordinator's node list. Takes the options of M(cistern.core.citus_node)., type: dict}
   tables: {description: The coordinator's tables. Takes the options of M(cistern.core.citus_table)., type: dict}
+  catalog: {description: "A Citus node's C(users) and C(extensions), and the tables' C(owner).", type: dict}
   cache: {description: Cache jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   backup: {description: Redis backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   node_backup: {description: Citus backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
@@ -68,6 +69,7 @@ node:
 cluster: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 citus_health: {description: C(health)., type: dict, returned: when requested}
 tables: {description: "C(differs), C(notes).", type: dict, returned: when requested}
+catalog: {description: "C(differs), C(notes), C(changes), C(errors).", type: dict, returned: when requested}
 cache: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 node_backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
@@ -88,6 +90,7 @@ SPEC = {
     "node": {"type": "dict", "options": NODE},
     "cluster": {"type": "dict", "options": NODES},
     "tables": {"type": "dict", "options": TABLES},
+    "catalog": {"type": "dict", "options": CATALOG},
     "cache": {"type": "dict", "options": UNITS},
     "backup": {"type": "dict", "options": UNITS},
     "node_backup": {"type": "dict", "options": UNITS},
@@ -133,6 +136,12 @@ def inspect_citus_tables(params, _check):
     return detect_table_drift(params)
 
 
+def inspect_citus_catalog(params, _check):
+    from ansible_collections.cistern.core.plugins.module_utils.citus.catalog import detect_catalog_drift
+
+    return detect_catalog_drift(params)
+
+
 def inspect_citus_health(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_cluster_health_problems
 
@@ -158,6 +167,7 @@ PARTS = {
     "node": inspect_citus_node,
     "cluster": inspect_citus_membership,
     "tables": inspect_citus_tables,
+    "catalog": inspect_citus_catalog,
     "citus_health": inspect_citus_health,
     "cache": inspect_systemd_units,
     "backup": inspect_systemd_units,
@@ -172,7 +182,7 @@ def inspect_components(params, check):
     reports: dict = {}
     for name, inspect in PARTS.items():
         is_standby = reports.get("node", {}).get("member", {}).get("role") == "standby"
-        if params[name] and not (is_standby and name in ("cluster", "tables")):
+        if params[name] and not (is_standby and name in ("cluster", "tables", "catalog")):
             reports[name] = inspect(params[name], check)
     return reports
 

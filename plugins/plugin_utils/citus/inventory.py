@@ -15,6 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import 
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup as citus_backup
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import catalog as citus_catalog
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import variables as citus_variables
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
@@ -52,6 +53,8 @@ SHARED = (
     "citus_database",
     "citus_user",
     "citus_password",
+    "citus_users",
+    "citus_extensions",
     "citus_tables",
     "citus_ca_dir",
     "citus_ca_certificate",
@@ -80,6 +83,7 @@ def validate_inventory(nodes, options, known, etcd_hosts=()):
             *citus_variables.validate_variables(node, options),
             *_validate_postgresql_settings(node, options, known),
             *citus_backup.validate_backup(node, node.get_data_dir(options)),
+            *citus_catalog.validate_users_and_extensions(node, options),
             *_validate_tables(node),
             *_validate_certificate(node),
         ]:

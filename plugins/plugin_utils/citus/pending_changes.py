@@ -52,7 +52,7 @@ def needs_changes(observed, args):
         )
     return (
         differs
-        or any(observed.get(part, {}).get("differs", False) for part in ("cluster", "tables", "node_backup"))
+        or any(observed.get(part, {}).get("differs", False) for part in ("cluster", "tables", "catalog", "node_backup"))
         or bool(_list_health_problems(observed))
         or (bool(args["backup"]) and has_backup_services_installed(node, args["backup"]))
     )

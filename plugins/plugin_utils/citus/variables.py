@@ -88,12 +88,12 @@ def _validate_numeric_ranges(node):
 def _validate_client_networks(node):
     networks = node.values.get("citus_client_networks")
     for network in networks if isinstance(networks, list) else ():
-        problem = _validate_network(network)
+        problem = validate_network(network)
         if problem:
             yield add_context_to_message(format_variable_with_location(node, "citus_client_networks"), problem)
 
 
-def _validate_network(text):
+def validate_network(text):
     """Return the error for an invalid CIDR network, or None. pg_hba.conf cannot parse an address without a mask."""
     try:
         network = ipaddress.ip_interface(text).network if isinstance(text, str) else None
@@ -123,8 +123,8 @@ def _validate_hba_rule(rule):
         )
     if kind != "local" and address is None and "user" in rule:
         yield (f"[CITUS_HBA_ADDRESS_MISSING] the rule for {rule['user']} has no address; add the client network")
-    if kind != "local" and isinstance(address, str) and not re.fullmatch(HOST, address) and _validate_network(address):
-        yield add_context_to_message("address", _validate_network(address))
+    if kind != "local" and isinstance(address, str) and not re.fullmatch(HOST, address) and validate_network(address):
+        yield add_context_to_message("address", validate_network(address))
     if kind != "local" and rule.get("method") == "peer":
         yield (
             "[CITUS_HBA_PEER_NOT_LOCAL] method `peer` works only for local connections; set `type: local`, or use "

@@ -1,6 +1,7 @@
 """The parts of the Citus model that tasks read with lookup('cistern.core.spec', 'citus.PART')."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_catalog import CatalogModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_operations import RestoreModel, RotationModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_package import PackageModel
@@ -18,6 +19,8 @@ SPECS = {
     "packages": lambda variables: PackageModel(variables).plan_package_changes(),
     "observation": lambda variables: ServerModel(variables).build_host_inspection_options(),
     "changes": lambda variables: ServerModel(variables).plan_provisioning_steps(),
+    "catalog": lambda variables: CatalogModel(variables).plan_changes(),
+    "password_hashes": lambda variables: CatalogModel(variables).hash_passwords(),
     "certificates": lambda variables: ServerModel(variables).plan_certificates(),
     "server": lambda variables: ServerModel(variables).build_citus_server_args(),
     "backup_units": lambda variables: BackupModel(variables).build_systemd_units_args(),

@@ -5,6 +5,7 @@ import re
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups, pending_changes, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_catalog import CatalogModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
 
 SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
@@ -76,6 +77,7 @@ class PackageModel(ClusterModel):
             packages += ["patroni", "python3-etcd"]
         if self.is_backed_up:
             packages += ["pgbackrest", "acl", "python3-prometheus-client"] if self.is_monitored else ["pgbackrest"]
+        packages += sorted({each["package"] for each in CatalogModel(self.variables).extensions} - {"", *packages})
         return {"packages": packages, "held": self.server_packages, "hold": self.is_enabled("citus_package_hold")}
 
     def list_apt_repositories(self):
@@ -144,7 +146,7 @@ class PackageModel(ClusterModel):
                 build_file_spec(CREATECLUSTER_FILE, template="etc/postgresql-common/createcluster.d/cistern.conf.j2"),
                 *offered.get("key_files", []),
             ],
-            "install": [*candidates, *(name for name in missing if not name.startswith("postgresql-"))],
+            "install": [*candidates, *(name for name in missing if name not in apt["held"])],
             "wrongly_held": pending_changes.find_apt_hold_mismatches(installed, apt["held"], apt["hold"]),
             "selection": "hold" if apt["hold"] else "install",
             "upgrades": upgrades,

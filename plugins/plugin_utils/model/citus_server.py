@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import certifi
 from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_package as package_model
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_catalog import CatalogModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import CHECK, COMMON_NAME, ClusterModel
 
 TLS_DIR = "/etc/ssl/cistern-citus"
@@ -57,6 +58,7 @@ class ServerModel(ClusterModel):
     def __init__(self, variables):
         super().__init__(variables)
         self.backup, self.packages = BackupModel(variables), package_model.PackageModel(variables)
+        self.catalog = CatalogModel(variables)
 
     @property
     def observers(self):
@@ -68,6 +70,7 @@ class ServerModel(ClusterModel):
         """The database roles that a node may log in as on other nodes with its certificate (pg_ident.conf)."""
         rules = sorted(self["citus_hba"] or [], key=lambda rule: "method" in rule)
         users = [rule["user"] for rule in rules if rule.get("method") != "reject"]
+        users += [user["name"] for user in self.catalog.present_users]
         return _deduplicate_names(name for name in ("postgres", *self.check["roles"], *users) if name != "all")
 
     @property
@@ -88,6 +91,7 @@ class ServerModel(ClusterModel):
             mapped_roles=self.mapped_roles,
             application_roles=self.check["roles"],
             rules=[format_hba_rule(rule, self.check["roles"]) for rule in self["citus_hba"] or []],
+            users=self.catalog.present_users,
             has_standbys=self.has_ha,
             is_restoring=is_restoring,
         )
@@ -255,6 +259,8 @@ class ServerModel(ClusterModel):
             request["cluster"] = self.build_cluster_args()
             if tables := self["citus_tables"]:
                 request["tables"] = {"database": self["citus_database"], "port": self["citus_port"], "tables": tables}
+        if catalog := self.catalog.build_inspection_args():
+            request["catalog"] = catalog
         if self.is_backed_up:
             request["node_backup"] = self.backup.build_systemd_units_args()
         return request

@@ -31,6 +31,8 @@ citus_user: chat_app
 citus_client_networks: []
 citus_max_client_connections: 100
 citus_hba: []
+citus_users: []
+citus_extensions: []
 
 # Table distribution
 citus_tables: {}

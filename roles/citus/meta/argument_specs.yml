@@ -173,6 +173,36 @@ argument_specs:
           address: {description: "Client network, such as V(192.0.2.0/24). Not allowed for V(local).", type: str}
           method: {description: Authentication method., type: str, choices: [scram-sha-256, cert, peer, reject], default: scram-sha-256}
           options: {description: "Authentication options, such as V(map=operators).", type: str}
+      citus_users:
+        description:
+          - Additional database users with access to all existing and future tables of O(citus_user). See C(docs/citus-users.md).
+          - Removing an entry removes the user's C(pg_hba.conf) rules and keeps the role. Only C(state=absent) drops it.
+        type: list
+        elements: dict
+        default: []
+        options:
+          name: {description: "Name of the role, in lowercase letters, digits and underscores.", type: str, required: true}
+          password: {description: Password of at least 16 characters. Required unless the user is absent. Keep it in Ansible Vault., type: str}
+          access:
+            description: V(read_only) allows C(SELECT). V(read_write) also allows C(INSERT), C(UPDATE) and C(DELETE).
+            type: str
+            choices: [read_only, read_write]
+            default: read_only
+          networks:
+            description: Networks, in CIDR notation, from which the user may connect with TLS. The default is O(citus_client_networks).
+            type: list
+            elements: str
+          state: {description: Whether the user exists., type: str, choices: [present, absent], default: present}
+      citus_extensions:
+        description:
+          - PostgreSQL extensions to create in O(citus_database) on all nodes. Cistern never updates or drops them.
+          - An extension that needs preloading must also be in C(shared_preload_libraries) in O(citus_config).
+        type: list
+        elements: dict
+        default: []
+        options:
+          name: {description: "Name of the extension, such as V(pg_trgm).", type: str, required: true}
+          package: {description: "APT package that provides it. C({postgresql}) is replaced by the PostgreSQL major version.", type: str}
       citus_tables:
         description:
           - How to distribute each table. The keys are table names, such as C(messages) or C(schema.messages).

@@ -27,3 +27,19 @@
       vars: {ansible_pipelining: true}
       environment: "{{ __citus_local_session }}"
   when: __citus_changes.needs_database and not ansible_check_mode
+
+- name: Report the changes to users and extensions in check mode
+  ansible.builtin.debug:
+    msg: "{{ __citus_catalog.steps }}"
+  changed_when: true
+  when: ansible_check_mode and __citus_catalog.steps != []
+
+- name: Manage the users and extensions
+  ansible.builtin.include_tasks:
+    file: catalog.yml
+    apply:
+      tags: [citus, citus_configure]
+      become_user: postgres
+      vars: {ansible_pipelining: true}
+      environment: "{{ __citus_local_session }}"
+  when: not ansible_check_mode and __citus_catalog.steps != []

@@ -78,6 +78,21 @@
       when: citus_tables | length > 0 and __citus_node.is_coordinator
       tags: [citus, citus_tables]
 
+    # After the topology and the tables, because Citus does not copy the privileges of all objects to a worker.
+    - name: Grant the users access to the application's tables
+      community.postgresql.postgresql_query:
+        query: "{{ __citus_catalog.grant_statements }}"
+        login_db: "{{ citus_database }}"
+        login_unix_socket: "{{ __citus_node.socket_dir }}"
+        login_port: "{{ citus_port }}"
+      become_user: postgres  # noqa: partial-become[task] - the play sets become
+      vars: {ansible_pipelining: true}
+      environment: "{{ __citus_local_session }}"
+      register: __citus_granted
+      changed_when: __citus_granted is not failed and __citus_granted.query_all_results[-2][0].missing > 0
+      when: not ansible_check_mode and __citus_catalog.needs_grants
+      tags: [citus, citus_configure]
+
     - name: Start Patroni
       ansible.builtin.include_tasks:
         file: patroni.yml

@@ -1,0 +1,60 @@
+---
+# These tasks run on each primary before it joins the cluster. Citus fails to add a node that lacks a role with privileges on a table.
+
+- name: Create the roles that hold the users' privileges
+  community.postgresql.postgresql_user:
+    name: "{{ __citus_name }}"
+    role_attr_flags: NOLOGIN
+    login_db: "{{ citus_database }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+  loop: "{{ __citus_catalog.access_roles }}"
+  loop_control:
+    loop_var: __citus_name
+
+- name: Create the users and set their passwords
+  community.postgresql.postgresql_user:
+    name: "{{ __citus_name }}"
+    password: "{{ __citus_password_hashes[__citus_name] }}"
+    role_attr_flags: LOGIN,INHERIT,NOSUPERUSER,NOCREATEDB,NOCREATEROLE,NOREPLICATION,NOBYPASSRLS
+    login_db: "{{ citus_database }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+  loop: "{{ __citus_catalog.users }}"
+  loop_control:
+    loop_var: __citus_name
+
+- name: Set the access level of the users
+  community.postgresql.postgresql_membership:
+    groups: ["{{ __citus_catalog.groups[__citus_name] }}"]
+    target_roles: ["{{ __citus_name }}"]
+    state: exact
+    login_db: "{{ citus_database }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+  loop: "{{ __citus_catalog.users }}"
+  loop_control:
+    loop_var: __citus_name
+
+# Citus removes a role from its metadata only in the database where the statement runs.
+- name: Drop the users that are marked absent
+  community.postgresql.postgresql_user:
+    name: "{{ __citus_name }}"
+    state: absent
+    login_db: "{{ citus_database }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+  loop: "{{ __citus_catalog.dropped }}"
+  loop_control:
+    loop_var: __citus_name
+
+- name: Create the extensions
+  community.postgresql.postgresql_ext:
+    name: "{{ __citus_name }}"
+    cascade: true
+    login_db: "{{ citus_database }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+  loop: "{{ __citus_catalog.extensions }}"
+  loop_control:
+    loop_var: __citus_name

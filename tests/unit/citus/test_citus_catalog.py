@@ -1,0 +1,110 @@
+"""citus_users and citus_extensions: validation, rendered files and module arguments."""
+
+import local_role
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.citus import catalog as host_catalog
+from ansible_collections.cistern.core.plugins.module_utils.citus import roles
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory, node, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus import SPECS
+from messages import extract_codes
+
+PASSWORD = "a secret of some length"
+USER = {"name": "reader", "password": PASSWORD}
+NODE = {"host": "db1", "address": "10.0.0.1", "port": 5432, "state": "present", "is_coordinator": True}
+CHECK = {"nodes": [NODE], "roles": ["chat_app", "chat_app_b"], "names": [], "claims": {}, "ha": False}
+
+
+def validate(**values):
+    values = {"citus_password": "long enough for all", **values}
+    only = node.Node("db1", True, ("db1", 22), values, {}, {})
+    errors, _warnings = inventory.validate_inventory([only], schema.load_role_argument_spec(), {})
+    assert PASSWORD not in str(errors)
+    return extract_codes(errors)
+
+
+def resolve(observed=None, **play):
+    results = {"db1": {"__citus_check": CHECK, "__citus_observed": observed or {}}}
+    play = {"citus_password": "application password", "citus_ca_dir": "/nonexistent", **play}
+    return local_role.resolve_host_variables("citus", "db1", {"db1": {}}, {"citus": ["db1"]}, results, **play)
+
+
+@pytest.mark.parametrize(
+    ("users", "codes"),
+    [
+        ([USER, {"name": "former", "state": "absent"}], []),
+        *(
+            ([{**USER, "name": name}], ["CITUS_NAME_RESERVED"])
+            for name in ("postgres", "all", "chat_app", "chat_app_b", "pg_monitor", "cistern-exporter")
+        ),
+        ([{**USER, "name": "a,b"}], ["VAR_INVALID_FORMAT"]),
+        ([USER, USER], ["CITUS_NAME_DUPLICATE"]),
+        ([{"name": "reader"}], ["VAR_MISSING_KEY"]),
+        ([{**USER, "password": "short"}], ["VAR_PASSWORD_TOO_SHORT"]),
+        ([{**USER, "password": "replace-this-example"}], ["VAR_PASSWORD_PUBLISHED"]),
+        ([{**USER, "access": "admin"}], ["VAR_INVALID_CHOICE"]),
+        ([{**USER, "networks": ["10.0.0.1"]}], ["VAR_INVALID_NETWORK"]),
+        ([PASSWORD], ["VAR_WRONG_TYPE"]),
+    ],
+)
+def test_validates_users(users, codes):
+    assert validate(citus_users=users) == codes
+
+
+@pytest.mark.parametrize(
+    ("extension", "libraries", "codes"),
+    [
+        ({"name": "uuid-ossp"}, "citus", []),
+        ({"name": "hll", "package": "postgresql-{postgresql}-hll"}, "citus", []),
+        ({"name": "hll", "package": "hll=1"}, "citus", ["VAR_INVALID_FORMAT"]),
+        ({"name": "citus"}, "citus", ["CITUS_NAME_RESERVED"]),
+        ({"name": "pg_cron"}, "citus", ["CITUS_EXTENSION_NOT_PRELOADED"]),
+        ({"name": "pg_cron"}, "citus, pg_cron", []),
+        ({"name": "pg_cron"}, ["citus", "pg_cron"], []),
+    ],
+)
+def test_validates_extensions(extension, libraries, codes):
+    assert validate(citus_extensions=[extension], citus_config={"shared_preload_libraries": libraries}) == codes
+
+
+def test_present_users_can_connect_from_their_networks_and_between_nodes():
+    users = [USER, {**USER, "name": "writer", "networks": ["10.1.0.0/16"]}, {"name": "former", "state": "absent"}]
+    variables = resolve(citus_users=users, citus_client_networks=["192.0.2.0/24"])
+    public = {name: variables[name] for name in variables if name.startswith(node.PREFIXES)}
+    files = [file for file in SPECS["server"](variables)["files"] if "/pg_" in file["path"]]
+    text = "".join(local_role.render_file("citus", public, file)["content"] for file in files)
+    assert [" ".join(line.split()) for line in text.splitlines() if "writer" in line] == [
+        "hostssl chat postgres,chat_app,chat_app_b,reader,writer 10.0.0.1/32 cert map=citus",
+        "hostssl chat writer 10.1.0.0/16 scram-sha-256",
+        "local chat writer scram-sha-256",
+        "citus citus-node writer",
+    ]
+    assert "reader   192.0.2.0/24" in text and "former" not in text and PASSWORD not in text
+
+
+def test_tasks_receive_password_hashes():
+    hashes = SPECS["password_hashes"](resolve(citus_users=[USER]))
+    assert roles.password_matches_scram_hash(PASSWORD, hashes["reader"])
+
+
+def test_missing_database_plans_all_changes(tmp_path):
+    declared = {"citus_users": [USER], "citus_extensions": [{"name": "pg_trgm"}]}
+    request = SPECS["observation"](resolve(**declared))["catalog"]
+    report = host_catalog.detect_catalog_drift({**request, "socket_dir": str(tmp_path)})
+    assert extract_codes(SPECS["catalog"](resolve({"catalog": report}, **declared))["steps"]) == [
+        *["CITUS_ROLE_CREATE"] * 2,
+        *("CITUS_USER_SET", "CITUS_EXTENSION_CREATE", "CITUS_PRIVILEGES_GRANT"),
+    ]
+
+
+def test_cluster_without_users_and_extensions_runs_no_task():
+    plan = SPECS["catalog"](resolve())
+    assert plan["steps"] == [] and not plan["needs_grants"]
+
+
+def test_installs_the_package_of_an_extension_without_upgrading_the_server():
+    names = ("postgresql-17", "postgresql-17-citus-13.2", "python3-psycopg2", "python3-cryptography")
+    packages = {name: {"version": "1", "hold": True} for name in names}
+    report = {"facts": {"packages": packages, "release": "bookworm", "distribution": "Debian"}, "database": {}}
+    extensions = [{"name": "hll", "package": "postgresql-{postgresql}-hll"}]
+    plan = SPECS["packages"](resolve({"node": report}, citus_extensions=extensions))
+    assert plan["install"] == ["postgresql-17-hll"] and not plan["is_server_missing"]
