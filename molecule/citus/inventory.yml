@@ -16,6 +16,13 @@ all:
         citus_password: 'throw-away#1\of$citus {für} "dich"'
         # The application host and the controller. The spare worker has no access until it joins.
         citus_client_networks: [10.213.7.10/32, 10.213.7.1/32]
+        citus_users:
+          - {name: reporting, password: 'throw-away#2\of$reports {für} "dich"'}
+          - {name: importer, password: throw-away-importer-password, access: read_write}
+          # The controller is outside this user's network.
+          - {name: auditor, password: throw-away-auditor-password, networks: [10.213.7.10/32]}
+        citus_extensions:
+          - name: pg_trgm
         # The tables of inventories/lab/chat.sql. Few shards keep the tests fast, because shards move one at a time.
         citus_tables:
           countries: {type: reference}

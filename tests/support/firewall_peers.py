@@ -51,6 +51,8 @@ def _list_ports(target, other):
         )
     for each in target.nodes:
         rules = [rule["address"] for rule in each.vars["citus_hba"] if rule.get("address")]
+        users = [user for user in each.vars["citus_users"] if user.get("state") != "absent"]
+        rules += [network for user in users for network in user.get("networks", [])]
         is_allowed = other.nodes or _is_in_allowlist(each.vars, other, each.vars["citus_client_networks"], rules)
         yield f"the PostgreSQL of {each}", each.vars, each.vars["citus_address"], each.vars["citus_port"], is_allowed
     for unit, (address, port) in (target.monitored.units if target.monitored else {}).items():

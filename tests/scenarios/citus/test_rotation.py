@@ -43,7 +43,10 @@ def rotation(password, grace_seconds=5):
 
 def roles_with_password(nodes):
     query = "SELECT rolname FROM pg_authid WHERE rolpassword IS NOT NULL"
-    return {row["rolname"] for node in nodes for row in node.rows(query)}
+    found = set()
+    for node in nodes:
+        found |= {row["rolname"] for row in node.rows(query)} - {user["name"] for user in node.vars["citus_users"]}
+    return found
 
 
 def assert_no_secrets(run, coordinator):

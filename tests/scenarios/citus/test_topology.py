@@ -54,6 +54,16 @@ def test_rerun_adds_a_worker_whose_installation_was_killed(playbook, coordinator
     states.assert_unchanged(playbook, options=JOINED)
 
 
+def test_read_only_user_can_query_but_not_write_on_the_new_worker(coordinator, spare):
+    user = spare.vars["citus_users"][0]
+    for node in (coordinator, spare):
+        with node.connect(user=user["name"], password=user["password"]) as connection:
+            count = "SELECT count(*) FROM conversations"
+            assert connection.execute(count).fetchone() == (node.value(count),)
+            with pytest.raises(psycopg.errors.InsufficientPrivilege):
+                connection.execute("DELETE FROM conversations WHERE conversation_id = -1")
+
+
 def test_settings_rejected_by_postgresql_change_no_node(playbook, joined):
     before = states.fingerprint(joined.values())
     settings = {
