@@ -67,6 +67,7 @@ nav:
           - citus.md
           - citus-rebalance.md
           - citus-upgrade.md
+          - citus-users.md
           - citus-rotate.md
           - citus-remove.md
       - Backup and recovery:
