@@ -34,7 +34,8 @@ def split_users_by_network(node):
         pytest.skip("citus_users has no user without citus_hba rules")
     with node.connect() as connection:
         source = ipaddress.ip_address(connection.execute("SELECT host(inet_client_addr())").fetchone()[0])
-    allowed, rejected = [], []
+    allowed: list = []
+    rejected: list = []
     for user in users:
         networks = map(ipaddress.ip_network, user.get("networks", node.vars["citus_client_networks"]))
         (allowed if any(source in network for network in networks) else rejected).append(user)

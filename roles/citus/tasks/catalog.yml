@@ -1,5 +1,5 @@
 ---
-# These tasks run on each primary before it joins the cluster. Citus fails to add a node that lacks a role with privileges on a table.
+# These tasks run on each primary without DDL propagation. On a new worker, they run before it joins the cluster.
 
 - name: Create the roles that hold the users' privileges
   community.postgresql.postgresql_user:

@@ -97,3 +97,13 @@ def test_users_have_access_to_existing_and_future_tables_and_on_later_workers(cl
     node.sql('ALTER ROLE writer CREATEDB; REVOKE SELECT ON messages FROM "cistern-read-only"', **LOCAL)
     changes = inspect(node)["changes"]
     assert changes["users"] == ["writer"] and changes["grants"]
+
+
+def test_worker_can_join_after_all_users_left_the_inventory(cluster):
+    """The new worker lacks the roles that still have privileges on the other nodes."""
+    for node in cluster.nodes:
+        create_users(node)
+    grant(cluster)
+    new = cluster.start_worker()
+    cluster.run("citus_node", rebalance=True)
+    assert new in cluster.shard_counts()

@@ -43,7 +43,7 @@ def rotation(password, grace_seconds=5):
 
 def roles_with_password(nodes):
     query = "SELECT rolname FROM pg_authid WHERE rolpassword IS NOT NULL"
-    found = set()
+    found: set = set()
     for node in nodes:
         found |= {row["rolname"] for row in node.rows(query)} - {user["name"] for user in node.vars["citus_users"]}
     return found
