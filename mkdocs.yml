@@ -69,6 +69,7 @@ nav:
           - citus-ha-operations.md
           - citus-rebalance.md
           - citus-upgrade.md
+          - citus-users.md
           - citus-rotate.md
           - citus-remove.md
       - Backup and recovery:

@@ -11,6 +11,7 @@ added:
   - >-
     Citus high availability with Patroni (``citus_ha``): synchronous standbys, automatic failover, conversion of a running cluster, and
     playbooks for a switchover, a rolling restart and rebuilding a standby.
+  - Read-only and read-write database users (``citus_users``) and PostgreSQL extensions (``citus_extensions``) on all Citus nodes.
   - >-
     Data safety checks. Steps that would destroy data require ``cistern_confirm``, a configuration that fails to start is rolled back, and
     only one run at a time can change a deployment. A start guard keeps an empty or stale Redis primary from overwriting its replicas.
