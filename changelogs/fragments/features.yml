@@ -11,6 +11,8 @@ added:
     Data safety checks. Steps that would destroy data require ``cistern_confirm``, a configuration that fails to start is rolled back, and
     only one run at a time can change a deployment. A start guard keeps an empty or stale Redis primary from overwriting its replicas.
   - >-
+    Citus backups and restores work with ``citus_ha``. Each group has one pgBackRest stanza, and the jobs follow its primary.
+  - >-
     Backup and restore with restic for Redis and pgBackRest for Citus, verified by scheduled test restores. Redis supports point-in-time
     recovery from the AOF, and Citus is restored to a cluster-wide restore point.
   - >-

@@ -68,6 +68,8 @@ def main():
     except Refused as error:
         problem = add_context_to_message("Backup failed", add_default_error_code("[BACKUP_FAILED]", error))
         module.fail_json(msg=f"{problem}. See journalctl -u '{params['unit']}@*'", steps=[])
+    if found.get("is_skipped"):
+        module.fail_json(msg=f"{found['text']}. Rerun when the group has a running primary", steps=[])
     if found.get("warning"):
         module.warn(found["warning"])
     module.exit_json(changed=True, steps=[found["text"]])

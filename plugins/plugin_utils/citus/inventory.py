@@ -334,6 +334,12 @@ def _find_inventory_warnings(nodes):
         )
         if path:
             yield text + "losing a machine would also lose its backups", []
+        if path and nodes[0].has_ha():
+            yield (
+                f"[BACKUP_REPOSITORY_NOT_SHARED] {citus_backup.NAME}: with citus_ha, {path} must be the same network "
+                "mount on all nodes. Otherwise, a failover separates the backups from their WAL",
+                [],
+            )
     for directory in {node.authority for node in nodes}:
         unused = external_certificates.find_unused_certificates(directory, [node.name for node in nodes], "citus")
         is_default, certificate = "citus_ca_dir" not in nodes[0].values, nodes[0].values.get("citus_ca_certificate")

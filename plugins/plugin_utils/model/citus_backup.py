@@ -5,6 +5,7 @@ import re
 from functools import cached_property
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import format_unit_name
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     build_file_spec,
@@ -53,11 +54,32 @@ class BackupModel(ClusterModel):
 
     @property
     def stanzas(self):
-        """Return {host, address, port, stanza} for each Citus node that stays in the cluster, coordinator first."""
+        """Return {host, address, port, stanza} for each Citus node that stays in the cluster, coordinator first.
+
+        With high availability, this includes the standbys, and each entry also has its `group`.
+        """
         return [
-            {**get_node_endpoint(node), "stanza": format_pgbackrest_stanza_name(node["host"])}
+            {
+                **get_node_endpoint(node),
+                "stanza": self._format_stanza_name(node),
+                **({"group": node["group"]} if self.has_ha else {}),
+            }
             for node in self.present_nodes
         ]
+
+    @property
+    def stanza(self):
+        return self._format_stanza_name(self.members[0] if self.has_ha else {"host": self.host})
+
+    def _format_stanza_name(self, node):
+        """The members of a group share a stanza, whose name must outlast each of them."""
+        name = f"{self['citus_patroni_scope']}-group{node['group']}" if self.has_ha else node["host"]
+        return format_pgbackrest_stanza_name(name)
+
+    @property
+    def may_coordinate(self):
+        """Whether this node is the coordinator or one of its standbys. Files must not change with a failover."""
+        return any(node["host"] == self.host for node in self.node_groups[0])
 
     @property
     def config_path(self):
@@ -67,7 +89,7 @@ class BackupModel(ClusterModel):
     def paths(self):
         """This node's stanza, port and paths for pgBackRest; see backup.render_pgbackrest_config()."""
         return {
-            "stanza": format_pgbackrest_stanza_name(self.host),
+            "stanza": self.stanza,
             "data_dir": self["citus_data_dir"],
             "port": self["citus_port"],
             "socket_dir": SOCKET_DIR,
@@ -78,10 +100,7 @@ class BackupModel(ClusterModel):
 
     @property
     def archive_command(self):
-        command = (
-            f"pgbackrest --config={self.config_path} --stanza={format_pgbackrest_stanza_name(self.host)} archive-push "
-            "%p"
-        )
+        command = f"pgbackrest --config={self.config_path} --stanza={self.stanza} archive-push %p"
         return command if self.is_backed_up else ""
 
     def list_wal_archiving_config_files(self):
@@ -152,14 +171,15 @@ class BackupModel(ClusterModel):
             ("full", "Take a full backup", self.settings["full"]),
             ("differential", "Take a differential backup", self.settings["differential"]),
             ("check", "Check that WAL is archived to the repository", "hourly"),
-            ("point", "Create a restore point", self.settings["restore_point"] if self.is_coordinator else ""),
+            ("point", "Create a restore point", self.settings["restore_point"] if self.may_coordinate else ""),
             ("verify", "Verify the newest backup by a test restore", self.settings["verify"]),
         ]
 
     def _list_service_files(self):
         job_path = f"/etc/cistern/citus-backup-{self['citus_cluster']}.json"
+        patroni_unit = format_unit_name(self["postgresql_version"], self["citus_cluster"])
         service = {
-            "server_unit": self.unit,
+            "server_unit": patroni_unit if self.has_ha else self.unit,
             "job_path": job_path,
             "state_dir": self.backup_state_dir.removeprefix("/var/lib/"),
             "metrics_dir": METRICS_DIR if self.is_monitored else "",
@@ -188,18 +208,26 @@ class BackupModel(ClusterModel):
             build_file_spec("/etc/tmpfiles.d/cistern-report.conf", template="etc/tmpfiles.d/cistern-report.conf.j2"),
         ]
 
+    def _describe_coordinator_endpoints(self):
+        """Return {address, port}. With high availability, both are libpq's comma-separated lists of all members."""
+        if not self.has_ha:
+            return {"address": self.coordinator["address"], "port": int(self.coordinator["port"])}
+        members = [node for node in self.node_groups[0] if node["state"] == "present"]
+        return {key: ",".join(str(node[key]) for node in members) for key in ("address", "port")}
+
     def _build_backup_job_settings(self):
         """Return the settings that the backup services read from a world-readable JSON file."""
         return {
             "host": self.host,
             "deployment": self["citus_database"],
-            "stanza": format_pgbackrest_stanza_name(self.host),
+            "stanza": self.stanza,
             "config": self.config_path,
             "data_dir": self["citus_data_dir"],
             "binaries": f"/usr/lib/postgresql/{self['postgresql_version']}/bin",
             "port": int(self["citus_port"]),
-            "coordinates": self.is_coordinator,
-            "coordinator": {"address": self.coordinator["address"], "port": int(self.coordinator["port"])},
+            "coordinates": self.may_coordinate,
+            "coordinator": self._describe_coordinator_endpoints(),
+            **({"ha": True} if self.has_ha else {}),
             "nodes": self.stanzas,
             "shown": backup.describe_repository(self.settings)["shown"],
             **{key: self.settings[key] for key in ("full", "differential", "restore_point", "verify", "keep")},

@@ -20,12 +20,20 @@
     - name: Lock the cluster
       ansible.builtin.import_tasks: lock.yml
 
+    - name: Find the primaries
+      ansible.builtin.include_tasks:
+        file: machine.yml
+        apply:
+          tags: [always]
+      when: __citus_check.ha
+      tags: [always]
+
     - name: Back up each node
       cistern.core.citus_backup:
         unit: "{{ __citus_node.backup_unit }}"
         state: "{{ __citus_node.backup_state_dir }}"
         operation: "{{ 'full' if citus_backup_full | default(false) | bool else 'differential' }}"
-      when: __citus_node.is_present
+      when: __citus_node.is_present and __citus_node.is_primary
       tags: [citus, citus_backup]
 
     - name: Create a restore point

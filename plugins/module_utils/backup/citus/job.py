@@ -17,6 +17,7 @@ class Job(job.Job):
     def __init__(self, declared, credentials, state):
         super().__init__(declared, credentials, state)
         self.pgbackrest = PgBackRest(self.config, self.stanza)
+        self.has_ha = declared.get("ha", False)
 
     @contextlib.contextmanager
     def database(self):

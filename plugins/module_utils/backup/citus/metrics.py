@@ -4,6 +4,7 @@ from ...host import atomic
 from .. import shrink
 from ..errors import BackupFailed
 from ..metrics import compute_longest_schedule_interval, format_prometheus_metrics, log_write_errors
+from .listing import list_restore_points
 
 PREFIX = "cistern_citus_backup_"
 # The deployment label, which must match the label of the server metrics.
@@ -46,7 +47,13 @@ def record_job_results(job, **runs):
     )
     if facts["reachable"]:
         try:
-            found = job.pgbackrest.info().get(job.stanza, {}).get("backup", [])
+            stanzas = job.pgbackrest.info()
+            found = stanzas.get(job.stanza, {}).get("backup", [])
+            if job.has_ha and job.coordinates:
+                # Another member may have created the newest restore point.
+                point = facts.get("point", known.get("point", {}))
+                times = [each["at"] for each in list_restore_points(stanzas) if each["of"] == job.stanza]
+                facts["point"] = {**point, "made": max([point.get("made", 0), *times])}
             # Old pgBackRest versions omit "error".
             facts["backups"] = [
                 {key: each.get(key) for key in ("label", "type", "timestamp", "info", "error")} for each in found

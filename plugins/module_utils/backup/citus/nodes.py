@@ -15,7 +15,7 @@ LOCKS_ALL_NODES_SINCE = 14
 LOCK_SECONDS = 300
 
 
-def connect_to_node(local, address, port, database):
+def connect_to_node(local, address, port, database, **options):
     """Connect to another node with this node's certificate. `local` is a connection to this node."""
     import psycopg2
 
@@ -31,7 +31,7 @@ def connect_to_node(local, address, port, database):
         application_name="cistern",
         options=client.build_session_options(),
         cursor_factory=psycopg2.extras.RealDictCursor,
-        **settings,
+        **{**settings, **options},
     )
 
 
@@ -39,7 +39,9 @@ def connect_to_coordinator(job, local):
     """Return a connection to the coordinator, which is `local` on the coordinator itself."""
     if job.coordinates:
         return local
-    return connect_to_node(local, job.coordinator["address"], job.coordinator["port"], job.deployment)
+    # With high availability, the address and port are comma-separated lists, from which libpq selects the primary.
+    options = {"target_session_attrs": "primary"} if job.has_ha else {}
+    return connect_to_node(local, job.coordinator["address"], job.coordinator["port"], job.deployment, **options)
 
 
 @contextlib.contextmanager

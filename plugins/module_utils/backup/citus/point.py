@@ -14,6 +14,7 @@ from ..errors import BackupFailed
 from ..pgbackrest import LOCKED, Failure
 from . import metrics, nodes, retention
 from .listing import PREFIX
+from .standby import skip_unless_primary
 
 # The name is an annotation key, so it cannot contain "=". PostgreSQL allows 63 characters.
 NAME = r"(?!(latest|previous|former)$)[A-Za-z0-9][A-Za-z0-9._-]{0,62}"
@@ -40,6 +41,7 @@ UNARCHIVED_QUERY = """SELECT pg_catalog.to_json(coalesce(pg_catalog.min(pg_catal
     FROM pg_catalog.pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'"""
 
 
+@skip_unless_primary
 def main(job):
     with job.locked("point.lock"):
         at = time.time()
@@ -101,7 +103,7 @@ def create_restore_point(job, connection, name, at):
     """
     client.execute_statement(connection, "SET lock_timeout = '2s'")
     before = nodes.query_all_nodes(connection, POSITION_QUERY)
-    stanzas = {(node["address"], node["port"]): node["stanza"] for node in job.nodes}
+    stanzas = _map_endpoints_to_stanzas(job, before)
     unknown = [" ".join(map(str, each)) for each in before if each not in stanzas]
     if unknown:
         raise BackupFailed(
@@ -112,6 +114,11 @@ def create_restore_point(job, connection, name, at):
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
     sizes = nodes.query_all_nodes(connection, SIZES_QUERY)
     _wait_until_wal_archived(connection, nodes.query_all_nodes(connection, SWITCH_WAL_QUERY))
+    if job.has_ha and _list_timelines(nodes.query_all_nodes(connection, POSITION_QUERY)) != _list_timelines(before):
+        raise BackupFailed(
+            f"[BACKUP_POINT_INTERRUPTED] a group changed its primary while restore point {name} was created; create "
+            "another one with a new name"
+        )
     return {
         "at": round(at),
         "sizes": {stanzas[each]: size for each, (_group, size) in sizes.items() if each in before},
@@ -127,6 +134,18 @@ def create_restore_point(job, connection, name, at):
     }
 
 
+def _map_endpoints_to_stanzas(job, positions):
+    """Return {(address, port): stanza}. With high availability, the group number selects the stanza."""
+    if not job.has_ha:
+        return {(node["address"], node["port"]): node["stanza"] for node in job.nodes}
+    by_group = {node["group"]: node["stanza"] for node in job.nodes}
+    return {each: by_group[group] for each, (group, _found) in positions.items() if group in by_group}
+
+
+def _list_timelines(positions):
+    return {group: found["timeline"] for group, found in positions.values()}
+
+
 def _execute_create_restore_point(job, connection, name):
     with nodes.pause_worker_commits(connection, job.deployment) if job.pause_workers else contextlib.nullcontext():
         client.execute_statement(connection, "SELECT pg_catalog.citus_create_restore_point(%s)", [name])
@@ -140,9 +159,10 @@ def parse_timeline_history(history):
 
 def _wait_until_wal_archived(connection, segments):
     until = time.monotonic() + ARCHIVE_SECONDS
+    last = dict(segments.values())
     while True:
         waiting = nodes.query_all_nodes(connection, UNARCHIVED_QUERY)
-        late = [each for each, (_group, oldest) in waiting.items() if oldest and oldest <= segments[each][1]]
+        late = [each for each, (group, oldest) in waiting.items() if oldest and oldest <= last[group]]
         if not late:
             return
         if time.monotonic() > until:

@@ -5,11 +5,13 @@ import time
 from ..errors import BackupFailed, NotReachable, OtherCluster
 from ..pgbackrest import LOCKED, Failure
 from . import metrics
+from .standby import skip_unless_primary
 
 # pgBackRest's exit code while archive_mode is off, pending a restart (its error.yaml).
 NO_ARCHIVE = 87
 
 
+@skip_unless_primary
 def main(job):
     at, request = time.time(), job.request()
     try:

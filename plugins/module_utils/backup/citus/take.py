@@ -4,23 +4,25 @@ import time
 
 from ..errors import BackupFailed, Damaged, NotReachable
 from . import metrics, nodes, point, retention
+from .standby import skip_unless_primary
 
 KINDS = {"full": "full", "differential": "diff", "check": "full"}
 
 
+@skip_unless_primary
 def main(job):
     with job.locked(seconds=nodes.BACKUP_LOCK_TIMEOUT_SECONDS):
         return take_backup(job)
 
 
-def take_backup(job):
+def take_backup(job, kind=""):
     """Take a backup, apply retention and update the metrics. The caller holds the node's lock."""
     job_start = time.time()
     try:
         with nodes.hold_cluster_backup_lock(job) as note:
             backup_start = time.time()
             # pgBackRest turns a differential backup into a full one if there is no full backup yet.
-            job.pgbackrest.call("backup", f"--type={KINDS[job.operation]}", "--no-expire-auto")
+            job.pgbackrest.call("backup", f"--type={kind or KINDS[job.operation]}", "--no-expire-auto")
         if job.coordinates:
             with job.locked("point.lock"):
                 point.record_restore_points_in_repository(job)

@@ -8,11 +8,13 @@ from ..errors import BackupFailed, NotReachable
 from . import listing, metrics, nodes
 from .base_backup import find_base_backup
 from .fetch import restore_and_verify
+from .standby import skip_unless_primary
 
 # Bytes that must remain free after the test restore.
 SPARE_BYTES = 1 << 30
 
 
+@skip_unless_primary
 def main(job):
     at, directory = time.time(), f"{job.data_dir.rstrip('/')}.verify"
     if not os.access(os.path.dirname(directory), os.W_OK):

@@ -1,0 +1,89 @@
+"""Backup jobs on the members of a group with high availability."""
+
+import contextlib
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
+    check,
+    metrics,
+    nodes,
+    point,
+    retention,
+    stanza,
+    take,
+    verify,
+)
+from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
+from fake_backup_job import Job
+from messages import raises
+from pgbackrest_fakes import Repository, make_backup, make_stanza
+
+GROUPS = [{"group": number, "stanza": f"chat-group{number}"} for number in (0, 1)]
+
+
+def make_job(directory, repository=None, **settings):
+    (directory / "data").mkdir()
+    return Job(directory, repository or Repository("db1"), ha=True, nodes=GROUPS, **settings)
+
+
+@pytest.mark.parametrize("operation", [stanza, take, check, point, verify])
+def test_standby_skips_the_job_and_deletes_its_results_as_a_primary(tmp_path, operation):
+    job = make_job(tmp_path, metrics=str(tmp_path / "backup.prom"))
+    outdated = [tmp_path / "backup.prom", tmp_path / "data" / retention.REQUIRED_POINTS]
+    for path in (*outdated, tmp_path / "data/standby.signal"):
+        path.touch()
+    job.update_state(run={"ok": False}, names=["used"])
+    assert operation.main(job)["is_skipped"] and job.pgbackrest.calls == []
+    assert not any(path.exists() for path in outdated)
+    assert (job.load_state()["run"], job.load_state()["names"]) == ({}, ["used"])
+
+
+def test_member_that_cannot_be_queried_skips_the_job_and_keeps_its_metrics(tmp_path):
+    def refuse():
+        raise BackupFailed("[BACKUP_QUERY_FAILED] down")
+
+    job = make_job(tmp_path, metrics=str(tmp_path / "backup.prom"))
+    (tmp_path / "backup.prom").touch()
+    job.database = refuse
+    assert take.main(job)["is_skipped"] and (tmp_path / "backup.prom").exists()
+
+
+@pytest.mark.parametrize(
+    ("has_stanza", "timeline", "commands"),
+    [(True, 1, ["check"]), (True, 2, ["check", "backup"]), (False, 1, ["stanza-create", "check", "backup"])],
+)
+def test_check_creates_a_missing_stanza_and_backs_up_each_timeline(
+    tmp_path, monkeypatch, has_stanza, timeline, commands
+):
+    answers = {check.WAL_FILE_QUERY: f"{timeline:08X}0000000000000009"}
+    monkeypatch.setattr(check.client, "fetch_value", lambda _connection, query: answers.get(query, False))
+    monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
+    monkeypatch.setattr(retention, "_read_restore_points_to_keep", lambda _job: [])
+    job = make_job(tmp_path, operation="check")
+    job.pgbackrest.info = lambda: {"db1": make_stanza("db1", make_backup("20261128-120000F"))} if has_stanza else {}
+    check.main(job)
+    assert [call[0] for call in job.pgbackrest.calls] == commands
+
+
+def test_new_coordinator_reports_the_restore_points_of_the_previous_one(tmp_path):
+    job = make_job(tmp_path)
+    backup = {**make_backup("20261128-120000F"), "annotation": {"point.noon": '{"at": 77}'}}
+    job.pgbackrest.info = lambda: {"db1": make_stanza("db1", backup)}
+    metrics.record_job_results(job, check={"ok": True})
+    assert job.load_state()["point"]["made"] == 77
+
+
+@pytest.mark.parametrize("later", ["00000002", "00000003"])
+def test_restore_point_maps_nodes_by_group_and_fails_after_a_failover(tmp_path, monkeypatch, later):
+    timelines = iter(["00000002", later])
+
+    def query(_connection, command):
+        is_position = command == point.POSITION_QUERY
+        value = {"timeline": next(timelines), "lsn": "0/1", "history": ""} if is_position else ""
+        return {(f"10.9.9.{group}", 5432): (group, value) for group in (0, 1)}
+
+    monkeypatch.setattr(nodes, "query_all_nodes", query)
+    monkeypatch.setattr(point.client, "execute_statement", lambda *_words: None)
+    with raises(BackupFailed, "BACKUP_POINT_INTERRUPTED") if later != "00000002" else contextlib.nullcontext():
+        record = point.create_restore_point(make_job(tmp_path), None, "noon", 1)
+        assert record["nodes"] == {"0": ["chat-group0", 2, "0/1", []], "1": ["chat-group1", 2, "0/1", []]}
