@@ -5,6 +5,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api, apply
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.apply import set_standby_data_aside
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
     FAILURES,
     format_node_error,
@@ -32,8 +33,10 @@ options:
       - V(pause) disables automatic failover in the node's group.
       - V(detach) stops a paused Patroni, and leaves PostgreSQL running.
       - V(stop) stops and disables Patroni, and stops PostgreSQL.
+      - V(set_aside) stops a standby and renames its data directory, so that it copies a restored primary.
+      - V(expire) waits until etcd no longer lists a stopped member.
     type: str
-    choices: [start, switchover, rebuild, pause, detach, stop]
+    choices: [start, switchover, rebuild, pause, detach, stop, set_aside, expire]
     required: true
   candidate: {description: The standby to promote. By default Patroni selects it., type: str, default: ''}
 """
@@ -110,6 +113,16 @@ def plan_stop(want, have, _candidate):
     return [("[UNIT_STOP] stop Patroni and PostgreSQL", apply.stop_patroni_and_server)] if is_needed else []
 
 
+def plan_set_aside(want, have, candidate):
+    step = (f"[RESTORE_STANDBY_DATA_KEPT] rename {want['data_dir']} to <data>.before-<time>", set_standby_data_aside)
+    return [*plan_stop(want, have, candidate), *([step] if have["data"]["has_files"] else [])]
+
+
+def plan_expire(_want, have, _candidate):
+    step = ("[CITUS_PATRONI_EXPIRE] wait until the stopped member has expired in etcd", apply.detach_member)
+    return [] if have["patroni"]["is_managed"] else [step]
+
+
 # Each function returns a list of (description, function that applies the step), or raises Refused.
 PLANNERS = {
     "start": plan_start,
@@ -118,6 +131,8 @@ PLANNERS = {
     "pause": plan_pause,
     "detach": plan_detach,
     "stop": plan_stop,
+    "set_aside": plan_set_aside,
+    "expire": plan_expire,
 }
 SPEC = {
     "node": {"type": "dict", "required": True, "options": NODE},

@@ -2,7 +2,8 @@
 
 points    [{name, at, of, nodes: {group: [stanza, timeline, LSN, history]}}], newest first; `of` is the coordinator
 backups   {stanza: [{label, at, timeline, lsn, bytes}]}
-nodes     [{host, address, port, is_coordinator, stanza}], from the inventory
+nodes     [{host, address, port, is_coordinator, stanza}], from the inventory. With high availability, one member
+          of each group, which also has `group` and `standbys`, the other members' host names
 """
 
 from ansible.module_utils.common.validation import check_type_list
@@ -80,6 +81,11 @@ def plan_cluster_restore(to, found, nodes, journals, source="", database="", con
             f"({stanzas}), but the inventory has {len(nodes)} ({', '.join(node['host'] for node in nodes)}); a "
             "restore needs the same number of nodes"
         )
+    if any(str(node.get("group", group)) != group for group, node in groups.items()):
+        return _build_failed_restore_plan(
+            f"[RESTORE_GROUP_MISMATCH] citus_restore_to: {point['name']} has the groups "
+            f"{', '.join(sorted(groups, key=int))}. Restore it to a cluster with the same values of citus_group"
+        )
     addresses = {group: [node["address"], node["port"]] for group, node in groups.items()}
     plans, errors = {}, []
     for group, node in groups.items():
@@ -102,7 +108,9 @@ def plan_cluster_restore(to, found, nodes, journals, source="", database="", con
             **progress,
         }
     want = {"database": database, "confirm": list(map(str, check_type_list(confirm or [])))}
-    errors += _find_data_safety_errors(plans, want, found, journals, point["of"])
+    # A standby needs as much space for its new copy as the restored member does.
+    copies = {host: plans[node["host"]] for node in nodes if node["host"] in plans for host in node.get("standbys", ())}
+    errors += _find_data_safety_errors({**plans, **copies}, want, found, journals, point["of"])
     return {"errors": errors, "point": point["name"], "nodes": plans}
 
 
@@ -122,7 +130,7 @@ def _find_data_safety_errors(plans, want, found, journals, cluster):
             steps, STEP_HAZARDS, want, {"disks": disks, "shrunk": _find_restore_points_with_size_drop(found, cluster)}
         )
     except LosesData as refusal:
-        return list(refusal.args)
+        return list(dict.fromkeys(refusal.args))
     return []
 
 
@@ -168,9 +176,12 @@ def map_citus_groups_to_nodes(point, nodes):
     """Decide which inventory node restores the data of each Citus node group, and return {group ID: node}.
 
     Group 0 always goes to the coordinator. Other groups go to their original host if possible, and otherwise to the
-    remaining hosts in order.
+    remaining hosts in order. With high availability, each group goes to the node with its citus_group.
     """
     workers = [node for node in nodes if not node["is_coordinator"]]
+    by_number = {str(node["group"]): node for node in nodes if "group" in node}
+    if by_number.keys() == point["nodes"].keys():
+        return by_number
     by_stanza = {node["stanza"]: node for node in workers}
     groups = sorted(point["nodes"], key=int)
     found = dict(zip([group for group in groups if group == "0"], [node for node in nodes if node["is_coordinator"]]))

@@ -2,6 +2,7 @@
 
 from functools import cached_property
 
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import are_client_connections_allowed
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_env_files_are_deployed
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
@@ -39,17 +40,34 @@ class RestoreModel(ClusterModel):
         """
         return {host: self.get_registered_result(RESTORE_OBSERVED, host) for host in self.present_hosts}
 
+    @cached_property
+    def targets(self):
+        """The hosts that restore the data, one for each group, coordinator first.
+
+        This is the primary, unless another member has an unfinished restore.
+        """
+        unfinished = [
+            host
+            for host, result in self.observations.items()
+            if not are_client_connections_allowed(result.get("journal", {}))
+        ]
+        return [
+            next((node["host"] for node in members if node["host"] in unfinished), primary["host"])
+            for primary, members in zip(self.primaries, self.node_groups)
+            if primary["state"] == "present"
+        ]
+
     @property
     def journals(self):
         """Return {host: journal}, the progress of an unfinished restore that each Citus node has saved."""
-        return {host: result["journal"] for host, result in self.observations.items()}
+        return {host: self.observations[host]["journal"] for host in self.targets}
 
     @property
     def repository(self):
         """The restore points, backups and free disk space of the Citus nodes, for restore.plan_cluster_restore()."""
-        results = self.observations.values()
+        results = [self.observations[host] for host in self.targets]
         return {
-            "points": self.observations[self.coordinator["host"]]["points"],
+            "points": results[0]["points"],
             "repository_error": "; ".join(
                 dict.fromkeys(result["repository_error"] for result in results if result["repository_error"])
             ),
@@ -68,13 +86,34 @@ class RestoreModel(ClusterModel):
             errors.append("[RESTORE_LIMIT_NOT_ALLOWED] --limit: a restore must include all nodes. Remove --limit")
         if self.source and (missing := [key for key in ("repository", "password") if key not in self.source]):
             errors.append(f"[VAR_MISSING] citus_restore_backup: has no `{'` and no `'.join(missing)}` key")
+        if self.has_ha and self.variables.get("citus_restore_to"):
+            errors += self._check_high_availability_prerequisites()
         return errors
+
+    def _check_high_availability_prerequisites(self):
+        if self["citus_restore_to"] == restore.PREVIOUS:
+            # Patroni would promote the previous data to a timeline that the restored data has already archived.
+            yield (
+                "[RESTORE_PREVIOUS_UNSUPPORTED] citus_restore_to: previous is not supported with citus_ha. Select a "
+                "restore point from before the last restore instead"
+            )
+        if absent := [node["host"] for node in self.nodes if node["state"] != "present"]:
+            yield (
+                f"[RESTORE_MEMBER_ABSENT] citus_node_state: is absent for {', '.join(absent)}, where Patroni could "
+                "still promote the old data. Make sure that it is stopped there, and delete the host from the inventory"
+            )
+        if self["citus_restart_policy"] != "rolling":
+            yield (
+                "[CITUS_HA_NEEDS_RESTART] citus_restart_policy: each restored server restarts when Patroni takes it "
+                "over. Rerun with -e citus_restart_policy=rolling"
+            )
 
     def build_citus_restore_args(self):
         """Return the citus_restore module arguments that are the same in every restore phase. They contain secrets."""
         server, plan = ServerModel(self.variables), {}
         if self.get_registered_result(RESTORE_OBSERVED):
             plan = {**self._plan_restore()["nodes"].get(self.host, {}), "role": self._find_application_database_role()}
+            plan.update({"has_ha": True} if self.has_ha else {})
         return {
             "node": {
                 "version": self["postgresql_version"],
@@ -93,8 +132,9 @@ class RestoreModel(ClusterModel):
         }
 
     def describe_restore_status(self):
-        """Return the status of the Citus restore, as {errors, has_previous_data, problems}.
+        """Return the status of the Citus restore, as {errors, has_previous_data, problems, is_target, verifies}.
 
+        `is_target` is whether this host restores its group's data, and `verifies` whether it does so for group 0.
         `errors` prevent the restore from starting. `problems` are failures during the restore, and cause a rollback. If
         citus_restore_to is unset, return {points: the available restore points} instead.
         """
@@ -106,14 +146,29 @@ class RestoreModel(ClusterModel):
             for host in self.present_hosts
             if (problem := self.get_registered_result(register, host).get("problem"))
         ]
+        is_target = self.host in self.targets
         return {
             "errors": self._plan_restore()["errors"],
-            "has_previous_data": self.journals[self.host].get("state") not in ("closed", "replaced"),
-            "problems": problems,
+            "has_previous_data": is_target and are_client_connections_allowed(self.journals[self.host]),
+            "problems": [*problems, *self._find_failovers_during_fetch()],
+            "is_target": is_target,
+            "verifies": self.host == self.targets[0],
         }
 
+    def _find_failovers_during_fetch(self):
+        hosts = self.present_hosts if self.has_ha else []
+        fetched = [host for host in hosts if "problem" in self.get_registered_result(RESTORE_PHASES[0], host)]
+        return [
+            f"[RESTORE_PRIMARY_CHANGED] {host} became a primary while the backup was fetched; rerun the restore"
+            for host in self.targets
+            if fetched and host not in fetched
+        ]
+
     def _plan_restore(self):
-        coordinator, *workers = BackupModel(self.variables).stanzas
+        stanzas = BackupModel(self.variables).stanzas
+        coordinator, *workers = selected = [next(n for n in stanzas if n["host"] == host) for host in self.targets]
+        for node in selected if self.has_ha else ():
+            node["standbys"] = [each["host"] for each in stanzas if each["group"] == node["group"] and each is not node]
         nodes = [*({**node, "is_coordinator": False} for node in workers), {**coordinator, "is_coordinator": True}]
         target, source = self["citus_restore_to"], self.variables.get("citus_restore_source", "")
         database = self["citus_database"]

@@ -47,17 +47,45 @@ def restore_and_verify(job, pgbackrest, request):
     options += [f"--target={point}", f"--target-timeline={request['timeline']}"] if point else []
     options += ["--delta"] if _prepare_restore_directory(directory) else []
     pgbackrest.call("restore", *options)
+    joins_group = job.has_ha and "addresses" in request
+    reserved = _reserve_archived_timelines(job, request) if joins_group else contextlib.nullcontext()
     try:
-        with TemporaryServer(directory, job.binaries, job.path("trial"), job.deployment) as trial:
+        with reserved, TemporaryServer(directory, job.binaries, job.path("trial"), job.deployment) as trial:
             found = trial.count_rows_and_find_missing_shards()
             _check_restored_node(found, request.get("group"))
             if "addresses" in request:
                 trial.reconfigure_restored_node(request["addresses"])
+            if joins_group:
+                # After a rollback, Patroni promotes the previous data to the same timeline number. The restored
+                # timeline must therefore stay out of the archive until Restore.finish() resets this setting.
+                with trial.database("postgres") as connection:
+                    client.execute_statement(connection, "ALTER SYSTEM SET archive_command = ''")
     except (client.Error, client.Absent) as error:
         raise BackupFailed(
             f"[RESTORE_QUERY_FAILED] cannot query the restored server: {client.format_error(error)}"
         ) from error
     return found
+
+
+@contextlib.contextmanager
+def _reserve_archived_timelines(job, request):
+    """Make recovery end on a timeline that the group's own stanza does not have yet.
+
+    PostgreSQL takes the first number without a history file in the source stanza or in pg_wal (findNewestTimeLine). A
+    restore point from before the conversion to high availability has another source stanza.
+    """
+    archives = job.pgbackrest.info().get(job.stanza, {}).get("archive", [])
+    newest = max((int(each["max"][:8], 16) for each in archives if each.get("max")), default=0)
+    names = (f"{timeline:08X}.history" for timeline in range(request["timeline"] + 1, newest + 1))
+    paths = [os.path.join(request["folder"], "pg_wal", name) for name in names]
+    for path in paths:
+        with open(path, "w", encoding="utf-8"):
+            pass
+    try:
+        yield
+    finally:
+        for path in paths:
+            os.unlink(path)
 
 
 def _check_restored_node(found, group):

@@ -57,7 +57,9 @@ class Restore:
 
         A restore is unfinished until all nodes of the cluster have completed it.
         """
-        ended = self._restore_state == "done" and not self.plan.get("is_resumed")
+        # After a failover, data that an earlier run fetched has the addresses of nodes that are now standbys.
+        outdated = ("fetched", "done") if self.plan.get("has_ha") else ("done",)
+        ended = self._restore_state in outdated and not self.plan.get("is_resumed")
         return not ended and self.journal.get("point") == self.plan["point"]
 
     # -- Phases, in order
@@ -183,6 +185,9 @@ class Restore:
         with self._connect_to_database("postgres") as connection:
             role = self.plan.get("role") or self.journal.get("role", "")
             citus_roles.set_password(connection, self.node["roles"], role, password)
+            if self.plan.get("has_ha"):
+                # The fetch job suspended WAL archiving.
+                citus_sql.execute_statement(connection, "ALTER SYSTEM RESET archive_command")
         files.write_managed_file(self.hba["open"])
         self._reload_config()
         self._update_journal(state="done", role="")
@@ -251,6 +256,16 @@ class Restore:
             "database": name or self.node["database"],
         }
         return contextlib.closing(citus_sql.connect_to_local_server(where))
+
+
+def set_standby_data_aside(want):
+    """Rename the data directory of a standby whose Patroni is stopped, and leave an empty one for a new copy."""
+    data = want["data_dir"].rstrip("/")
+    # The unit is running if the host has rebooted since Patroni was stopped.
+    systemd.run_systemctl("mask", "--now", f"postgresql@{want['version']}-{want['cluster']}.service")
+    os.rename(data, f"{data}.before-{_format_current_timestamp()}")
+    os.mkdir(data, 0o700)
+    shutil.chown(data, USER, USER)
 
 
 def _format_current_timestamp():

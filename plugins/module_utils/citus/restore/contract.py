@@ -19,6 +19,8 @@ class Plan(typing.TypedDict, total=False):
     addresses: dict[str, list]
     # The stanza to restore from.
     stanza: str
+    # Whether the node belongs to a group with standbys.
+    has_ha: bool
     # Whether this run resumes a restore that is unfinished on some node.
     is_resumed: bool
     # Whether any node already admits clients, which rules out a rollback.

@@ -1,0 +1,135 @@
+"""Backup settings and restore plans of a cluster with high availability."""
+
+import local_role
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import fetch
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus import SPECS
+from fake_backup_job import Job
+from fake_citus_node import Node
+from messages import extract_codes
+from pgbackrest_fakes import Repository
+
+GROUPS = {"c1": 0, "c2": 0, "w1": 4, "w2": 4}
+NODES = [
+    {"host": host, "address": f"{host}.lan", "port": 5432, "state": "present", "is_coordinator": not n, "group": n}
+    for host, n in GROUPS.items()
+]
+CHECK = {"nodes": NODES, "roles": ["chat_app", "chat_app_b"], "names": [], "claims": {}, "ha": True}
+PLAY = {
+    "citus_password": "application password",
+    "citus_ca_dir": "/nonexistent",
+    "citus_database": "chat",
+    "citus_patroni_scope": "chat",
+    "citus_backup": {"repository": {"path": "/srv/backup"}, "password": "repository password"},
+    "cistern_target": "chat",
+    "citus_restore_to": "latest",
+}
+# The restore point is on timeline 2. The backup "late" is on timeline 1 after the failover, and "next" on timeline 3.
+BACKUPS = [
+    {"label": label, "at": at, "timeline": timeline, "lsn": lsn, "bytes": 1}
+    for label, at, timeline, lsn in (("base", 1, 1, "0/10"), ("late", 2, 1, "0/30"), ("next", 3, 3, "0/35"))
+]
+
+
+def derive(part, host, primaries=("c2", "w2"), stanzas=None, changes=None, fetched=(), **play):
+    """`stanzas` is {group: stanza} of the restore point, and `changes` overrides the restore observation by host."""
+    stanzas = stanzas or {"0": "chat-group0", "4": "chat-group4"}
+    positions = {group: [name, 2, "0/40", [[1, "0/20"]]] for group, name in stanzas.items()}
+    found = {
+        "journal": {},
+        "repository_error": "",
+        "disk": {"data_dir": "/data", "is_mount": False, "free": 1 << 40},
+        "points": [{"name": "noon", "at": 9, "of": stanzas["0"], "nodes": positions}],
+        "backups": dict.fromkeys(stanzas.values(), BACKUPS),
+    }
+    member = {"is_managed": True, "has_databases": True, "has_standby_signal": False}
+    results = {
+        name: {
+            "__citus_check": CHECK,
+            "__citus_observed": {"node": {"member": {**member, "role": "primary" if name in primaries else "standby"}}},
+            "__citus_restore_observed": {**found, **(changes or {}).get(name, {})},
+            "__citus_restore_fetched": {"problem": ""} if name in fetched else {"skipped": True},
+        }
+        for name in GROUPS
+    }
+    hosts, groups = {name: {} for name in GROUPS}, {"citus": [*GROUPS]}
+    return SPECS[part](local_role.resolve_host_variables("citus", host, hosts, groups, results, **{**PLAY, **play}))
+
+
+def test_backup_units_do_not_change_with_a_failover():
+    units = derive("backup_units", "c1")
+    assert units == derive("backup_units", "c1", primaries=("c1", "w1"))
+    [job] = [file["vars"]["job"] for file in units["files"] if "job" in (file.get("vars") or {})]
+    assert (job["stanza"], job["coordinates"], job["coordinator"]["address"]) == ("chat-group0", True, "c1.lan,c2.lan")
+    assert "postgresql@" not in str(units)
+
+
+@pytest.mark.parametrize("stanzas", [{"0": "chat-group0", "4": "chat-group4"}, {"0": "c1", "4": "w1"}])
+def test_primaries_restore_the_timeline_of_the_restore_point(stanzas):
+    plan = derive("restore", "w2", stanzas=stanzas)["plan"]
+    assert (plan["stanza"], plan["label"], plan["timeline"], plan["has_ha"]) == (stanzas["4"], "base", 2, True)
+    assert plan["addresses"] == {"0": ["c2.lan", 5432], "4": ["w2.lan", 5432]}
+
+
+def test_resumes_on_the_member_with_the_unfinished_restore():
+    changes = {"c1": {"journal": {"state": "closed", "point": "noon"}}}
+    statuses = {host: derive("restore_status", host, changes=changes) for host in GROUPS}
+    assert [host for host, status in statuses.items() if status["is_target"]] == ["c1", "w2"]
+    assert [host for host, status in statuses.items() if status["verifies"]] == ["c1"]
+
+
+@pytest.mark.parametrize(
+    ("key", "options", "codes"),
+    [
+        ("errors", {}, []),
+        ("errors", {"stanzas": {"0": "a", "1": "b"}}, ["RESTORE_GROUP_MISMATCH"]),
+        (
+            "errors",
+            {"changes": {"w1": {"disk": {"data_dir": "/data", "is_mount": True}}}},
+            ["RESTORE_DATA_DIR_IS_MOUNT"],
+        ),
+        ("problems", {"fetched": ("c2", "w2")}, []),
+        ("problems", {"fetched": ("c2", "w1")}, ["RESTORE_PRIMARY_CHANGED"]),
+    ],
+)
+def test_reports_unsafe_restores(key, options, codes):
+    assert extract_codes(derive("restore_status", "c1", **options)[key]) == codes
+
+
+@pytest.mark.parametrize(
+    ("play", "codes"),
+    [
+        ({}, []),
+        ({"citus_restore_to": "previous"}, ["RESTORE_PREVIOUS_UNSUPPORTED"]),
+        ({"citus_restart_policy": "report"}, ["CITUS_HA_NEEDS_RESTART"]),
+    ],
+)
+def test_refuses_unsupported_restores_before_contacting_hosts(play, codes):
+    assert extract_codes(derive("restore_errors", "c1", **play)) == codes
+
+
+@pytest.mark.parametrize(("is_resumed", "fetches"), [(False, 2), (True, 1)])
+def test_fetches_again_unless_the_restore_is_resumed(tmp_path, monkeypatch, is_resumed, fetches):
+    node = Node(tmp_path)
+    node.act(monkeypatch)
+    node.go("fetch", has_ha=True)
+    node.go("fetch", has_ha=True, is_resumed=is_resumed)
+    assert len(node.requests) == fetches
+
+
+def test_keeps_the_data_of_a_standby(tmp_path, monkeypatch):
+    node = Node(tmp_path)
+    monkeypatch.setattr(apply.systemd, "run_systemctl", lambda *_words: None)
+    monkeypatch.setattr(apply.shutil, "chown", lambda *_words: None)
+    apply.set_standby_data_aside(node.params["node"])
+    assert node.has() == ("", ["now"]) and node.data.is_dir()
+
+
+def test_reserves_the_timelines_of_the_own_stanza_during_recovery(tmp_path):
+    job, wal = Job(tmp_path, Repository("db1"), ha=True), tmp_path / "pg_wal"
+    job.pgbackrest.info = lambda: {"db1": {"archive": [{"max": None}, {"max": "0000000A0000000000000007"}]}}
+    wal.mkdir()
+    with fetch._reserve_archived_timelines(job, {"folder": str(tmp_path), "timeline": 8}):
+        assert sorted(path.name for path in wal.iterdir()) == ["00000009.history", "0000000A.history"]
+    assert list(wal.iterdir()) == []
