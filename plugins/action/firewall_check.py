@@ -109,6 +109,9 @@ class ActionModule(InventoryCheck):
             ports.append(
                 {"variable": "citus_port", "port": parse_integer_or_default(node.get("citus_port", options), 5432)}
             )
+            if node.has_ha():
+                api_port = parse_integer_or_default(node.get("citus_patroni_port", options), 8008)
+                ports.append({"variable": "citus_patroni_port", "port": api_port})
             networks = {"citus_port": _list_pg_hba_client_networks(node)}
         return firewall_ports.Host(
             name=name,
@@ -137,6 +140,7 @@ class ActionModule(InventoryCheck):
                 [*_list_deployment_hosts(monitored), *self._groups["app"]],
             ),
             "citus_port": self._groups["citus"],
+            "citus_patroni_port": self._groups["citus"],
             **dict.fromkeys(monitoring_host.MACHINE_VARIABLES, self._groups["monitoring"]),
         }
 

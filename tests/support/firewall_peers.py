@@ -53,6 +53,9 @@ def _list_ports(target, other):
         rules = [rule["address"] for rule in each.vars["citus_hba"] if rule.get("address")]
         is_allowed = other.nodes or _is_in_allowlist(each.vars, other, each.vars["citus_client_networks"], rules)
         yield f"the PostgreSQL of {each}", each.vars, each.vars["citus_address"], each.vars["citus_port"], is_allowed
+        if each.vars["citus_ha"]:
+            port = each.vars["citus_patroni_port"]
+            yield f"the Patroni of {each}", each.vars, each.vars["citus_address"], port, other.nodes
     for unit, (address, port) in (target.monitored.units if target.monitored else {}).items():
         if unit.endswith("-exporter.service"):
             is_allowed = other.runs_prometheus or _is_in_allowlist(target.monitored.vars, other)

@@ -42,6 +42,10 @@ def allowed_sources(tmp_path_factory):
     }
     common = {"cistern_firewall": True, "redis_password": "of the test", "citus_password": "of the test"}
     common["cistern_monitoring"] = True
+    return compute_allowed_sources(directory, common, children)
+
+
+def compute_allowed_sources(directory, common, children):
     (directory / "hosts.json").write_text(json.dumps({"all": {"vars": common, "children": children}}), encoding="utf-8")
     tasks = [
         {"cistern.core.firewall_check": {}, "register": "checked"},
@@ -88,3 +92,14 @@ def test_exporter_ports_allow_only_the_monitoring_hosts(allowed_sources):
     assert allowed_sources["h6"] == {5432: [], 9100: [MONITORING], 9187: [MONITORING]}
     # The web interfaces are not filtered; monitoring_bind controls access to them.
     assert allowed_sources["h9"] == {9100: []}
+
+
+def test_patroni_port_allows_only_citus_nodes_and_postgresql_port_allows_standbys(tmp_path):
+    common = {"cistern_firewall": True, "citus_ha": True, "citus_patroni_port": 8009, "firewall_allow": [APP]}
+    peers = ["192.0.2.2", "192.0.2.3", "192.0.2.4"]
+    members = {
+        "citus_coordinator": {"hosts": hosts("192.0.2.1", peers[0])},
+        "citus_worker": {"hosts": hosts(*peers[1:], citus_group=1)},
+    }
+    found = compute_allowed_sources(tmp_path, common, {"citus": {"children": members}})
+    assert (found["h1"][8009], found["h1"][5432]) == (peers, [*peers, APP])
