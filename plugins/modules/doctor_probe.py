@@ -69,6 +69,15 @@ options:
       database: {description: The Citus database., type: str, required: true}
       data_dir: {description: The data directory., type: path, required: true}
       packages: {description: The PostgreSQL and Citus packages., type: list, elements: str, required: true}
+      patroni:
+        description: The node's Patroni service, with high availability.
+        type: dict
+        suboptions:
+          address: {description: Address of the REST API., type: str, required: true}
+          port: {description: Port of the REST API., type: int, required: true}
+          config: {description: Path of the configuration file., type: path, required: true}
+          is_synchronous: {description: Whether replication is synchronous., type: bool, required: true}
+          tls: {description: "Paths of C(ca), C(certificate) and C(key).", type: dict, required: true}
 """
 EXAMPLES = r"""
 - name: Inspect the host
@@ -120,6 +129,16 @@ SPEC = {
             "database": {"type": "str", "required": True},
             "data_dir": {"type": "path", "required": True},
             "packages": {"type": "list", "elements": "str", "required": True},
+            "patroni": {
+                "type": "dict",
+                "options": {
+                    "address": {"type": "str", "required": True},
+                    "port": {"type": "int", "required": True},
+                    "config": {"type": "path", "required": True},
+                    "is_synchronous": {"type": "bool", "required": True},
+                    "tls": {"type": "dict", "required": True},
+                },
+            },
         },
     },
 }

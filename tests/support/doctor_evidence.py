@@ -199,6 +199,40 @@ def make_healthy_deployment():
     return want, evidence
 
 
+def make_healthy_citus_groups():
+    """Return (want, evidence) for groups 0 (db1, db2) and 1 (db3, db4) after failovers: db2 and db4 are primaries."""
+    want, evidence = make_healthy_deployment()
+    names = {f"db{n}": f"192.0.2.{14 + n}" for n in range(1, 5)}
+    nodes = [
+        {"host": name, "address": address, "port": 5432, "state": "present", "group": index // 2}
+        for index, (name, address) in enumerate(names.items())
+    ]
+    want["cluster"] = {"ha": True, "database": "chat", "nodes": nodes, "coordinator": nodes[0]}
+    registered = [{**node, "id": node["group"] + 1, "synced": True} for node in nodes[1::2]]
+    healthy = {"reachable": True, "active": True, "synced": True, "reply": "off"}
+    template = evidence["db1"]
+    for node in nodes:
+        name, address = node["host"], node["address"]
+        standby, primary = (each["host"] for each in nodes if each["group"] == node["group"])
+        want["hosts"][name] = {
+            "machine": f"{address} 22",
+            "citus": {
+                "unit": "patroni@17-citus.service", "log": "", "addresses": [address], "port": 5432,
+                "patroni": {"config": "/etc/patroni/17-citus.yml", "is_synchronous": True},
+            },
+        }  # fmt: skip
+        evidence[name] = copy.deepcopy(template)
+        group = {"leader": primary, "streaming": [standby], "candidates": [standby], "is_paused": False}
+        role = "primary" if name == primary else "standby"
+        evidence[name]["citus"]["metadata"].update(group=node["group"], nodes=registered)
+        evidence[name]["citus"].update(
+            sockets=[{"address": address, "port": 5432, "pid": 0, "program": ""}],
+            nodes={f"{each['address']} 5432": {**healthy} for each in registered} if name == "db2" else {},
+            member={"role": role, "group": group, "api_error": "", "etcd_error": ""},
+        )
+    return want, evidence
+
+
 def apply_overrides(base, change):
     return drop_removed_keys(deep_merge(base, change))
 

@@ -4,8 +4,10 @@ import json
 import socket
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import data_directory, membership
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
-from ansible_collections.cistern.core.plugins.module_utils.host import facts, logs
+from ansible_collections.cistern.core.plugins.module_utils.host import facts, logs, reading, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 
 CONNECT_TIMEOUT_MS = 2000
 # On the coordinator, returns each node's state, queried over Citus' own connections as in citus/cluster.py.
@@ -27,12 +29,20 @@ def collect_citus_node_state(want, sockets):
     bound = {each["address"] for each in listeners}
     data = data_directory.inspect_data_directory(want["data_dir"])
     metadata = _read_metadata(want, data)
-    is_coordinator = metadata and metadata["group"] == 0 and metadata["nodes"]
+    member = _read_member_state(want) if want.get("patroni") else None
+    is_primary = member is None or member["role"] == "primary"
+    is_coordinator = is_primary and metadata and metadata["group"] == 0 and metadata["nodes"]
+    unit = doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"])
+    if member:
+        # The unit's main process is Patroni, not PostgreSQL.
+        pid = reading.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").partition("\n")[0]
+        unit["replaced"] = systemd.find_binary_replaced_since_process_start(pid) if member["role"] else ""
     return {
+        **({"member": member} if member else {}),
         "data": data,
         "metadata": metadata,
         "nodes": run_json_query(want, NODES_QUERY) if is_coordinator else {},
-        "unit": doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"]),
+        "unit": unit,
         "sockets": listeners,
         "endpoints": {
             f"{address} {want['port']}": {"connects": bool(bound & {"*", "0.0.0.0", "::", *_resolve_address(address)})}
@@ -41,6 +51,31 @@ def collect_citus_node_state(want, sockets):
         "packages": facts.query_package_versions(want["packages"]),
         "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
     }
+
+
+def _read_member_state(want):
+    """Return {role, group, api_error, etcd_error} for a node with high availability.
+
+    `role` is "primary", "standby" or, if PostgreSQL cannot be queried, None. `group` has the fields of
+    patroni.contract.Group, and is None after either error.
+    """
+    role = run_json_query(want, "SELECT to_json(CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'primary' END)")
+    state = {"role": role, "group": None, "api_error": "", "etcd_error": ""}
+    patroni = want["patroni"]
+    request = {
+        "address": patroni["address"],
+        "tls": patroni["tls"],
+        "patroni": {"port": patroni["port"], "settings": {"synchronous_mode": patroni["is_synchronous"]}},
+    }
+    try:
+        # Unlike /cluster, this endpoint does not query etcd.
+        api.send_request(request, "GET", "/patroni")
+    except api.ApiError as error:
+        return {**state, "api_error": strip_error_code(error)}
+    try:
+        return {**state, "group": api.read_group(request)._asdict()}
+    except api.ApiError as error:
+        return {**state, "etcd_error": strip_error_code(error)}
 
 
 def _read_metadata(want, data):

@@ -102,11 +102,11 @@ def _parse_unit_state(properties, boot) -> UnitState:
         "reload": properties.get("NeedDaemonReload") == "yes",
         "pid": pid,
         "started": boot + started / 1e6 if started else 0,
-        "replaced": _find_binary_replaced_since_process_start(pid),
+        "replaced": find_binary_replaced_since_process_start(pid),
     }
 
 
-def _find_binary_replaced_since_process_start(pid):
+def find_binary_replaced_since_process_start(pid):
     try:
         if os.readlink(f"/proc/{pid}/exe").endswith(" (deleted)"):
             return "its program"

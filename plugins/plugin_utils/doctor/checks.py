@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import (
     access,
     application,
+    citus_ha,
     database,
     hosts,
     members,
@@ -33,6 +34,7 @@ CHECKS = (
     performance,
     application,
     database,
+    citus_ha,
 )
 
 
@@ -43,10 +45,11 @@ def collect_findings(want, evidence):
     `evidence` is {host: result of the doctor_probe module}.
     """
     case, order = Diagnosis(want, evidence), list(evidence)
-    redundant = replication.find_replica_hosts(case)
+    replicas, standbys = replication.find_replica_hosts(case), citus_ha.find_standby_hosts(case)
     findings = [
         each._replace(severity="warning")
-        if each.host in redundant and load_finding_definitions()[each.id].get("warning_on_replica")
+        if each.host in (standbys if each.id.startswith("citus-") else replicas)
+        and load_finding_definitions()[each.id].get("warning_on_replica")
         else each
         for module in CHECKS
         for each in module.collect_findings(case)

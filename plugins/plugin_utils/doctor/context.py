@@ -40,7 +40,7 @@ def load_finding_definitions():
     """Return the problem types that the doctor playbook can report, from findings.yml: {id: definition}.
 
     A definition has the severity, the component (`part`) and an explanation (`means`). With `warning_on_replica`, the
-    severity is lowered to a warning if the host is a replica.
+    severity is lowered to a warning if the host is a Redis replica or, for a Citus finding, a standby.
     """
     return role_files.load_yaml_file(DATA)["__doctor_findings"]
 

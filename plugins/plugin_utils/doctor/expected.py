@@ -1,12 +1,15 @@
 """Derive the options of doctor_probe from the inventory: units, paths, addresses and passwords."""
 
 from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import format_unit_name
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
 from ansible_collections.cistern.core.plugins.module_utils.redis import trust
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file as app_env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import InvalidVariables
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.groups import merge_patroni_config
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, instance, tls
 
 CITUS_TLS_DIRECTORY = "/etc/ssl/cistern-citus"
@@ -113,6 +116,24 @@ def describe_expected_citus_node(variables):
         "data_dir": variables["citus_data_dir"],
         "certificates": [f"{CITUS_TLS_DIRECTORY}/node.crt", f"{CITUS_TLS_DIRECTORY}/ca.crt"],
         "packages": _list_held_apt_packages(variables),
+        **(_describe_expected_patroni(variables) if boolean(variables["citus_ha"], strict=False) else {}),
+    }
+
+
+def _describe_expected_patroni(variables):
+    version, cluster = variables["postgresql_version"], variables["citus_cluster"]
+    files = {"ca": "ca.crt", "certificate": "node.crt", "key": "node.key"}
+    return {
+        "unit": format_unit_name(version, cluster),
+        # PostgreSQL logs to the journal of the unit.
+        "log": "",
+        "patroni": {
+            "address": variables["citus_address"],
+            "port": int(variables["citus_patroni_port"]),
+            "config": f"/etc/patroni/{version}-{cluster}.yml",
+            "is_synchronous": merge_patroni_config(variables["citus_patroni_config"])["synchronous_mode"],
+            "tls": {key: f"{CITUS_TLS_DIRECTORY}/{name}" for key, name in files.items()},
+        },
     }
 
 

@@ -1,9 +1,9 @@
 """The doctor's findings. Each file in cases/doctor/findings has a case that triggers one finding and a near miss.
 
 `fires` and `quiet` modify a healthy baseline: three instances with Sentinels, a Citus node and an application host, or
-a Redis Cluster for `cluster-*`. `have` overrides the observed state, `want` the desired state, and the value `gone`
-removes a key. `findings` lists all expected findings as "host id". `finding` has the arguments of
-doctor_evidence.assert_finding() for the finding that the file is named after.
+a Redis Cluster for `cluster-*`, or two Citus groups for HA_FINDINGS. `have` overrides the observed state, `want` the
+desired state, and the value `gone` removes a key. `findings` lists all expected findings as "host id". `finding` has
+the arguments of doctor_evidence.assert_finding() for the finding that the file is named after.
 """
 
 import json
@@ -22,16 +22,19 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import context
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import variables as doctor_variables
 from case_files import Cases
-from doctor_evidence import LIMITS, assert_finding, evaluate_changes, make_healthy_deployment
+from doctor_evidence import LIMITS, assert_finding, evaluate_changes, make_healthy_citus_groups, make_healthy_deployment
 from messages import parse_expected_messages
 
 ROOT = Path(__file__).resolve().parents[3]
 PAGE = ROOT / "docs/doctor.md"
 CASES = Cases("doctor/findings", "fires", "quiet")
+HA_FINDINGS = re.compile(r"citus-(no-|multiple-|standby-|patroni-|etcd-)")
 
 
 def evaluate_case(path, part):
     """Return (findings, evidence) for the "fires" or "quiet" part of a case file."""
+    if HA_FINDINGS.match(path.stem):
+        return evaluate_changes(CASES.read(path)[part], make_healthy_citus_groups)
     return evaluate_changes(
         CASES.read(path)[part],
         doctor_cluster.make_healthy_cluster if path.stem.startswith("cluster-") else make_healthy_deployment,

@@ -164,9 +164,9 @@ __doctor_findings:
   env-database-refused: {severity: critical, part: Application, means: logging in with DATABASE_URL fails}
 
   # Citus nodes and certificates
-  citus-missing: {severity: critical, part: Database, means: PostgreSQL is not installed}
-  citus-failed: {severity: critical, part: Database, means: the unit has failed}
-  citus-stopped: {severity: critical, part: Database, means: the unit is stopped}
+  citus-missing: {severity: critical, part: Database, means: PostgreSQL is not installed, warning_on_replica: true}
+  citus-failed: {severity: critical, part: Database, means: the unit has failed, warning_on_replica: true}
+  citus-stopped: {severity: critical, part: Database, means: the unit is stopped, warning_on_replica: true}
   citus-restarted: {severity: warning, part: Database, means: systemd restarted the service after a failure}
   citus-not-enabled: {severity: warning, part: Database, means: the unit does not start at boot}
   citus-restart-pending: {severity: warning, part: Database, means: the server has not been restarted since an upgrade}
@@ -175,11 +175,18 @@ __doctor_findings:
   citus-shards-missing: {severity: critical, part: Database, means: shards or the shard map are missing}
   citus-node-mismatch: {severity: critical, part: Database, means: a node holds the data of another node or cluster}
   citus-data-missing: {severity: critical, part: Database, means: the data directory is missing or incomplete}
-  citus-node-unreachable: {severity: critical, part: Database, means: a running node cannot be queried}
+  citus-node-unreachable: {severity: critical, part: Database, means: a running node cannot be queried, warning_on_replica: true}
   citus-node-inactive: {severity: critical, part: Database, means: a node is disabled in the Citus metadata}
   citus-read-only: {severity: critical, part: Database, means: a node rejects writes}
+  citus-no-primary: {severity: critical, part: Database, means: a group has no primary}
+  citus-multiple-primaries: {severity: critical, part: Database, means: a group has more than one primary}
+  citus-standby-not-streaming: {severity: warning, part: Database, means: a standby does not replicate from its primary}
+  citus-no-failover-candidate: {severity: warning, part: Database, means: a group has no standby that Patroni can promote (by default a synchronous one)}
+  citus-patroni-unavailable: {severity: warning, part: Database, means: Patroni's REST API does not respond}
+  citus-patroni-paused: {severity: warning, part: Database, means: automatic failover is paused}
+  citus-etcd-unavailable: {severity: warning, part: Database, means: Patroni cannot read from etcd}
   citus-metadata-stale: {severity: warning, part: Database, means: a worker's metadata is outdated}
-  citus-not-listening: {severity: critical, part: Database, means: PostgreSQL is not listening on an inventory address}
+  citus-not-listening: {severity: critical, part: Database, means: PostgreSQL is not listening on an inventory address, warning_on_replica: true}
   certificate-missing: {severity: critical, part: Database, means: a server's certificate is missing or invalid}
   certificate-expired: {severity: critical, part: Database, means: a server's certificate has expired}
   certificate-expiring: {severity: warning, part: Database, means: a server's certificate expires soon}

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
     format_port_test_command,
     quote_shell_argument,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import access
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import access, citus_ha
 
 DAY = 86400
 
@@ -35,13 +35,16 @@ def _check_citus_data_loss(case):
     The suggested commands never accept the loss or start a restore: the operator must decide that.
     """
     nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
+    standbys, unclear = citus_ha.find_standby_hosts(case), citus_ha.find_hosts_without_single_primary(case)
+    # Only primaries are in pg_dist_node, and a standby that has lost its data can be copied again.
+    nodes = [node for node in nodes if node["host"] not in standbys]
     states = {node["host"]: case.get_observed_state(node["host"], "citus") or {} for node in nodes}
     members = [
         membership.Member(node["host"], f"{node['address']} {node['port']}", states[node["host"]]["metadata"])
         for node in nodes
-        if states[node["host"]].get("metadata")
+        if states[node["host"]].get("metadata") and node["host"] not in unclear
     ]
-    has_coordinator = members and members[0].host == nodes[0]["host"]
+    has_coordinator = members and members[0].host == nodes[0]["host"] and not nodes[0].get("group")
     damage = membership.find_nodes_with_lost_or_foreign_data(members[0], members[1:]) if has_coordinator else {}
     preview = case.format_playbook_command("citus", "--check")
     for host, state in states.items():
@@ -63,23 +66,26 @@ def _check_citus_node_health(case):
 
     The state of each node comes from the coordinator.
     """
-    coordinator = (case.want["cluster"].get("coordinator") or {}).get("host")
+    coordinator, standbys = citus_ha.find_coordinator_host(case), citus_ha.find_standby_hosts(case)
     view = (case.get_observed_state(coordinator, "citus") or {}).get("nodes", {})
     nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
     # These have findings of their own, and can make the coordinator's query time out.
     down = [node for node in nodes if _is_citus_node_down(case, node["host"])]
+    may_time_out = any(node["host"] not in standbys for node in down)
     for node in [each for each in nodes if each not in down]:
         own, name = case.get_observed_state(node["host"], "citus"), node["host"]
         # With --limit, the node may be known only through the coordinator.
         host = name if own else coordinator
         state, fix = (view or {}).get(f"{node['address']} {node['port']}"), case.format_playbook_command("citus")
-        if own and (own["metadata"] is None or (name == coordinator and view is None and not down)):
-            log = f"tail --lines 30 {quote_shell_argument(case.want['hosts'][host]['citus']['log'])}"
+        if own and (own["metadata"] is None or (name == coordinator and view is None and not may_time_out)):
+            log = citus_ha.format_log_command(case.want["hosts"][host]["citus"])
             yield case.make_finding("citus-node-unreachable", host, f"Queries on {name} fail or time out.", {}, log)
         elif not state:
             continue
         elif not state["reachable"]:
             text = f"The coordinator cannot query {name}."
+            # This is critical even if the registered node has become a standby.
+            host = coordinator if name in standbys else host
             yield case.make_finding("citus-node-unreachable", host, text, {"error": state["reply"]}, fix)
         elif not state["active"]:
             text = f"{name} is inactive, so queries that need its shards fail."
@@ -117,9 +123,11 @@ def _check_package_upgrades(case, host, want, state):
     yield from sorted(found, key=lambda each: each.severity, reverse=True)[:1]
     if state["unit"]["active"] == "active" and state["unit"]["replaced"]:
         message = f"PostgreSQL needs a restart because an upgrade replaced {state['unit']['replaced']}."
-        yield case.make_finding(
-            "citus-restart-pending", host, message, {}, f"systemctl restart {quote_shell_argument(want['unit'])}"
-        )
+        restart = f"systemctl restart {quote_shell_argument(want['unit'])}"
+        if want.get("patroni"):
+            target = quote_shell_argument(f"cistern_target={host}")
+            restart = case.format_playbook_command("citus_restart", f"-e {target}")
+        yield case.make_finding("citus-restart-pending", host, message, {}, restart)
 
 
 def _check_application_database_connection(case, host, database):
@@ -153,7 +161,7 @@ def _check_application_database_connection(case, host, database):
 
 def _is_coordinator_down(case):
     """Whether the Citus coordinator's service is known to be down, which a separate finding reports."""
-    coordinator = (case.want["cluster"].get("coordinator") or {}).get("host")
+    coordinator = citus_ha.find_coordinator_host(case)
     return (case.get_observed_state(coordinator, "citus") or {"unit": {"active": "active"}})["unit"][
         "active"
     ] != "active"

@@ -31,7 +31,7 @@ def _check_systemd_unit(case, part, host, want, state):
     if part == "citus" and not state["data"]["is_initialized"]:
         start = case.format_reprovision_command(host, "--check", part=part)
     running = unit["active"] in ("active", "reloading")
-    name = NAMES[part]
+    name = "Patroni" if want.get("patroni") else NAMES[part]
     if unit["load"] == "not-found":
         yield case.make_finding(f"{part}-missing", host, f"{name} is not installed.", {"unit": want["unit"]}, fix)
     elif state.get("blocked"):

@@ -1,0 +1,11 @@
+fires:
+  have:
+    db1: {citus: {member: {group: null, etcd_error: timed out}}}
+    db2: {citus: {member: {group: null, etcd_error: timed out}}}
+  findings: [db1 citus-etcd-unavailable, db2 citus-etcd-unavailable]
+  finding:
+    evidence: [timed out]
+    fix: journalctl --unit patroni@17-citus.service --lines 30
+quiet:
+  have:
+    db1: {citus: {member: {etcd_error: ''}}}

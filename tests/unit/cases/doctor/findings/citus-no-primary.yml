@@ -1,0 +1,11 @@
+fires:
+  have:
+    db3: {citus: {member: {group: {leader: ''}}}}
+    db4: {citus: {member: {role: standby, group: {leader: ''}}}}
+  findings: [db3 citus-no-primary]
+  finding:
+    message: [1]
+    fix: runuser -u postgres -- patronictl -c /etc/patroni/17-citus.yml list
+quiet:
+  have:
+    db4: gone
