@@ -19,6 +19,9 @@ added:
   - >-
     Monitoring with Prometheus, Alertmanager, dashboards and a runbook for each alert. ``playbooks/doctor.yml`` runs a read-only health
     check and suggests fixes.
+  - >-
+    With ``citus_ha``, the firewall restricts Patroni's port to the Citus nodes, and the doctor, alerts and Citus dashboard follow the
+    current primaries and report problems with standbys, Patroni and etcd.
   - Cache key families with warming, invalidation and usage reports, a generated ``.env`` file for applications, and an example chat application.
   - >-
     The ``app_env`` role installs ``python3-dotenv``, ``python3-redis`` and, with Citus, ``python3-psycopg2`` for the doctor, unless

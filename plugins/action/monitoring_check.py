@@ -6,6 +6,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -163,10 +164,13 @@ class ActionModule(InventoryCheck):
             return None
         database = node.get("citus_database", citus_schema.load_role_argument_spec())
         backup = bool(node.values.get("citus_backup"))
+        config = node.values.get("citus_patroni_config")
+        patroni = citus_groups.merge_patroni_config(config if isinstance(config, dict) else {})
         return {
             **node.describe_endpoint(citus_schema.load_role_argument_spec()),
             "database": database,
             "backup": backup,
+            "is_synchronous": patroni["synchronous_mode"],
         }
 
     def _describe_deployment(self, name, deployment, instances):

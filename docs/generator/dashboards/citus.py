@@ -15,6 +15,8 @@ from generator.dashboards.panels import (
 
 OF = 'instance=~"$instance"'
 AT = f'job="postgresql", {OF}'
+# Standby coordinators report the same nodes as the primary.
+NODES = 'min by (node, port) (citus_node_active{job="postgresql"})'
 
 
 def build_citus_dashboard():
@@ -25,18 +27,14 @@ def build_citus_dashboard():
         [
             build_row("Current status"),
             build_stat("Servers down", f"count(pg_up{{{AT}}} == 0) or vector(0)", steps=color_red_from(1)),
-            build_stat(
-                "Inactive nodes",
-                'count(citus_node_active{job="postgresql"} == 0) or vector(0)',
-                steps=color_red_from(1),
-            ),
+            build_stat("Inactive nodes", f"count({NODES} == 0) or vector(0)", steps=color_red_from(1)),
             build_stat(
                 "Metadata not synced",
-                'count(citus_node_metadata_synced{job="postgresql"} == 0) or vector(0)',
+                'count(min by (node, port) (citus_node_metadata_synced{job="postgresql"}) == 0) or vector(0)',
                 steps=color_red_from(1),
             ),
-            build_stat("Nodes", 'count(citus_node_active{job="postgresql"})', steps=color_green_from(1)),
-            build_stat("Shards", 'sum(citus_placement_shards{job="postgresql"})'),
+            build_stat("Nodes", f"count({NODES})", steps=color_green_from(1)),
+            build_stat("Shards", 'sum(max by (node) (citus_placement_shards{job="postgresql"}))'),
             build_stat("Size", f"sum(pg_database_size_bytes{{{AT}}})", "bytes"),
             build_stat("Transactions", f"sum(instance:postgresql_transactions:rate5m{{{OF}}})", "ops"),
             build_stat(
@@ -63,6 +61,23 @@ def build_citus_dashboard():
             ),
             build_graph(
                 "Transactions", (f"instance:postgresql_transactions:rate5m{{{OF}}}", "{{instance}}"), unit="ops"
+            ),
+            build_row("High availability"),
+            build_timeline(
+                "Role",
+                f"citus_ha_standby{{{AT}}}",
+                "{{instance}} (group {{citus_group}})",
+                {0: ("primary", "green"), 1: ("standby", "blue")},
+            ),
+            build_graph(
+                "Synchronous standbys",
+                (f"max by (citus_group) (citus_ha_synchronous_standbys{{{AT}}})", "group {{citus_group}}"),
+            ),
+            build_graph(
+                "Replication lag",
+                (f"citus_ha_replay_lag_bytes{{{AT}}}", "{{standby}}"),
+                unit="bytes",
+                threshold="replica_lag_bytes",
             ),
             build_row("Connections and transactions"),
             build_graph(

@@ -57,6 +57,14 @@ PROBLEMS = {
     "CLUSTER_REPLICAS_MISSING": Problem(WARNING, ["cluster-replicas-missing"], ["RedisShardReplicasMissing"]),
     "CLUSTER_REPLICA_LINK_DOWN": Problem(WARNING, ["replication-link-down"], ["RedisReplicationLinkDown"]),
     "CITUS_METADATA_NOT_SYNCED": Problem(WARNING, ["citus-metadata-stale"], ["CitusMetadataNotSynced"]),
+    "CITUS_STANDBY_NOT_STREAMING": Problem(
+        WARNING, ["citus-standby-not-streaming", "citus-stopped"], ["CitusStandbyNotStreaming"]
+    ),
+    "CITUS_FAILOVER_UNAVAILABLE": Problem(
+        WARNING,
+        ["citus-no-failover-candidate", "citus-patroni-paused", "citus-patroni-unavailable", "citus-etcd-unavailable"],
+        ["CitusNoSynchronousStandby", "CitusFailoverServiceDown"],
+    ),
 }
 
 

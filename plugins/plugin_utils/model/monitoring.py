@@ -32,6 +32,7 @@ SYSUSERS = "/etc/sysusers.d/cistern-exporter.conf"
 REDIS_PASSWORD = "/etc/cistern/cistern-exporter.password"
 REDIS_WRAPPER = f"{LIBRARY}/redis-exporter-passwords"
 CITUS_QUERIES = "/etc/cistern/postgres-exporter-citus.yml"
+CITUS_HA_QUERIES = "/etc/cistern/postgres-exporter-citus-ha.yml"
 PROMETHEUS_CONFIG = "/etc/prometheus/prometheus.yml"
 ALERTMANAGER_CONFIG = "/etc/prometheus/alertmanager.yml"
 # Files that match these patterns and are no longer declared are removed.
@@ -214,7 +215,12 @@ class Monitoring(Model):
 
     def _describe_postgres_exporter(self):
         drop_in, unit = self._describe_exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])
-        return [build_file_spec("/etc/cistern", "0755"), _build_static_file_spec(CITUS_QUERIES), drop_in], [unit]
+        queries = _build_static_file_spec(CITUS_QUERIES)
+        if self.machine["postgresql"].get("group") is not None:
+            # The exporter reads only one file.
+            sources = (role_files.ROLES / f"monitoring/files{path}" for path in (CITUS_QUERIES, CITUS_HA_QUERIES))
+            queries = build_file_spec(CITUS_QUERIES, content="".join(each.read_text("utf-8") for each in sources))
+        return [build_file_spec("/etc/cistern", "0755"), queries, drop_in], [unit]
 
     def _describe_prometheus(self):
         bind, shipped = self["monitoring_bind"], role_files.ROLES / "monitoring/files"

@@ -242,9 +242,18 @@ def build_scrape_targets(hosts, options):
         ]
         # The exporter scrapes only one server per machine.
         found["postgresql"] += [
-            _build_scrape_target(host, "postgresql", options, deployment="citus") for host in members if host.node
+            _build_scrape_target(host, "postgresql", options, deployment="citus", **_build_group_labels(host.node))
+            for host in members
+            if host.node
         ][:1]
     return {job: entries for job, entries in found.items() if entries}
+
+
+def _build_group_labels(node):
+    """Return the target labels of a Citus node with high availability, or {} for any other node."""
+    if node.get("group") is None:
+        return {}
+    return {"citus_group": str(node["group"]), "citus_replication": "sync" if node["is_synchronous"] else "async"}
 
 
 def _build_scrape_target(host, exporter, options, uri=None, **labels):

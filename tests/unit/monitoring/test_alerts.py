@@ -112,21 +112,24 @@ def test_backup_jobs_export_every_metric_that_rules_use(metrics):
     assert used and used <= set(metrics.METRICS)
 
 
+def load_exporter_queries():
+    paths = ROOT.glob("roles/monitoring/files/etc/cistern/postgres-exporter-citus*.yml")
+    return yaml.safe_load("".join(path.read_text(encoding="utf-8") for path in paths))
+
+
 def test_citus_exporter_queries_provide_every_metric_that_rules_use():
-    path = ROOT / "roles/monitoring/files/etc/cistern/postgres-exporter-citus.yml"
-    exporter_queries = yaml.safe_load(path.read_text(encoding="utf-8"))
+    exporter_queries = load_exporter_queries()
     exported = {
         f"{name}_{column}" for name, each in exporter_queries.items() for metric in each["metrics"] for column in metric
     }
     used = {name for rule in queries.iter_rules() for name in re.findall(r"(?<![\w:])citus_\w+", rule["expr"])}
-    assert used and used <= exported
+    assert used and used - {"citus_group", "citus_replication"} <= exported  # These two are target labels.
 
 
 def test_citus_exporter_queries_follow_prometheus_conventions():
     """The exporter names each metric <query>_<column>."""
-    path = ROOT / "roles/monitoring/files/etc/cistern/postgres-exporter-citus.yml"
     text = ""
-    for query, definition in yaml.safe_load(path.read_text(encoding="utf-8")).items():
+    for query, definition in load_exporter_queries().items():
         columns = {name: column for each in definition["metrics"] for name, column in each.items()}
         labels = ",".join(f'{name}="x"' for name, column in columns.items() if column["usage"] == "LABEL")
         for name, column in columns.items():

@@ -195,3 +195,11 @@ def test_unset_exporter_ports_use_their_defaults():
     found = monitoring_inventory.assign_monitoring_services_to_hosts([host], OPTIONS, ["redis1"])["redis1"]
     assert found["listen"] == {"node": "10.0.0.1:9200", "redis": "10.0.0.1:9121", "postgresql": "10.0.0.1:9187"}
     assert (found["is_owner"], found["watches"], found["postgresql"]) == (True, False, None)
+
+
+@pytest.mark.parametrize(("is_synchronous", "mode"), [(True, "sync"), (False, "async")])
+def test_target_with_high_availability_is_labeled_with_its_group_and_replication_mode(is_synchronous, mode):
+    [host] = [each for each in hosts({}) if each.node]
+    member = host._replace(node={**host.node, "group": 0, "is_synchronous": is_synchronous})
+    [target] = monitoring_inventory.build_scrape_targets([member], OPTIONS)["postgresql"]
+    assert target["labels"] == {"instance": "db1", "deployment": "citus", "citus_group": "0", "citus_replication": mode}

@@ -88,3 +88,12 @@ def test_monitoring_error_counts_and_lists_the_resource_conflicts():
         resolve_host("a", {"__monitoring_configured": {"refused": ["x"]}})
     ).splitlines()
     assert summary == Message("INVENTORY_INVALID", 3) and lines == ["- x"] * 3
+
+
+@pytest.mark.parametrize("group", [None, 0])
+def test_exporter_queries_replication_only_with_high_availability(group):
+    machine = {**MACHINE, "postgresql": {**MACHINE["postgresql"], "group": group}}
+    variables = resolve_host("a", {"__monitoring_check": {**CHECK, "machines": {"a": machine}}})
+    [file] = [each for each in SPECS["units"](variables)["files"] if each["path"].endswith("exporter-citus.yml")]
+    queries = yaml.safe_load(render_file("monitoring", variables, file)["content"])
+    assert "citus_node" in queries and ("citus_ha" in queries) == (group == 0)

@@ -14,6 +14,7 @@ connections_ratio: 0.8
 latency_seconds: 0.001
 # Slow log entries in ten minutes.
 slow_commands: 60
+# Replication lag of a Redis replica or a PostgreSQL standby.
 replica_lag_bytes: 10485760
 # Age of the last snapshot while there are unsaved changes.
 snapshot_age_seconds: 86400

@@ -45,7 +45,8 @@ groups:
       - alert: CitusArchiveFailing
         expr: >-
           group by (instance) (max_over_time(cistern_citus_backup_check_success[65m]) == 0)
-          or group by (instance) (citus_archive_waiting_seconds > on () group_left () cistern:threshold:archive_waiting_seconds)
+          or group by (instance) (citus_archive_waiting_seconds > on () group_left () cistern:threshold:archive_waiting_seconds
+          unless on (instance) citus_ha_standby == 1)
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -1,4 +1,4 @@
-# PostgreSQL and Citus nodes.
+# PostgreSQL and Citus nodes. The series citus_ha_standby exists only with citus_ha; see citus_ha.yml.
 groups:
   - name: postgresql
     rules:
@@ -18,7 +18,8 @@ groups:
           + sum by (deployment, instance) (rate(pg_stat_database_blks_read{job="postgresql"}[5m])) > 0)
 
       - alert: PostgresqlDown
-        expr: pg_up{job="postgresql"} == 0
+        # CitusStandbyNotStreaming reports a server whose group has a primary.
+        expr: pg_up{job="postgresql"} == 0 unless on (deployment, citus_group) citus_ha_standby == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -26,7 +27,7 @@ groups:
           description: If it is the coordinator, all queries fail. If it is a worker, queries that need its shards fail.
           runbook_url: docs/alerts/PostgresqlDown.md
       - alert: PostgresqlReadOnly
-        expr: citus_local_read_only{job="postgresql"} == 1
+        expr: citus_local_read_only{job="postgresql"} == 1 unless on (instance) citus_ha_standby == 1
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -34,9 +35,11 @@ groups:
           description: The node is in recovery or has default_transaction_read_only enabled. Writes that involve it fail.
           runbook_url: docs/alerts/PostgresqlReadOnly.md
       - alert: PostgresqlScrapeFailed
+        # Built-in queries of older exporters can fail during recovery.
         expr: >-
           up{job="postgresql"} == 0
-          or on (job, instance) (pg_exporter_last_scrape_error{job="postgresql"} == 1 and on (instance) pg_up{job="postgresql"} == 1)
+          or on (job, instance) (pg_exporter_last_scrape_error{job="postgresql"} == 1 and on (instance) pg_up{job="postgresql"} == 1
+          unless on (instance) citus_ha_standby == 1)
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -63,7 +66,7 @@ groups:
           runbook_url: docs/alerts/PostgresqlLongTransaction.md
       - alert: PostgresqlReplicationSlotLag
         expr: >-
-          max by (deployment, instance, slot_name) (pg_replication_slots_pg_wal_lsn_diff{job="postgresql"})
+          max by (deployment, instance, slot_name) (pg_replication_slots_pg_wal_lsn_diff{job="postgresql"} unless on (instance) citus_ha_standby == 1)
           > on () group_left () cistern:threshold:replication_slot_bytes
         for: 10m
         labels: {severity: warning}
@@ -74,7 +77,8 @@ groups:
       - alert: CitusShardsMissing
         # An exporter that is down on a running machine is no evidence of missing shards.
         expr: >-
-          sum by (deployment) (citus_placement_shards{job="postgresql"}) - sum by (deployment) (citus_local_shards{job="postgresql"}) > 0
+          sum by (deployment) (citus_placement_shards{job="postgresql"} unless on (instance) citus_ha_standby == 1)
+          - sum by (deployment) (citus_local_shards{job="postgresql"} unless on (instance) citus_ha_standby == 1) > 0
           unless on (deployment) (up{job="postgresql"} == 0 and on (instance) up{job="node"} == 1)
         for: 5m
         labels: {severity: critical}
@@ -83,7 +87,7 @@ groups:
           description: Queries that need these shards fail. If a node has lost its data, restore the cluster from a backup.
           runbook_url: docs/alerts/CitusShardsMissing.md
       - alert: CitusNodeInactive
-        expr: min by (deployment, node) (citus_node_active{job="postgresql"}) == 0
+        expr: min by (deployment, node) (citus_node_active{job="postgresql"} unless on (instance) citus_ha_standby == 1) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -91,7 +95,7 @@ groups:
           description: Queries that need its shards fail.
           runbook_url: docs/alerts/CitusNodeInactive.md
       - alert: CitusMetadataNotSynced
-        expr: min by (deployment, node) (citus_node_metadata_synced{job="postgresql"}) == 0
+        expr: min by (deployment, node) (citus_node_metadata_synced{job="postgresql"} unless on (instance) citus_ha_standby == 1) == 0
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -101,7 +105,7 @@ groups:
       - alert: CitusMetricsMissing
         expr: >-
           group by (deployment) (pg_up{job="postgresql"} == 1)
-          unless on (deployment) group by (deployment) (citus_node_active{job="postgresql"})
+          unless on (deployment) group by (deployment) (citus_node_active{job="postgresql"} unless on (instance) citus_ha_standby == 1)
         for: 10m
         labels: {severity: warning}
         annotations:
