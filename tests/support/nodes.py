@@ -8,6 +8,7 @@ import json
 import shlex
 
 import psycopg
+from ansible.module_utils.parsing.convert_bool import boolean
 from inventory import connect_over_ssh, read_host_vars
 
 PREFIXES = ("citus_", "postgresql_", "firewall_")
@@ -21,8 +22,14 @@ def read_nodes(inventory, group="citus"):
 
 
 def get_coordinator(nodes):
-    [found] = [node for node in nodes.values() if node.coordinates]
+    """Return the coordinator. With high availability, this is the current primary of group 0."""
+    [found] = [node for node in nodes.values() if node.coordinates and node.is_primary()]
     return found
+
+
+def list_primaries(nodes):
+    """Return the nodes that belong in pg_dist_node: all except standbys."""
+    return [node for node in nodes.values() if node.is_primary()]
 
 
 def list_workers(nodes):
@@ -35,7 +42,10 @@ class Node:
     def __init__(self, name, host_vars, coordinates):
         self.name, self.vars, self.coordinates = name, host_vars, coordinates
         self.address = host_vars.get("ansible_host", name)
-        self.unit = f"postgresql@{host_vars['postgresql_version']}-{host_vars['citus_cluster']}.service"
+        self.has_ha = boolean(host_vars["citus_ha"])
+        self.group = int(host_vars.get("citus_group") or 0) if self.has_ha else None
+        service = "patroni" if self.has_ha else "postgresql"
+        self.unit = f"{service}@{host_vars['postgresql_version']}-{host_vars['citus_cluster']}.service"
         self.directory = f"/etc/postgresql/{host_vars['postgresql_version']}/{host_vars['citus_cluster']}"
 
     def __repr__(self):
@@ -86,6 +96,20 @@ class Node:
             "connect_timeout": 5,
             "autocommit": True,
         }
+
+    def is_primary(self):
+        """Whether the node currently runs as a primary. Always true without high availability."""
+        try:
+            return not self.has_ha or not self.value("SELECT pg_is_in_recovery() AS v", "postgres")
+        except (AssertionError, RuntimeError):  # PostgreSQL or the machine is down.
+            return False
+
+    def read_log(self, lines):
+        """Return the end of PostgreSQL's log."""
+        if self.has_ha:
+            return self.run(f"journalctl --no-pager --output cat --lines {lines} --unit {self.unit}")
+        name = f"postgresql-{self.vars['postgresql_version']}-{self.vars['citus_cluster']}.log"
+        return self.run(f"tail -n {lines} /var/log/postgresql/{name}")
 
     def started(self):
         """Return pg_postmaster_start_time() as a string."""

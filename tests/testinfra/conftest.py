@@ -70,6 +70,12 @@ def coordinator(cluster):
 
 
 @pytest.fixture(scope="session")
+def primaries(cluster):
+    """The Citus nodes that are not standbys."""
+    return nodes.list_primaries(cluster)
+
+
+@pytest.fixture(scope="session")
 def all_instances(pytestconfig):
     """All instances, by name."""
     return _read_instances(pytestconfig)

@@ -73,8 +73,9 @@ def test_server_files_have_expected_owners_and_modes(node):
         f"/usr/lib/postgresql/{version}/lib": "root 755",
         node.value("SELECT current_setting('data_directory') AS v"): "postgres 700",
         f"{node.directory}/pg_hba.conf": "postgres 640",
-        f"/var/log/postgresql/postgresql-{version}-{cluster}.log": "postgres 640",
     }
+    if not node.has_ha:  # Under Patroni, PostgreSQL logs to the journal.
+        modes[f"/var/log/postgresql/postgresql-{version}-{cluster}.log"] = "postgres 640"
     assert node.run(f"stat --format '%U %a' {' '.join(modes)}").splitlines() == list(modes.values())
 
 
@@ -84,13 +85,13 @@ def test_no_pending_restart_or_configuration_errors(node):
     assert node.rows("SELECT line_number, error FROM pg_hba_file_rules WHERE error IS NOT NULL") == []
 
 
-def test_max_connections_is_large_enough_for_clients_and_connections_from_all_citus_nodes(node, cluster):
+def test_max_connections_is_large_enough_for_clients_and_connections_from_all_citus_nodes(node, primaries):
     settings = {
         name: int(node.value(f"SELECT current_setting('{name}') AS v"))
         for name in ("max_connections", "citus.max_shared_pool_size", "max_prepared_transactions", "max_wal_senders")
     }
     clients = node.vars["citus_max_client_connections"]
-    assert settings["max_connections"] >= len(cluster) * settings["citus.max_shared_pool_size"] + clients
+    assert settings["max_connections"] >= len(primaries) * settings["citus.max_shared_pool_size"] + clients
     assert settings["max_prepared_transactions"] >= settings["max_connections"]
 
 
@@ -116,29 +117,29 @@ def test_packages_have_the_declared_version_and_holds(node):
     )
 
 
-def test_node_metadata_lists_all_inventory_nodes(node, cluster):
+def test_node_metadata_lists_all_inventory_nodes(node, primaries):
     registered = {
         (row["nodename"], row["nodeport"]): row
         for row in node.rows("SELECT nodename, nodeport, groupid, isactive, metadatasynced FROM pg_dist_node")
     }
-    wanted = {(each.vars["citus_address"], each.vars["citus_port"]): each for each in cluster.values()}
+    wanted = {(each.vars["citus_address"], each.vars["citus_port"]): each for each in primaries}
     assert set(registered) == set(wanted)
     for endpoint, each in wanted.items():
         assert (registered[endpoint]["groupid"] == 0) == each.coordinates
         assert registered[endpoint]["isactive"] and registered[endpoint]["metadatasynced"]
 
 
-def test_all_nodes_can_connect_to_each_other(coordinator, cluster):
+def test_all_nodes_can_connect_to_each_other(coordinator, primaries):
     health = coordinator.rows("SELECT * FROM citus_check_cluster_node_health()")
-    assert len(health) == len(cluster) ** 2 and all(row["result"] is True for row in health), health
+    assert len(health) == len(primaries) ** 2 and all(row["result"] is True for row in health), health
 
 
-def test_nodes_authenticate_with_client_certificates(coordinator, cluster):
+def test_nodes_authenticate_with_client_certificates(coordinator, primaries):
     seen = coordinator.rows(
         "SELECT result FROM run_command_on_all_nodes($q$SELECT ssl::text || ' ' || coalesce(client_dn, '') "
         "FROM pg_stat_ssl WHERE pid = pg_backend_pid()$q$)"
     )
-    assert [row["result"] for row in seen] == ["true /CN=citus-node"] * len(cluster)
+    assert [row["result"] for row in seen] == ["true /CN=citus-node"] * len(primaries)
 
 
 def test_application_login_requires_tls_and_its_own_credentials(node):

@@ -38,6 +38,15 @@ NODE_LOGINS = {
     "role without a pg_hba rule": ("node certificate", "cistern-exporter", {}, NO_ENTRY),
     "another database": ("node certificate", "postgres", {"dbname": "postgres"}, NO_ENTRY),
     "replication": ("node certificate", "postgres", {"replication": "true"}, NO_ENTRY),
+    "template database": ("node certificate", "postgres", {"dbname": "template1"}, NO_ENTRY),
+    "replication without a certificate": (None, "postgres", {"replication": "true"}, NO_ENTRY),
+    "replication as the application": ("node certificate", "application", {"replication": "true"}, NO_ENTRY),
+}
+# The expected errors that differ with high availability, where Patroni and the standbys log in as the superuser.
+HA_ERRORS = {
+    "another database": None,
+    "replication": None,
+    "replication without a certificate": "requires a valid client certificate",
 }
 # Logins from other machines. Only the application may connect, from citus_client_networks and with its password.
 CLIENT_LOGINS = {
@@ -132,8 +141,10 @@ def try_login(node, port, certificate, user, overrides):
 
 
 def assert_login_outcome(node, description, attempt, outcome):
-    _certificate, user, _options, expected_error = attempt
-    if expected_error is None:
+    _certificate, user, options, expected_error = attempt
+    if expected_error is None and "replication" in options:
+        assert outcome == "replicates", description
+    elif expected_error is None:
         assert outcome == (node.vars["citus_user"] if user == "application" else user), description
     else:
         assert outcome.startswith("refused: ") and re.search(expected_error, outcome), (description, outcome)
@@ -150,6 +161,8 @@ def find_custom_rules(node, attempt):
 @pytest.mark.parametrize("case", NODE_LOGINS)
 def test_login_from_node_address_requires_node_certificate(node, case, machines, client_certificate, tunnels):
     attempt = NODE_LOGINS[case]
+    if node.has_ha and case in HA_ERRORS:
+        attempt = (*attempt[:3], HA_ERRORS[case])
     certificate = attempt[0] and client_certificate(node, attempt[0])
     if attempt[0] and not certificate:
         pytest.skip("the key of the CA is not on this machine")
@@ -203,6 +216,8 @@ def test_application_cannot_run_privileged_statements(node, ddl_propagation):
 
     Any user can bypass that by disabling DDL propagation. Every statement must then fail the privilege check.
     """
+    if not node.is_primary():
+        pytest.skip("a standby has the privileges of its primary, and rejects writes before it checks them")
     citus_may_reject = ddl_propagation == "on" and not node.coordinates
     with node.connect() as connection:
         connection.execute(f"SET citus.enable_ddl_propagation = {ddl_propagation}")
@@ -215,6 +230,6 @@ def test_application_cannot_run_privileged_statements(node, ddl_propagation):
 
 def test_rejected_logins_are_logged(node):
     """This test depends on the rejected attempts of the previous tests."""
-    log = node.run(f"tail -n 2000 /var/log/postgresql/{node.unit.replace('@', '-').replace('.service', '.log')}")
-    for reason in (NO_ENTRY, "password authentication failed", "certificate verify failed", "must be .*superuser"):
+    log, reasons = node.read_log(2000), [NO_ENTRY, "password authentication failed", "certificate verify failed"]
+    for reason in [*reasons, "must be .*superuser"] if node.is_primary() else reasons:
         assert re.search(reason, log), reason

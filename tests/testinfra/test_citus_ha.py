@@ -1,0 +1,76 @@
+"""Citus groups with high availability. These tests change nothing, so they are safe to run against production."""
+
+import pytest
+from inventory import read_host_vars
+
+# Prints the HTTP status of a GET request, or "rejected". Arguments: the URL, and "yes" to send the node's certificate.
+REQUEST_SCRIPT = """
+import http.client, ssl, sys, urllib.parse
+url, directory = urllib.parse.urlsplit(sys.argv[1]), "/etc/ssl/cistern-citus/"
+context = ssl.create_default_context(cafile=directory + "ca.crt")
+context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+if sys.argv[2] == "yes":
+    context.load_cert_chain(directory + "node.crt", directory + "node.key")
+try:
+    connection = http.client.HTTPSConnection(url.hostname, url.port, timeout=10, context=context)
+    connection.request("GET", url.path)
+    print(connection.getresponse().status)
+except (ssl.SSLError, ConnectionError) as error:
+    print("rejected")
+    print(error, file=sys.stderr)
+"""
+
+
+@pytest.fixture
+def member(node):
+    if not node.has_ha:
+        pytest.skip("citus_ha is not set")
+    return node
+
+
+@pytest.fixture(scope="session")
+def etcd_endpoints(pytestconfig):
+    hosts = read_host_vars(pytestconfig.getoption("ansible_inventory"), "citus_etcd", "etcd", ("etcd_",))
+    return [format_endpoint(each["etcd_address"], each["etcd_client_port"]) for each in hosts.values()]
+
+
+def format_endpoint(address, port):
+    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+
+
+def assert_requires_certificate(member, url):
+    results = [member.host.run("python3 -c %s %s %s", REQUEST_SCRIPT, url, sends) for sends in ("yes", "no")]
+    assert [each.stdout.strip() for each in results] == ["200", "rejected"], (url, [each.stderr for each in results])
+
+
+def test_group_has_exactly_one_primary(member, primaries):
+    assert len([each for each in primaries if each.group == member.group]) == 1
+
+
+def test_standbys_stream_from_the_primary_and_one_is_synchronous(member, cluster, primaries):
+    if member not in primaries:
+        assert member.rows("SELECT status FROM pg_stat_wal_receiver") == [{"status": "streaming"}]
+        return
+    standbys = {name for name, each in cluster.items() if each.group == member.group and each is not member}
+    rows = member.rows("SELECT application_name, sync_state FROM pg_stat_replication WHERE state = 'streaming'")
+    modes = {row["application_name"]: row["sync_state"] for row in rows}
+    assert standbys and standbys <= set(modes)
+    is_synchronous = member.vars["citus_patroni_config"].get("synchronous_mode", True)
+    assert any(modes[name] == "sync" for name in standbys) == is_synchronous, modes
+
+
+def test_patroni_api_requires_a_client_certificate(member):
+    endpoint = format_endpoint(member.vars["citus_address"], member.vars["citus_patroni_port"])
+    assert_requires_certificate(member, f"https://{endpoint}/cluster")
+
+
+def test_etcd_requires_a_client_certificate(member, etcd_endpoints):
+    endpoints = member.vars["citus_etcd_endpoints"] or etcd_endpoints
+    assert endpoints
+    for endpoint in endpoints:
+        assert_requires_certificate(member, f"https://{endpoint}/version")
+
+
+def test_only_patroni_can_start_postgresql(member):
+    units = [member.unit, member.unit.replace("patroni@", "postgresql@")]
+    assert member.host.run(f"systemctl is-enabled {' '.join(units)}").stdout.split() == ["enabled", "masked"]
