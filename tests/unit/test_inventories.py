@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -49,6 +50,17 @@ def play(tmp_path):
 
 def test_repository_has_dev_lab_production_and_staging_inventories():
     assert ENVIRONMENTS == ["dev", "lab", "production", "staging"]
+
+
+def test_production_inventory_has_a_standby_in_every_citus_group():
+    hosts, variables = (
+        yaml.safe_load((ROOT / "inventories/production" / path).read_text(encoding="utf-8"))
+        for path in ("hosts.yml", "group_vars/citus/citus.yml")
+    )
+    groups = hosts["all"]["children"]
+    members = [host for group in groups["citus"]["children"].values() for host in group["hosts"].values()]
+    assert variables["citus_ha"] and len(groups["citus_etcd"]["hosts"]) == 3
+    assert sorted(host.get("citus_group", 0) for host in members) == [0, 0, 1, 1, 2, 2]
 
 
 @pytest.mark.parametrize("environment", ENVIRONMENTS)

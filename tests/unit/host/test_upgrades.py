@@ -53,9 +53,9 @@ def test_detects_replaced_binary_or_library_of_a_running_process(tmp_path, repla
         try:
             if replaced_file == "library":
                 process.stdout.readline()
-            assert systemd._find_binary_replaced_since_process_start(process.pid) == ""
+            assert systemd.find_binary_replaced_since_process_start(process.pid) == ""
             (program if replaced_file == "program" else library).unlink()
-            replaced = systemd._find_binary_replaced_since_process_start(process.pid)
+            replaced = systemd.find_binary_replaced_since_process_start(process.pid)
             assert replaced and (library.name in replaced) == (replaced_file == "library")
         finally:
             process.kill()

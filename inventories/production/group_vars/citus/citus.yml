@@ -3,6 +3,8 @@
 # here and run playbooks/citus_upgrade.yml.
 postgresql_version: "17"
 citus_version: "13.2"
+# Patroni promotes the synchronous standby of a group whose primary fails.
+citus_ha: true
 citus_password: "{{ vault_citus_password }}"
 citus_client_networks: [198.51.100.0/24]
 citus_tables:
