@@ -90,7 +90,7 @@ class ActionModule(InventoryCheck):
         if self.operation == "citus_remove":
             yield from citus_removal.validate_target(nodes, options, self.target)
             if nodes and self.target == database:
-                yield from self.require_removal_confirmation(database)
+                yield from self.require_removal_confirmation(database, "citus_remove_data")
         elif (is_required or (self.operation == "citus_rebalance" and self.target)) and self.target != database:
             yield (
                 "[CITUS_TARGET_REQUIRED] cistern_target: must name the database of the Citus cluster. Rerun with "

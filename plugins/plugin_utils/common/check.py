@@ -89,12 +89,15 @@ class InventoryCheck(ActionBase):
         """Validate the inventory, and return (errors, warnings, a function that builds the rest of the task result)."""
         raise NotImplementedError
 
-    def require_removal_confirmation(self, name):
-        """Yield an error unless cistern_confirm names the deployment or database that this run removes entirely."""
+    def require_removal_confirmation(self, name, data_variable):
+        """Yield an error unless cistern_confirm names the deployment or database that this run removes entirely.
+
+        `data_variable` is the name of the variable that makes the removal delete the data too.
+        """
         if name not in [str(each).strip() for each in check_type_list(self.vars.get("cistern_confirm") or [])]:
             yield (
-                f"[REMOVAL_UNCONFIRMED] cistern_target: this run would remove every server of {name}. To proceed, "
-                f"rerun with -e cistern_confirm={name}"
+                f"[REMOVAL_UNCONFIRMED] cistern_target: this run would remove every server of {name}. The data is "
+                f"kept unless {data_variable} is true. To proceed, rerun with -e cistern_confirm={name}"
             )
 
     def will_apply_tagged_tasks(self, tags):

@@ -158,6 +158,7 @@ def restore_previous_config(unit, previous, start, error) -> StartFailed:
             f"\nNew configuration: {error}\nPrevious configuration: {second_error}"
         ) from error
     return StartFailed(
-        "[REDIS_CONFIG_ROLLED_BACK] The server did not start with the new configuration and is running with the "
-        f"previous one (restored: {', '.join(paths)}). Fix the cause before the next run: {strip_error_code(error)}"
+        f"[REDIS_CONFIG_ROLLED_BACK] The server did not start with the new {', '.join(paths)}: "
+        f"{strip_error_code(error)}\n"
+        "The previous configuration was restored, and the server is running with it. Fix the cause before the next run."
     )
