@@ -11,7 +11,7 @@ try:
     import psycopg2
     import psycopg2.extras
 except ImportError:  # A new host in check mode has neither the driver nor a server.
-    psycopg2 = None  # type: ignore[assignment]
+    psycopg2 = None  # type: ignore[assignment]  # None marks the missing library
 
 Error = psycopg2.Error if psycopg2 else RuntimeError
 # This advisory lock keeps concurrent runs from invalidating each other's plans. A killed run holds it until the server

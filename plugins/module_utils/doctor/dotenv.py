@@ -6,7 +6,7 @@ import re
 try:
     import dotenv
 except ImportError:
-    dotenv = None  # type: ignore[assignment]
+    dotenv = None  # type: ignore[assignment]  # None marks the missing library
 
 
 def is_dotenv_installed():

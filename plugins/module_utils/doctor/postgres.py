@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor.redis_queries 
 try:
     import psycopg2
 except ImportError:
-    psycopg2 = None  # type: ignore[assignment]
+    psycopg2 = None  # type: ignore[assignment]  # None marks the missing library
 
 # Connection errors have no SQLSTATE. These messages are from libpq's fe-secure-openssl.c and fe-secure-common.c.
 TLS_ERRORS = r"SSL error(?!: unexpected eof)|root certificate file|server certificate for|server's host name"

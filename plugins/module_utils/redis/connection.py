@@ -148,7 +148,7 @@ def _define_connection_classes(redis):
         def _connect(self):
             return _open_tcp_socket(self.host, self.port, self.socket_connect_timeout, self.socket_timeout)
 
-    class Parser(redis.connection.DefaultParser):  # type: ignore[name-defined]
+    class Parser(redis.connection.DefaultParser):  # type: ignore[name-defined]  # see above
         def parse_error(self, response):
             """Return an error reply as an ErrorReply that keeps its prefix, such as ERR or NOAUTH.
 

@@ -62,6 +62,7 @@ def copy_aof(job, directory):
 def _read_manifest(directory, name):
     """Return the file names in the AOF manifest, oldest first."""
     with open(os.path.join(directory, f"{name}.manifest"), encoding="utf-8") as file:
+        # mypy expects that the match can be None, but Redis writes every "file" line in this format.
         return [re.match(r'file "?([^" ]+)"? seq', line)[1] for line in file if line.startswith("file ")]  # type: ignore[index]
 
 

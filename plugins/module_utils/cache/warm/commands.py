@@ -79,6 +79,7 @@ class Packer:
         if self.type == "string":
             text = (value if isinstance(value, str) else _encode_json(value)).encode()
             lives = b"%d" % self.compute_jittered_ttl_ms()
+            # Formatting is skipped because it would put each of the eight values on its own line.
             command = b"%b$%d\r\n%b\r\n$%d\r\n%b\r\n$2\r\nPX\r\n$%d\r\n%b\r\n%b" % (
                 self._head, len(key), key, len(text), text, len(lives), lives, self._tail
             )  # fmt: skip

@@ -43,6 +43,7 @@ class Restore:
 
         The old file names a data directory from the earlier restore, which this restore must not use.
         """
+        # mypy cannot check the keys of **entries against Journal.
         self.journal = journals.write_journal(self.programs.state, Journal(**entries))  # type: ignore[typeddict-item]
 
     def _update_journal(self, **more):

@@ -54,6 +54,7 @@ def plan_slot_migrations(want: Want, have: Have, now: Topology, chosen: list[str
     for move in compute_slot_moves(owned, wanted):
         if move.of in surplus or (want["rebalance"] and (is_empty or is_unfinished)):
             ends = {"at": now.endpoints[move.of], "to": now.endpoints[move.to]}
+            # mypy cannot check the keys of **ends against Step.
             found.append({"do": "move", "slots": redis_slots.convert_to_ranges(move.slots), **ends})  # type: ignore[typeddict-item]
             for slot in move.slots:
                 now.owner[slot] = move.to

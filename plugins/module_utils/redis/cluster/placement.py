@@ -89,6 +89,7 @@ def find_replicas_in_failure_domain_of_primary(
         for replica, primary in assignment.items()
         if primary in by_endpoint
         and replica in by_endpoint
+        # mypy accepts only literal keys for a TypedDict, and `domain` is a variable.
         and by_endpoint[replica][domain]  # type: ignore[literal-required]
         and by_endpoint[replica][domain] == by_endpoint[primary][domain]  # type: ignore[literal-required]
     ]

@@ -1,5 +1,6 @@
 ---
 # yamllint disable rule:line-length
+# Long lines are allowed so that each directive stays on one line.
 # The schema of redis.conf: one line per directive, sorted. Validation, the modules and the documentation use it, and
 # tests/conformance compares it with real servers. Covered: Redis 6.0, 6.2, 7.0, 7.2, 7.4, 8.0 and Valkey 8.0.
 #

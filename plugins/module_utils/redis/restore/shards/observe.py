@@ -21,5 +21,6 @@ def read_cluster_state_before_restore(nodes: Nodes, me: str, state: str) -> Have
         "nodes": found["nodes"],
         "closed": any(users.is_write_blocked(nodes, endpoint) for endpoint in reachable),
         "settings": redis_server.read_running_settings(nodes.client(me)) if me in reachable else {},
+        # read_journal is typed for the journal of a non-cluster restore, but reads both kinds.
         "journal": restore_observe.read_journal(state),  # type: ignore[typeddict-item]
     }
