@@ -15,8 +15,14 @@ from types import SimpleNamespace
 import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.callback.steps import CallbackModule
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm import describe as warming
+from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance import plan as citus_rebalance
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import describe_phase
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal import plan as redis_removal
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import plan as redis_restore
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import plan as switchover
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore as citus_restore
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -132,6 +138,51 @@ def restore_points():
     return citus_restore.format_restore_points({"points": points, "backups": {host: [backup] for host in hosts}})
 
 
+def requested_restart():
+    want, have = make_converged_instance()
+    return printed(steps=map(describe_step, plan_instance_changes({**want, "force_restart": True}, have)))
+
+
+def switchover_steps():
+    actions = ("pause", "catch up", "fail over", "follow", "resume", "wait_in_sync")
+    step, hosts = {"endpoint": "old", "of": "new", "among": ["new"]}, {"old": "cache1", "new": "cache2"}
+    return printed(steps=[switchover.describe_step({**step, "do": action}, hosts) for action in actions])
+
+
+def redis_restore_steps():
+    actions = ("fetch", "close", "save", "load", "follow", "compare", "open")
+    want = {"deployment": {"me": "cache1"}, "snapshot": {"id": "1"}, "include_patterns": [], "exclude_patterns": []}
+    return printed(steps=[redis_restore.describe_step({"do": action}, want, {}, {}) for action in actions])
+
+
+def redis_removal_steps():
+    want = {"unit": "redis", "conf": "redis.conf", "files": ["cistern.conf"], "data": False, "deployment": {}}
+    have = {
+        **dict.fromkeys(("decision", "state", "stored", "primary")),
+        **{name: [] for name in ("data", "serves", "membership")},
+        "unit": {"active": "active", "enabled": "enabled"},
+        "files": ["redis.conf", "cistern.conf"],
+    }
+    return printed(steps=map(redis_removal.describe_step, redis_removal.plan_server_removal(want, have)))
+
+
+def citus_restore_steps():
+    node, plan = {"version": "17", "cluster": "citus"}, {"point": "before-migration-42", "label": "20261218-150524F"}
+    phases = ("fetch", "close", "replace", "verify", "finish")
+    return printed(steps=[describe_phase(phase, node, plan) for phase in phases])
+
+
+def citus_rebalance_steps():
+    move = {"tables": ["users"], "bytes": 1 << 20, "from": "db2", "to": "db3"}
+    return printed(steps=[citus_rebalance.describe_step({**move, "do": do}, {}) for do in ("start", "move", "wait")])
+
+
+def warming_result():
+    report = {"family": "user_profile", "state": "done", "why": "", "read": 5000, "written": 4000, "kept": 1000}
+    unused = dict.fromkeys((*warming.UNWRITTEN_LABELS, "seconds", "from", "wrong"), 0)
+    return printed(steps=[warming.describe_result({**unused, **report})])
+
+
 OUTPUTS = {
     "five-mistakes": lambda run_failing_playbook: run_failing_playbook("site", **{"all/redis": FIVE_MISTAKES}),
     "citus-restore-points": lambda _run: "".join(f"{line}\n" for line in restore_points()),
@@ -140,6 +191,13 @@ OUTPUTS = {
     ),
     "settings-changed-by-hand": lambda _run: settings_changed_by_hand(),
     "restart": lambda _run: steps(wanted={"databases": "32"})[-1],
+    "requested-restart": lambda _run: requested_restart(),
+    "switchover": lambda _run: switchover_steps(),
+    "redis-restore": lambda _run: redis_restore_steps(),
+    "redis-removal": lambda _run: redis_removal_steps(),
+    "citus-restore": lambda _run: citus_restore_steps(),
+    "citus-rebalance": lambda _run: citus_rebalance_steps(),
+    "cache-warming": lambda _run: warming_result(),
     "doctor": lambda _run: doctor_findings(),
     "env-with-a-dollar": lambda _run: "\n".join(dotenv.format_lines({"REDIS_PASSWORD": "it's $ixteen letters"})) + "\n",
 }
