@@ -96,7 +96,7 @@ class ActionModule(InventoryCheck):
         if self.operation == "citus_remove":
             yield from citus_removal.validate_target(nodes, options, self.target)
             if nodes and self.target == database:
-                yield from self.require_removal_confirmation(database)
+                yield from self.require_removal_confirmation(database, "citus_remove_data")
         elif self.operation in ("citus_switchover", "citus_rebuild"):
             yield from citus_removal.validate_member_target(nodes, self.target)
             yield from self._require_targets_in_play([self.target])
