@@ -69,6 +69,7 @@ nav:
           - citus-upgrade.md
           - citus-rotate.md
           - citus-remove.md
+          - citus-etcd.md
       - Backup and recovery:
           - redis-backup.md
           - redis-restore.md
@@ -112,6 +113,7 @@ nav:
           - reference/app-env.md
           - reference/app-example.md
           - reference/monitoring.md
+          - reference/etcd.md
           - reference/firewall.md
           - reference/doctor.md
           - reference/health.md

@@ -30,6 +30,7 @@ def render_pages():
         "app-example.md": render_variables("app_example"),
         "doctor.md": render_variables("doctor"),
         "monitoring.md": render_variables("monitoring"),
+        "etcd.md": render_variables("etcd"),
         "firewall.md": render_variables("firewall"),
         "health.md": render_variables("health"),
         "modules.md": render_modules(),

@@ -1,5 +1,6 @@
 ---
 # Installs and configures PostgreSQL with Citus on the group `citus`, joins the nodes and distributes the tables.
+# With citus_ha, it also provisions etcd on the group `citus_etcd`.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/citus.yml
 #
@@ -11,7 +12,8 @@
   vars: {__cistern_groups: [citus]}
 
 - name: Provision Citus
-  hosts: citus
+  # A regular expression, because an inventory may lack the group citus_etcd.
+  hosts: ~^(citus|citus_etcd)$
   become: true
   gather_facts: false
   tasks:

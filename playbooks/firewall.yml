@@ -12,7 +12,7 @@
   vars: {__cistern_groups: [redis, citus]}
 
 - name: Configure the firewall
-  hosts: ~^(redis|redis_sentinel|citus|monitoring)$
+  hosts: ~^(redis|redis_sentinel|citus|citus_etcd|monitoring)$
   become: true
   gather_facts: false
   tasks:

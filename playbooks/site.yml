@@ -15,7 +15,7 @@
 
 - name: Provision Redis, Citus, the firewall and monitoring
   # A regular expression, because an inventory may lack some of these groups.
-  hosts: ~^(redis|redis_sentinel|citus|monitoring)$
+  hosts: ~^(redis|redis_sentinel|citus|citus_etcd|monitoring)$
   become: true
   gather_facts: false
   vars:

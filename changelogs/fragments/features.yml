@@ -8,6 +8,9 @@ added:
     online resharding and instance removal.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - >-
+    The role ``etcd`` provisions the etcd cluster for ``citus_ha`` on the group ``citus_etcd``, with mTLS, rolling restarts and member
+    replacement.
+  - >-
     Data safety checks. Steps that would destroy data require ``cistern_confirm``, a configuration that fails to start is rolled back, and
     only one run at a time can change a deployment. A start guard keeps an empty or stale Redis primary from overwriting its replicas.
   - >-

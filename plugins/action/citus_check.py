@@ -3,11 +3,14 @@
 The model is imported here so that Ansible compiles it once, before it forks the workers.
 """
 
+import os
+import uuid
+
 from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety, etcd
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
@@ -52,7 +55,9 @@ class ActionModule(InventoryCheck):
         is_removal = self.operation == "citus_remove"
         removed = self.target if is_removal else ""
         claims = {} if is_removal else host_claims.list_required_citus_resources(nodes, options)
-        lost = []
+        members, etcd_errors = etcd.read_members(self.inventory) if nodes and nodes[0].has_ha() else ([], [])
+        errors += etcd_errors
+        lost, etcd_plan = [], etcd.NO_CHANGES
         if self._task.args.get("machines"):
             errors += self.find_hosts_that_skipped_role(names, self._get_observation_variable_name())
             if not errors:
@@ -60,6 +65,14 @@ class ActionModule(InventoryCheck):
                 errors = self._check_groups(nodes, options, endpoints)
             if not errors:
                 errors, lost = self._check_nodes_for_lost_data(endpoints)
+            # Operations do not change etcd, and their plays lack the hosts that are only etcd members.
+            etcd_reports = {} if self.operation or errors else self._collect_etcd_reports(members)
+            if etcd_reports:
+                etcd_plan, errors = self._plan_etcd(members, etcd_reports, nodes)
+            etcd_reasons = [(name, report["why"]) for name, report in etcd_reports.items()]
+            left_out = self.list_excluded_hosts() & {*claims}
+            if not self.operation and not errors:
+                left_out |= {each["name"] for each in members} - etcd_reports.keys()
             observed = host_checks.collect_observed_resource_usage(
                 claims, self.vars["hostvars"], self._get_observation_variable_name(), "node"
             )
@@ -70,12 +83,12 @@ class ActionModule(InventoryCheck):
             )
             reasons = {name: self._get_certificate_renewal_reason(name) for name in claims}
             host_errors += certificates.check_ca_change_includes_all_hosts(
-                "citus_ca_dir", [*reasons.values()], sorted(self.list_excluded_hosts() & {*claims})
+                "citus_ca_dir", [*reasons.values(), *dict(etcd_reasons).values()], sorted(left_out)
             )
             no_ca, new_ca = certificates.check_controller_has_ca(
                 nodes[0].authority,
                 "citus_ca_dir",
-                reasons.items(),
+                [*reasons.items(), *etcd_reasons],
                 HOST_CA,
                 nodes[0].values.get("citus_ca_certificate"),
             )
@@ -87,7 +100,34 @@ class ActionModule(InventoryCheck):
                     f"[CITUS_NODE_FAILED] {', '.join(failed)} failed earlier in this play, so the role does not "
                     "configure any Citus node. Fix the failure, or exclude the host with --limit"
                 )
-        return errors, warnings, lambda: {**self._describe_cluster(nodes, options, removed, claims), "lost": lost}
+        found = {"lost": lost, "etcd_members": members, "etcd": etcd_plan}
+        return errors, warnings, lambda: {**self._describe_cluster(nodes, options, removed, claims), **found}
+
+    def _collect_etcd_reports(self, members):
+        """Return {host: report} for the etcd members that this play has inspected."""
+        register, batch = self._get_observation_variable_name(), self.vars["ansible_play_batch"] if members else []
+        results = {each["name"]: self.inventory.get_registered_result(each["name"], register) for each in members}
+        return {
+            name: {**result["etcd"], "release": result["facts"]["release"]}
+            for name, result in results.items()
+            if name in batch and result.get("etcd")
+        }
+
+    def _plan_etcd(self, members, reports, nodes):
+        """Return (the plan for the etcd cluster, errors)."""
+        confirm = [str(name).strip() for name in check_type_list(self._task.args.get("confirm") or [])]
+        # Patroni ignores a recreated cluster that has the previous ID and a lower Raft term.
+        plan, errors = etcd.plan_cluster(members, reports, confirm, uuid.uuid4().hex)
+        directory, values = nodes[0].authority, nodes[0].values
+        has_key = values.get("citus_ca_key") or os.path.exists(f"{directory}/ca.key")
+        unsigned = ", ".join(name for name, report in reports.items() if report["why"])
+        if unsigned and not has_key and certificates.read_signing_ca(directory, values.get("citus_ca_certificate")):
+            errors.append(
+                f"[TLS_CA_KEY_MISSING] citus_ca_dir: etcd needs new certificates on {unsigned}, but {directory} has no "
+                "ca.key. Restore the key or set citus_ca_key. Without a CA key, use citus_etcd_endpoints"
+            )
+        has_failed_node = cluster_model.find_failed_hosts([node.name for node in nodes], self.vars)
+        return etcd.NO_CHANGES if has_failed_node else plan, errors
 
     def _validate_target_variable(self, nodes, options):
         """Yield the errors in cistern_target for a Citus removal, password rotation, upgrade or rebalance."""

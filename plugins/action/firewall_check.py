@@ -1,5 +1,6 @@
 """Validate the firewall variables on the controller, before any host is changed."""
 
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import etcd
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -27,6 +28,8 @@ class ActionModule(InventoryCheck):
 
     def validate(self):
         self._groups = {name: self.vars["groups"].get(name, []) for name in ("redis", "citus", "app", "monitoring")}
+        self._groups["citus_etcd"] = self.vars["groups"].get("citus_etcd", [])
+        self._etcd_members = self._read_etcd_members()
         sentinel_hosts = self.vars["groups"].get("redis_sentinel", [])
         instances = {
             name: redis_instance.read_instance_from_inventory(self.inventory, name)
@@ -48,7 +51,7 @@ class ActionModule(InventoryCheck):
         ]
         options = role_files.load_role_argument_spec("firewall")
         # Application hosts are only clients: the role does not contact them.
-        servers = self.inventory.servers
+        servers = self.inventory.firewall_hosts
         play_hosts = servers.keys() & self.vars["ansible_play_hosts"]
 
         def build_result():
@@ -56,6 +59,12 @@ class ActionModule(InventoryCheck):
             return {"machines": {name: machine for name, machine in machines.items() if name in servers}}
 
         return firewall_ports.validate_firewall_variables(hosts, options), [], build_result
+
+    def _read_etcd_members(self):
+        """Return {host: member} if Cistern provisions etcd. citus_check reports the errors in its variables."""
+        nodes = self._groups["citus"] if self._groups["citus_etcd"] else []
+        has_ha = any(self.inventory[name].get_optional_boolean("citus_ha") for name in nodes)
+        return {member["name"]: member for member in etcd.read_members(self.inventory)[0]} if has_ha else {}
 
     def _describe_monitoring_ports(self, names, claims):
         """Return {host: {address, ports}} of the monitoring services, or {} if monitoring is disabled."""
@@ -96,6 +105,9 @@ class ActionModule(InventoryCheck):
                         "spare": True,
                     }
                 )
+        if member := self._etcd_members.get(name):
+            addresses.append(member["address"])
+            ports += [{"variable": f"etcd_{key}", "port": member[key]} for key in ("client_port", "peer_port")]
         if name in monitoring:
             addresses.append(monitoring[name]["address"])
             ports += monitoring[name]["ports"]
@@ -131,6 +143,8 @@ class ActionModule(InventoryCheck):
         return {
             "redis_port": clients,
             **dict.fromkeys(("redis_tls_port", "tls-port"), clients),
+            "etcd_client_port": [*self._groups["citus"], *self._groups["citus_etcd"]],
+            "etcd_peer_port": self._groups["citus_etcd"],
             "cluster-port": [node["host"] for each in served for node in each["nodes"]],
             **dict.fromkeys(
                 ("redis_sentinel_port", "redis_sentinel_tls_port"),

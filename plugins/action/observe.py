@@ -28,6 +28,7 @@ PARTS = {
     "node": citus.build_citus_server_args,
     "cluster": _return_args_unchanged,
     "tables": _return_args_unchanged,
+    "etcd": _make_systemd_file_renderer("etcd"),
     "cache": _make_systemd_file_renderer("cache"),
     "backup": _make_systemd_file_renderer("redis"),
     "node_backup": _make_systemd_file_renderer("citus"),
@@ -42,6 +43,7 @@ CHANGE_PREDICATES = {
     "instance": packages.needs_instance_changes,
     "sentinel": packages.needs_sentinel_changes,
     "node": citus_due.needs_changes,
+    "etcd": lambda observed, _args: observed["etcd"]["differs"],
     "cache": lambda observed, args: args["has_files"] or observed["cache"]["differs"],
     "backup": lambda observed, _args: observed["backup"]["differs"],
     # Backup jobs that are installed but no longer declared.

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options i
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
+from ansible_collections.cistern.core.plugins.module_utils.etcd.options import MEMBER
 from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
@@ -43,6 +44,7 @@ options:
   node: {description: A Citus node. Takes the options of M(cistern.core.citus_server)., type: dict}
   cluster: {description: The coordinator's node list. Takes the options of M(cistern.core.citus_node)., type: dict}
   tables: {description: The coordinator's tables. Takes the options of M(cistern.core.citus_table)., type: dict}
+  etcd: {description: An etcd member. Takes the options of M(cistern.core.etcd_member)., type: dict}
   cache: {description: Cache jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   backup: {description: Redis backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   node_backup: {description: Citus backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
@@ -68,6 +70,7 @@ node:
 cluster: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 citus_health: {description: C(health)., type: dict, returned: when requested}
 tables: {description: "C(differs), C(notes).", type: dict, returned: when requested}
+etcd: {description: "C(differs), C(health), C(has_data), C(members).", type: dict, returned: when requested}
 cache: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 node_backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
@@ -88,6 +91,7 @@ SPEC = {
     "node": {"type": "dict", "options": NODE},
     "cluster": {"type": "dict", "options": NODES},
     "tables": {"type": "dict", "options": TABLES},
+    "etcd": {"type": "dict", "options": MEMBER},
     "cache": {"type": "dict", "options": UNITS},
     "backup": {"type": "dict", "options": UNITS},
     "node_backup": {"type": "dict", "options": UNITS},
@@ -139,6 +143,12 @@ def inspect_citus_health(params, _check):
     return {"health": find_cluster_health_problems({**params, "nodes": []}), "notes": []}
 
 
+def inspect_etcd_member(params, _check):
+    from ansible_collections.cistern.core.plugins.module_utils.etcd.observe import detect_member_drift
+
+    return detect_member_drift(params)
+
+
 def check_redis_deployment_health(params):
     from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_availability_problems
 
@@ -159,6 +169,7 @@ PARTS = {
     "cluster": inspect_citus_membership,
     "tables": inspect_citus_tables,
     "citus_health": inspect_citus_health,
+    "etcd": inspect_etcd_member,
     "cache": inspect_systemd_units,
     "backup": inspect_systemd_units,
     "node_backup": inspect_systemd_units,

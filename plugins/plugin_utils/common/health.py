@@ -44,6 +44,7 @@ CLUSTER = (
     ("__observed", "cluster"),
 )
 PATRONI = (("__citus_observed", "node"), ("__observed", "node"))
+ETCD = (("__etcd_verified", None), ("__citus_observed", "etcd"), ("__observed", "etcd"))
 UNITS = (
     (("__cache_installed", None), ("__observed", "cache")),
     (("__redis_backup_installed", None), ("__observed", "backup")),
@@ -69,7 +70,9 @@ def build_health_check_result(hosts, strict):
         add_context_to_message(scope, text) for scope, texts in verified.items() for text in texts if is_critical(text)
     ]
     failures += _find_quorum_errors_in_sentinel_only_run(hosts)
-    warnings = []
+    etcd = _collect_etcd_problems(hosts)
+    failures += [text for text in etcd if extract_error_code(text) == "ETCD_NO_QUORUM"]
+    warnings = list(etcd)
     results = [registers.get("__redis_verified") or {} for registers in hosts.values()]
     synchronized = {host for result in results for host in result.get("synchronized", [])}
     for scope, message in _collect_health_problems(hosts):
@@ -91,6 +94,13 @@ def build_health_check_result(hosts, strict):
     reason = "problems, and health_strict is set" if strict else "critical problems"
     heading = f"[HEALTH_CHECK_FAILED] The health check found {reason}. Run playbooks/doctor.yml for remedies."
     return {**result, "failed": True, "msg": "\n".join([heading, *(f"- {text}" for text in failures)])}
+
+
+def _collect_etcd_problems(hosts):
+    """Return etcd's problems as seen by the member with the best view, because a member may be cut off."""
+    views = [view for each in hosts.values() if (view := _find_latest_health_result(each, ETCD)) is not None]
+    best = min(views, key=lambda view: ("ETCD_NO_QUORUM" in map(extract_error_code, view), len(view)), default=[])
+    return [add_context_to_message("Citus", text) for text in best]
 
 
 def _find_quorum_errors_in_sentinel_only_run(hosts):

@@ -112,7 +112,9 @@ class Inventory(Mapping):
         groups = {key: current["groups"].get(names.get(key, key), []) for key in ("all", *GROUPS)}
         own = ROLE_GROUPS.get(self._role)
         if own and own not in names and self.targets.keys().isdisjoint(groups[own]):
-            others = {*groups["redis_sentinel"]} if own == "redis" else ()
+            others = {*groups["redis_sentinel"]} if own == "redis" else set()
+            if own == "citus" and groups[own]:
+                others = {*groups["citus_etcd"]}
             groups[own] = [name for name in self.targets if name not in others] or groups[own]
             self.has_implicit_group = True
         elif own == "redis":
@@ -129,6 +131,11 @@ class Inventory(Mapping):
         """The Redis, Sentinel, Citus and monitoring hosts, as dictionary keys."""
         keys = ("redis", "redis_sentinel", "citus", "monitoring")
         return dict.fromkeys(name for key in keys for name in self.groups[key])
+
+    @functools.cached_property
+    def firewall_hosts(self):
+        """The servers and the etcd members, as dictionary keys."""
+        return dict.fromkeys([*self.servers, *self.groups["citus_etcd"]])
 
     def get_registered_result(self, name, register):
         """Return a host's registered result, or {}. This is much cheaper than reading the host's variables."""

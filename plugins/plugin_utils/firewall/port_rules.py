@@ -7,8 +7,8 @@ from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 
-# These ports have no authentication, so firewall_allow does not apply to them.
-PEER_ONLY_PORTS = ("cluster-port",)
+# firewall_allow does not apply to these ports: the cluster bus has no authentication, and only Patroni uses etcd.
+PEER_ONLY_PORTS = ("cluster-port", "etcd_client_port", "etcd_peer_port")
 MAX_PORT = 65535
 FAMILIES = {4: "ip", 6: "ip6"}
 EVERYWHERE = {"all": ("0.0.0.0/0", "::/0")}

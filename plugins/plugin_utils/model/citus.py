@@ -5,9 +5,11 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster i
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_operations import RestoreModel, RotationModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_package import PackageModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import ServerModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.etcd import EtcdModel
 
 SPECS = {
     "needs_run": lambda variables: ClusterModel(variables).is_citus_role_needed(),
+    "cluster_needs_run": lambda variables: ClusterModel(variables).is_any_node_changing(),
     "node": lambda variables: ClusterModel(variables).describe_node(),
     "locks": lambda variables: ClusterModel(variables).list_cluster_lock_hosts(),
     "topology": lambda variables: ClusterModel(variables).build_topology_args(),
@@ -16,7 +18,9 @@ SPECS = {
     "patroni_error": lambda variables: PackageModel(variables).check_patroni_candidate(),
     "apt_query": lambda variables: PackageModel(variables).build_apt_candidates_args(),
     "packages": lambda variables: PackageModel(variables).plan_package_changes(),
-    "observation": lambda variables: ServerModel(variables).build_host_inspection_options(),
+    "observation": lambda variables: EtcdModel(variables).extend_inspection_options(
+        ServerModel(variables).build_host_inspection_options()
+    ),
     "changes": lambda variables: ServerModel(variables).plan_provisioning_steps(),
     "certificates": lambda variables: ServerModel(variables).plan_certificates(),
     "server": lambda variables: ServerModel(variables).build_citus_server_args(),

@@ -151,8 +151,12 @@ class ClusterModel(Model):
 
         If any node needs changes, the tasks run on all nodes. If any node has failed, they run on none.
         """
+        return self.host in self.play_hosts and self.is_any_node_changing()
+
+    def is_any_node_changing(self):
+        """Whether the provisioning tasks run on the nodes. The result is the same on hosts that are not nodes."""
         hosts = self.play_hosts
-        if self.host not in hosts or find_failed_hosts(hosts, self.variables):
+        if not hosts or find_failed_hosts(hosts, self.variables):
             return False
         is_due = any(
             self.get_registered_result(OBSERVED, host).get("needs_changes", {}).get("node", True) for host in hosts

@@ -96,7 +96,8 @@ def _is_firewall_variable_set(variables):
     Call it with run_once, because it may evaluate the variables of all servers.
     """
     inventory = variables.inventory
-    return any(inventory[name].get_optional_boolean("cistern_firewall") is not None for name in inventory.servers)
+    hosts = inventory.firewall_hosts
+    return any(inventory[name].get_optional_boolean("cistern_firewall") is not None for name in hosts)
 
 
 SPECS = {

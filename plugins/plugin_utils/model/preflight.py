@@ -5,7 +5,7 @@ Do not import other models here: each worker would compile them.
 
 from ansible.errors import AnsibleError
 
-GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "app", "monitoring")
+GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "citus_etcd", "app", "monitoring")
 
 
 def check_groups_and_list_hosts_needing_facts(variables):

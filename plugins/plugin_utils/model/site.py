@@ -12,9 +12,9 @@ def list_hosts_by_role(groups):
     of_redis = [*groups["redis"], *groups["redis_sentinel"]]
     machines = [*of_redis, *groups["citus"], *groups["monitoring"]]
     return {
-        "firewall": machines,
+        "firewall": [*machines, *groups["citus_etcd"]],
         "redis": of_redis,
-        "citus": groups["citus"],
+        "citus": [*groups["citus"], *groups["citus_etcd"]],
         "cache": groups["redis"],
         "monitoring": machines if groups["monitoring"] else [],
     }

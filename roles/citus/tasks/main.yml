@@ -21,10 +21,18 @@
       when: not __cistern_in_site | default(false) and lookup('cistern.core.spec', 'firewall.is_enabled')
       tags: [citus, firewall]
 
+    - name: Provision etcd
+      ansible.builtin.include_tasks:
+        file: etcd.yml
+        apply:
+          tags: [citus, citus_configure]
+      when: __citus_validated.etcd.is_due
+      tags: [citus, citus_configure]
+
     - name: Report the health of a cluster that needs no changes
       cistern.core.health:
         strict: "{{ health_strict | default(false) }}"
-      when: not __citus_needs_run and not __cistern_in_site | default(false)
+      when: not __citus_cluster_needs_run and not __cistern_in_site | default(false)
       run_once: true
       check_mode: false
       tags: [always, health]

@@ -2,6 +2,7 @@
 # Each lookup returns a part of the model in plugins/plugin_utils/model/citus.py, and is evaluated at each use.
 
 __citus_needs_run: "{{ lookup('cistern.core.spec', 'citus.needs_run') }}"
+__citus_cluster_needs_run: "{{ lookup('cistern.core.spec', 'citus.cluster_needs_run') }}"
 __citus_node: "{{ lookup('cistern.core.spec', 'citus.node') }}"
 __citus_locks: "{{ lookup('cistern.core.spec', 'citus.locks') }}"
 __citus_topology: "{{ lookup('cistern.core.spec', 'citus.topology') }}"

@@ -1,0 +1,140 @@
+"""Apply the steps of plan.py to this host's etcd member."""
+
+import contextlib
+import os
+import shutil
+import time
+
+from ansible_collections.cistern.core.plugins.module_utils.etcd import api, observe, plan
+from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, FIRST_START_FILE, UNIT, USER
+from ansible_collections.cistern.core.plugins.module_utils.host import atomic, certificate, files, systemd
+
+WAIT_SECONDS, POLL_SECONDS = 60, 0.3
+
+
+def wait_until(is_done, goal):
+    """Call `is_done` until it returns true, ignoring API errors. Raises RuntimeError after WAIT_SECONDS."""
+    deadline, cause = time.monotonic() + WAIT_SECONDS, ""
+    while time.monotonic() < deadline:
+        try:
+            if is_done():
+                return
+        except api.ApiError as error:
+            cause = f" Last error: {str(error).partition('] ')[2]}."
+        time.sleep(POLL_SECONDS)
+    raise RuntimeError(
+        f"[ETCD_TIMEOUT] Waited {WAIT_SECONDS} s for {goal}.{cause} Check that the members run and can reach each "
+        f"other; see docs/citus-etcd.md\n{systemd.read_journal_tail(UNIT)}"
+    )
+
+
+def wait_until_healthy(want):
+    url = plan.get_own_entry(want)["client_url"]
+    wait_until(lambda: api.is_healthy(want["tls"], url), f"{want['name']} to become healthy")
+
+
+def can_restart_now(want):
+    """Wait until a restart is safe. Return False if it is not, and a member outside of this run is down."""
+    members = api.list_members(want)
+    if plan.is_restart_safe(want, members):
+        return True
+    included = {each["peer_url"] for each in want["members"] if each["name"] not in want["excluded"]}
+    included -= {each["peer_url"] for each in plan.select_members_to_remove(want, members)}
+    if any(not each["is_healthy"] and each["peer_url"] not in included for each in members):
+        return False
+    wait_until(lambda: plan.is_restart_safe(want, api.list_members(want)), "the other members to become healthy")
+    return True
+
+
+def _enable(_want, _subject):
+    systemd.run_systemctl("daemon-reload")
+    systemd.run_systemctl("enable", UNIT)
+
+
+def _restart(want, _subject):
+    systemd.run_systemctl("restart", UNIT)
+    wait_until_healthy(want)
+
+
+def _start_without_data(members, state, token):
+    """Start the member for the first time, and wait until it has stored its identity."""
+    # A failed first start leaves a database without a write-ahead log.
+    shutil.rmtree(f"{DATA_DIR}/member", ignore_errors=True)
+    cluster = ",".join(f"{each['name']}={each['peer_url']}" for each in members)
+    text = f"ETCD_INITIAL_CLUSTER={cluster}\nETCD_INITIAL_CLUSTER_STATE={state}\nETCD_INITIAL_CLUSTER_TOKEN={token}\n"
+    atomic.write_atomically(FIRST_START_FILE, text, mode=0o644)
+    try:
+        systemd.run_systemctl("restart", UNIT)
+        wait_until(observe.has_data, "etcd to create its data directory")
+    finally:
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(FIRST_START_FILE)
+
+
+def _bootstrap(want, _subject):
+    _start_without_data(want["members"], "new", want["new_cluster_id"])
+
+
+def _remove(want, member_id):
+    def is_removed():
+        members = api.list_members(want)
+        if members and all(each["id"] != member_id for each in members):
+            return True
+        api.change_members(want, members, "remove", {"ID": member_id})
+        return False
+
+    wait_until(is_removed, "the removal of the member")
+
+
+def _join(want, _subject):
+    own = plan.get_own_entry(want)
+    others: list = []
+
+    def is_added():
+        members = api.list_members(want)
+        others[:] = [each for each in members if each["peer_url"] != own["peer_url"]]
+        if len(others) < len(members):
+            return True
+        # etcd rejects this until all members have been connected for five seconds.
+        api.change_members(want, members, "add", {"peerURLs": [own["peer_url"]]})
+        return False
+
+    wait_until(is_added, "the cluster to accept a new member")
+    _start_without_data([*others, own], "existing", "unused")
+    wait_until_healthy(want)
+
+
+# Each function takes (want, the step's subject).
+OPERATIONS = {
+    "write": lambda _want, file: files.write_managed_file(file),
+    "enable": _enable,
+    "certificate": lambda want, _subject: certificate.install_certificate_and_key(want["tls"], USER),
+    "stop": lambda _want, _subject: systemd.run_systemctl("stop", UNIT),
+    "start": lambda _want, _subject: systemd.run_systemctl("start", UNIT),
+    "restart": _restart,
+    "bootstrap": _bootstrap,
+    "remove": _remove,
+    "join": _join,
+}
+
+
+def run_phase(want, phase, is_check_mode, before_change):
+    """Plan and apply one phase, and return {changed, steps, pending}, with `health` in the phase verify."""
+    if not is_check_mode and phase == "verify":
+        wait_until_healthy(want)
+    if not is_check_mode and phase == "remove":
+        wait_until(lambda: api.list_members(want), "a quorum")
+    have = observe.observe_member(want)
+    steps = [step for step in plan.plan_member(want, have) if step.phase == phase]
+    result: dict = {"pending": []}
+    if phase == "restart" and steps and not is_check_mode and not can_restart_now(want):
+        if want["tls"]["changes_ca"]:
+            raise RuntimeError("[ETCD_RESTART_UNSAFE] A new CA needs a restart, but an etcd member is down. Replace it")
+        steps = []
+        result["pending"] = ["[ETCD_RESTART_POSTPONED] a restart would lose the quorum, because a member is down"]
+    for step in [] if is_check_mode else steps:
+        before_change()
+        OPERATIONS[step.operation](want, step.subject)
+    if phase == "verify":
+        result["health"] = plan.find_health_problems(want, have)
+    return {**result, "changed": bool(steps), "steps": [step.text for step in steps]}

@@ -1,0 +1,54 @@
+"""Read the state of this host's etcd member and of its cluster."""
+
+import glob
+import socket
+
+from ansible_collections.cistern.core.plugins.module_utils.etcd import api, plan
+from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, PACKAGE, UNIT
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, packages, systemd
+
+
+def has_data():
+    """Whether the member has a write-ahead log, which is how etcd distinguishes a restart from a first start."""
+    return bool(glob.glob(f"{DATA_DIR}/member/wal/*.wal"))
+
+
+def observe_member(want):
+    """Return {unit, files, why, has_data, members}. `why` is the reason to replace the certificate, or ""."""
+    return {
+        "unit": systemd.read_service_state(UNIT),
+        "files": files.read_file_states([file["path"] for file in want["files"]]),
+        "why": certificate.find_renewal_reason(want["tls"]),
+        "has_data": has_data(),
+        "members": api.list_members(want),
+    }
+
+
+def find_listen_errors(address, ports):
+    """Return why etcd could not listen on `ports`. A listener on any address of the machine counts as a conflict."""
+    family, wildcard = (socket.AF_INET6, "::") if ":" in address else (socket.AF_INET, "0.0.0.0")
+    errors = []
+    for port in ports:
+        try:
+            for each in (address, wildcard):
+                with socket.socket(family) as probe:
+                    probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+                    probe.bind((each, port))
+        except OSError as error:
+            errors.append(f"{address} port {port} ({error.strerror})")
+    return errors
+
+
+def detect_member_drift(want):
+    """Return the `etcd` part of the observe module's result."""
+    have = observe_member(want)
+    is_running = bool(have["unit"]["pid"])
+    return {
+        **{key: have[key] for key in ("why", "has_data", "members")},
+        "differs": bool(plan.plan_member(want, have)),
+        "is_running": is_running,
+        "version": packages.query_installed_packages([PACKAGE]).get(PACKAGE, {}).get("version", ""),
+        "listen_errors": [] if is_running else find_listen_errors(want["bind"], want["ports"]),
+        "health": plan.find_health_problems(want, have),
+        "notes": [],
+    }

@@ -1,0 +1,66 @@
+#!/usr/bin/python
+"""Configure, start, add and remove the members of the etcd cluster that Patroni uses."""
+
+import os
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.etcd import apply, plan
+from ansible_collections.cistern.core.plugins.module_utils.etcd.options import MEMBER
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
+
+DOCUMENTATION = r"""
+module: etcd_member
+short_description: Manage a member of the etcd cluster that Patroni uses
+description:
+  - Applies one phase of the changes to an etcd member. Each phase must end on all members before the next one starts.
+  - The action plugin of the same name renders the files.
+author: Cistern (@cistern)
+version_added: 0.1.0
+options:
+  member: {description: "The member's files, certificate and peers.", type: dict, required: true}
+  phase:
+    description:
+      - V(prepare) writes the files and the certificate, and starts a stopped member that has data.
+      - V(bootstrap) starts the member as part of a new cluster.
+      - V(restart) restarts the member if it needs it and the cluster keeps its quorum. Run it on one host at a time.
+      - V(certificate) installs a certificate from a new CA.
+      - V(remove) removes the members that have lost their data or whose removal is confirmed. Run it on one host.
+      - V(join) adds a member without data to the cluster. Run it on one host at a time.
+      - V(verify) waits until the member is healthy.
+    type: str
+    choices: [prepare, bootstrap, restart, certificate, remove, join, verify]
+    required: true
+"""
+EXAMPLES = r"""
+- name: Restart one member at a time
+  cistern.core.etcd_member:
+    phase: restart
+    member: "{{ lookup('cistern.core.spec', 'etcd.member') }}"
+  throttle: 1
+"""
+RETURN = r"""
+steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: success}
+pending: {description: A restart that was postponed., type: list, returned: success}
+health: {description: The problems of the cluster., type: list, returned: in the phase verify}
+"""
+
+SPEC = {
+    "member": {"type": "dict", "required": True, "options": MEMBER},
+    "phase": {"type": "str", "choices": list(plan.PHASES), "required": True},
+}
+
+
+def main():
+    os.umask(0o022)
+    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
+    want, phase = module.params["member"], module.params["phase"]
+    try:
+        result = apply.run_phase(want, phase, module.check_mode, lambda: report_changed_on_failure(module))
+    except (OSError, RuntimeError) as error:
+        module.fail_json(msg=add_default_error_code("[HOST_STEP_FAILED]", error))
+    module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,149 @@
+"""The etcd cluster of a Citus cluster with high availability: validation, and the plan for the whole cluster. Pure.
+
+`members` is [{name, address, client_port, peer_port, client_url, peer_url}], and `reports` is {name: the `etcd` part
+of the observe module's result, with the host's `release`} for the members that this run inspected.
+"""
+
+import re
+import types
+
+from ansible_collections.cistern.core.plugins.module_utils.etcd import plan as member_plan
+from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, UNIT
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    parse_integer_or_default,
+    validate_variables,
+)
+
+# Earlier releases do not serve the gRPC gateway at /v3.
+MINIMUM_VERSION = (3, 4)
+RELEASES_WITH_OLD_ETCD = ("bullseye", "focal", "jammy")
+MAX_PORT = 65535
+DEFAULT_PORTS = {"client": 2379, "peer": 2380}
+NO_CHANGES = {"is_due": False}
+
+
+def read_members(inventory):
+    """Return (members, errors) for the group citus_etcd."""
+    options, members, errors = role_files.load_role_argument_spec("etcd"), [], []
+    machines = {name: inventory.get_ssh_address_and_port(name) for name in inventory.groups["citus_etcd"]}
+    for name, machine in machines.items():
+        own = inventory.read(name, "etcd", ("etcd_",), ())
+        errors += validate_variables(types.SimpleNamespace(name=name, **own), options, home="group_vars/citus_etcd")
+        members.append(describe_member(name, own["values"].get("etcd_address") or machine[0], own["values"]))
+    return members, list(dict.fromkeys([*errors, *validate_members(members, machines)]))
+
+
+def describe_member(name, address, values):
+    """Return an entry of `members`. `values` has the host's etcd_* variables."""
+    member = {"name": name, "address": str(address)}
+    host = f"[{address}]" if ":" in str(address) else address
+    for kind, default in DEFAULT_PORTS.items():
+        port = parse_integer_or_default(values.get(f"etcd_{kind}_port"), default)
+        member |= {f"{kind}_port": port, f"{kind}_url": f"https://{host}:{port}"}
+    return member
+
+
+def validate_members(members, machines):
+    """Yield the errors in the members' names, addresses and ports. `machines` is {name: machine}."""
+    seen: dict = {}
+    for member in members:
+        name, address, ports = member["name"], member["address"], {member["client_port"], member["peer_port"]}
+        if (
+            not re.fullmatch(r"[A-Za-z0-9._:-]+", name + address)
+            or is_loopback(address)
+            or address in ("0.0.0.0", "::")
+        ):
+            yield (
+                f"[ETCD_ADDRESS_INVALID] etcd_address: is {address} for {name}. Use an IP address or host name that "
+                "the other hosts can reach, and an inventory name of letters, digits, dots, dashes and underscores"
+            )
+        if len(ports) == 1 or not all(0 < port <= MAX_PORT for port in ports):
+            yield (
+                f"[VAR_OUT_OF_RANGE] etcd_client_port: and etcd_peer_port must be different ports from 1 to {MAX_PORT} "
+                f"on {name}"
+            )
+        for other in {seen.setdefault(key, name) for key in (machines[name], address)} - {name}:
+            yield (
+                f"[ETCD_MEMBERS_SHARE_MACHINE] citus_etcd: {other} and {name} are on one machine, so its loss would "
+                "stop both. Put one host per machine in the group"
+            )
+
+
+def plan_cluster(members, reports, confirm, new_cluster_id):
+    """Return (plan, errors). `new_cluster_id` is a unique string, which is used if the cluster must be created."""
+    excluded = [each["name"] for each in members if each["name"] not in reports]
+    empty = [name for name, report in reports.items() if not report["has_data"]]
+    is_new = len(empty) == len(members)
+    want = {"members": members, "empty": empty, "confirm": confirm}
+    listed = next((report["members"] for report in reports.values() if report["members"]), [])
+    errors = [text for name, report in reports.items() for text in _check_host(name, report)]
+    errors += _check_identities(members, reports, listed)
+    if empty and not is_new:
+        errors += _check_join(want, reports, listed, excluded)
+    if not any(report["differs"] for report in reports.values()):
+        return NO_CHANGES, errors
+    may_remove = bool(empty or confirm) and not is_new
+    return {
+        "is_due": True,
+        "hosts": list(reports),
+        "new_cluster_id": new_cluster_id if is_new else "",
+        "empty": [] if is_new else empty,
+        "excluded": excluded,
+        "changes_ca": any(report["why"] == OTHER_CA for report in reports.values()),
+        "remover": min(reports, key=lambda name: name in empty) if may_remove else "",
+    }, errors
+
+
+def _check_host(name, report):
+    version = tuple(map(int, re.findall(r"\d+", report["version"].rpartition(":")[2])[:2]))
+    if version < MINIMUM_VERSION and (version or report["release"] in RELEASES_WITH_OLD_ETCD):
+        yield (
+            f"[ETCD_TOO_OLD] citus_etcd: {name} has or would install an etcd older than 3.4. Use Debian 12, "
+            "Ubuntu 24.04 or later for the members"
+        )
+    if report["listen_errors"]:
+        yield (
+            f"[ETCD_PORT_UNAVAILABLE] etcd cannot listen on {' and '.join(report['listen_errors'])} on {name}. Stop "
+            "the other service, or change etcd_address, etcd_client_port and etcd_peer_port. To use an existing etcd "
+            "cluster, set citus_etcd_endpoints"
+        )
+
+
+def _check_identities(members, reports, listed):
+    urls = {each["peer_url"] for each in listed}
+    for member in members:
+        if urls and member["peer_url"] not in urls and reports.get(member["name"], {}).get("has_data"):
+            yield (
+                f"[ETCD_MEMBER_MISMATCH] {member['name']} has etcd data, but the cluster has no member at "
+                f"{member['peer_url']}. Restore etcd_address and etcd_peer_port. To add it as a new member, stop {UNIT} "
+                f"there, delete {DATA_DIR} and rerun"
+            )
+
+
+def _check_join(want, reports, listed, excluded):
+    """Yield the reasons why the members without data cannot join an existing cluster."""
+    names = ", ".join(want["empty"])
+    holders = [report for report in reports.values() if report["has_data"]]
+    if not holders:
+        # A member that still has its certificate can query the cluster, but a reinstalled one cannot.
+        if not listed:
+            yield (
+                f"[ETCD_MEMBERS_EXCLUDED] No etcd member in this run has data ({names}), and the run excludes "
+                f"{', '.join(excluded)}. Include all hosts of citus_etcd, or at least one running member"
+            )
+    elif not listed and all(report["is_running"] and not report["why"] for report in holders):
+        yield (
+            f"[ETCD_NO_QUORUM] {names} cannot join etcd, because the cluster has no quorum. Start the other members. "
+            f"If most members have lost their data, stop {UNIT} and delete {DATA_DIR} on all members, then rerun"
+        )
+    removed = member_plan.select_members_to_remove(want, listed)
+    repaired = {each["peer_url"] for each in want["members"] if each["name"] in reports}
+    for each in listed:
+        if not each["is_healthy"] and each not in removed and each["peer_url"] not in repaired:
+            yield (
+                f"[ETCD_JOIN_BLOCKED] {names} cannot join etcd while the member {each['name']} is down. Start that "
+                f"member, or take it out of citus_etcd and rerun with -e cistern_confirm={each['name']}"
+            )
