@@ -118,8 +118,8 @@ def _check_identities(members, reports, listed):
         if urls and member["peer_url"] not in urls and reports.get(member["name"], {}).get("has_data"):
             yield (
                 f"[ETCD_MEMBER_MISMATCH] {member['name']} has etcd data, but the cluster has no member at "
-                f"{member['peer_url']}. Restore etcd_address and etcd_peer_port. To add it as a new member, stop {UNIT} "
-                f"there, delete {DATA_DIR} and rerun"
+                f"{member['peer_url']}. Restore etcd_address and etcd_peer_port. To add it as a new member, stop "
+                f"{UNIT} there, delete {DATA_DIR} and rerun"
             )
 
 

@@ -108,6 +108,7 @@ class EtcdModel(Model):
             "may_restart": report["differs"] and report["has_data"],
             "has_old_ca": report["has_data"] and report["why"] == OTHER_CA,
             "removes_members": plan["remover"] == self.host,
+            "has_new_members": bool(plan["empty"]),
             "needs_join": self.host in plan["empty"],
         }
 

@@ -58,6 +58,7 @@
     - name: Restart one etcd member at a time
       cistern.core.etcd_member: {phase: restart, member: "{{ __etcd_member }}"}
       throttle: 1
+      register: __etcd_restarted
       when: __etcd_state.may_restart
 
     - name: Install the certificate from the new CA
@@ -72,6 +73,11 @@
       cistern.core.etcd_member: {phase: join, member: "{{ __etcd_member }}"}
       throttle: 1
       when: __etcd_state.needs_join
+
+    - name: Repeat a postponed restart now that the cluster is complete
+      cistern.core.etcd_member: {phase: restart, member: "{{ __etcd_member }}"}
+      throttle: 1
+      when: __etcd_state.has_new_members and __etcd_restarted.pending | default([]) | length > 0
 
     - name: Wait until the etcd members are healthy
       cistern.core.etcd_member: {phase: verify, member: "{{ __etcd_member }}"}
