@@ -21,14 +21,25 @@ ALLOWED_IMPORTS = {
     "module_utils/cache": {"redis"},
     "module_utils/doctor": {"redis", "citus"},
     "module_utils/monitoring": {"redis"},
-    "plugin_utils/citus": {"backup"},  # The backup for a restore point is also selected on hosts.
+    # The backup for a restore point is also selected on hosts. etcd is validated with the Citus cluster.
+    "plugin_utils/citus": {"backup", "etcd"},
     "plugin_utils/cache": {"redis", "app_env"},  # A TTL can refer to a .env variable.
     "plugin_utils/app_env": {"redis"},  # Client settings depend on the deployment mode.
     "plugin_utils/firewall": {"redis", "citus"},
     "plugin_utils/doctor": {"redis", "citus", "app_env"},  # The doctor checks an application's .env.
     "plugin_utils/app_example": {"app_env"},
     # The models are the top layer. No domain imports them.
-    "plugin_utils/model": {"redis", "citus", "cache", "backup", "app_env", "app_example", "doctor", "monitoring"},
+    "plugin_utils/model": {
+        "redis",
+        "citus",
+        "etcd",
+        "cache",
+        "backup",
+        "app_env",
+        "app_example",
+        "doctor",
+        "monitoring",
+    },
 }
 
 
