@@ -18,7 +18,35 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  member: {description: "The member's files, certificate and peers.", type: dict, required: true}
+  member:
+    description: The member and its cluster.
+    type: dict
+    required: true
+    suboptions:
+      name: {description: The member's inventory name., type: str, required: true}
+      members:
+        description: The members in the inventory, each with C(name), C(peer_url) and C(client_url).
+        type: list
+        elements: dict
+        required: true
+      bind: {description: The IP address to listen on., type: str, required: true}
+      ports: {description: The ports to listen on., type: list, elements: int, required: true}
+      files:
+        description: The unit, the CA bundle and other files.
+        type: list
+        elements: dict
+        required: true
+        suboptions:
+          path: {description: The path on the host., type: path, required: true}
+          owner: {description: The owner., type: str, required: true}
+          group: {description: The group., type: str, required: true}
+          mode: {description: The permissions in octal., type: str, required: true}
+          content: {description: The content., type: str, required: true}
+      tls: {description: The paths and names of the certificate and the trusted CAs., type: dict, required: true}
+      confirm: {description: Members outside the inventory to remove., type: list, elements: str, default: []}
+      new_cluster_id: {description: A unique token if this run creates the cluster., type: str, default: ''}
+      empty: {description: The members that must join the cluster., type: list, elements: str, default: []}
+      excluded: {description: The members outside this run., type: list, elements: str, default: []}
   phase:
     description:
       - V(prepare) writes the files and the certificate, and starts a stopped member that has data.

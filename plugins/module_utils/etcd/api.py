@@ -56,7 +56,7 @@ def list_members(want) -> list[dict]:
     with ThreadPoolExecutor(len(urls)) as pool:
         health = dict(zip(urls.values(), pool.map(lambda url: is_healthy(tls, url), urls.values())))
     listed: list = []
-    for url in filter(health.get, health):
+    for url in [url for url in health if health[url]]:
         with contextlib.suppress(ApiError):
             listed = listed or send_request(tls, url, "/v3/cluster/member/list", {})["members"]
     members = []

@@ -4,6 +4,7 @@ import glob
 import socket
 
 from ansible_collections.cistern.core.plugins.module_utils.etcd import api, plan
+from ansible_collections.cistern.core.plugins.module_utils.etcd.contract import Have
 from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, PACKAGE, UNIT
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, packages, systemd
 
@@ -13,8 +14,7 @@ def has_data():
     return bool(glob.glob(f"{DATA_DIR}/member/wal/*.wal"))
 
 
-def observe_member(want):
-    """Return {unit, files, why, has_data, members}. `why` is the reason to replace the certificate, or ""."""
+def observe_member(want) -> Have:
     return {
         "unit": systemd.read_service_state(UNIT),
         "files": files.read_file_states([file["path"] for file in want["files"]]),
@@ -44,7 +44,9 @@ def detect_member_drift(want):
     have = observe_member(want)
     is_running = bool(have["unit"]["pid"])
     return {
-        **{key: have[key] for key in ("why", "has_data", "members")},
+        "why": have["why"],
+        "has_data": have["has_data"],
+        "members": have["members"],
         "differs": bool(plan.plan_member(want, have)),
         "is_running": is_running,
         "version": packages.query_installed_packages([PACKAGE]).get(PACKAGE, {}).get("version", ""),

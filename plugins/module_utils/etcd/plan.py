@@ -1,10 +1,6 @@
-"""Plan the changes to one etcd member, and evaluate the health of its cluster. Pure.
+"""Plan the changes to one etcd member, and evaluate the health of its cluster. Pure."""
 
-`want` has the options in options.MEMBER, and `have` is the result of observe.observe_member().
-"""
-
-import typing
-
+from ansible_collections.cistern.core.plugins.module_utils.etcd.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.etcd.options import UNIT, UNIT_FILE
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
 
@@ -12,18 +8,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host import certifica
 PHASES = ("prepare", "bootstrap", "restart", "certificate", "remove", "join", "verify")
 
 
-class Step(typing.NamedTuple):
-    phase: str
-    operation: str
-    text: str
-    subject: typing.Any = None
-
-
-def plan_member(want, have):
+def plan_member(want: Want, have: Have) -> list[Step]:
     """Return the steps of all phases."""
-    unit, steps = have["unit"], []
+    unit = have["unit"]
     differing = [file for file in want["files"] if files.list_differences(file, have["files"][file["path"]])]
-    steps += [Step("prepare", "write", f"[ETCD_FILE_WRITE] write {file['path']}", file) for file in differing]
+    steps = [Step("prepare", "write", f"[ETCD_FILE_WRITE] write {file['path']}", file) for file in differing]
     if unit["reload"] or unit["enabled"] != "enabled" or any(file["path"] == UNIT_FILE for file in differing):
         steps.append(Step("prepare", "enable", f"[UNIT_ENABLE] load and enable {UNIT}"))
     if have["why"]:

@@ -22,7 +22,7 @@ MINIMUM_VERSION = (3, 4)
 RELEASES_WITH_OLD_ETCD = ("bullseye", "focal", "jammy")
 MAX_PORT = 65535
 DEFAULT_PORTS = {"client": 2379, "peer": 2380}
-NO_CHANGES = {"is_due": False}
+NO_CHANGES: dict = {"is_due": False}
 
 
 def read_members(inventory):
@@ -38,7 +38,7 @@ def read_members(inventory):
 
 def describe_member(name, address, values):
     """Return an entry of `members`. `values` has the host's etcd_* variables."""
-    member = {"name": name, "address": str(address)}
+    member: dict = {"name": name, "address": str(address)}
     host = f"[{address}]" if ":" in str(address) else address
     for kind, default in DEFAULT_PORTS.items():
         port = parse_integer_or_default(values.get(f"etcd_{kind}_port"), default)

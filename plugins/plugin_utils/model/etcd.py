@@ -74,7 +74,7 @@ class EtcdModel(Model):
             "ports": [self.own["client_port"], self.own["peer_port"]],
             "files": [
                 build_file_spec(self.tls["ca"], content=self.tls["ca_content"]),
-                build_file_spec(options.UNIT_FILE, template=f"{options.UNIT_FILE[1:]}.j2", vars=values),
+                build_file_spec(options.UNIT_FILE, template="etc/systemd/system/cistern-etcd.service.j2", vars=values),
                 build_file_spec("/etc/needrestart/conf.d/cistern-etcd.conf", content=NEEDRESTART),
             ],
             "tls": self.tls,
