@@ -72,6 +72,7 @@ nav:
           - citus-users.md
           - citus-rotate.md
           - citus-remove.md
+          - citus-etcd.md
       - Backup and recovery:
           - redis-backup.md
           - redis-restore.md
@@ -115,6 +116,7 @@ nav:
           - reference/app-env.md
           - reference/app-example.md
           - reference/monitoring.md
+          - reference/etcd.md
           - reference/firewall.md
           - reference/doctor.md
           - reference/health.md

@@ -13,6 +13,9 @@ added:
     playbooks for a switchover, a rolling restart and rebuilding a standby.
   - Read-only and read-write database users (``citus_users``) and PostgreSQL extensions (``citus_extensions``) on all Citus nodes.
   - >-
+    The role ``etcd`` provisions the etcd cluster for ``citus_ha`` on the group ``citus_etcd``, with mTLS, rolling restarts and member
+    replacement.
+  - >-
     Data safety checks. Steps that would destroy data require ``cistern_confirm``, a configuration that fails to start is rolled back, and
     only one run at a time can change a deployment. A start guard keeps an empty or stale Redis primary from overwriting its replicas.
   - >-

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options i
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CATALOG, CONNECTION
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
+from ansible_collections.cistern.core.plugins.module_utils.etcd.options import MEMBER
 from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
@@ -44,6 +45,7 @@ options:
   cluster: {description: The coordinator's node list. Takes the options of M(cistern.core.citus_node)., type: dict}
   tables: {description: The coordinator's tables. Takes the options of M(cistern.core.citus_table)., type: dict}
   catalog: {description: "A Citus node's C(users) and C(extensions), and the tables' C(owner).", type: dict}
+  etcd: {description: An etcd member. Takes the option C(member) of M(cistern.core.etcd_member)., type: dict}
   cache: {description: Cache jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   backup: {description: Redis backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   node_backup: {description: Citus backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
@@ -70,6 +72,7 @@ cluster: {description: "C(differs), C(notes), C(health).", type: dict, returned:
 citus_health: {description: C(health)., type: dict, returned: when requested}
 tables: {description: "C(differs), C(notes).", type: dict, returned: when requested}
 catalog: {description: "C(differs), C(notes), C(changes), C(errors).", type: dict, returned: when requested}
+etcd: {description: "C(differs), C(health), C(has_data), C(members).", type: dict, returned: when requested}
 cache: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 node_backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
@@ -91,6 +94,7 @@ SPEC = {
     "cluster": {"type": "dict", "options": NODES},
     "tables": {"type": "dict", "options": TABLES},
     "catalog": {"type": "dict", "options": CATALOG},
+    "etcd": {"type": "dict", "options": MEMBER},
     "cache": {"type": "dict", "options": UNITS},
     "backup": {"type": "dict", "options": UNITS},
     "node_backup": {"type": "dict", "options": UNITS},
@@ -148,6 +152,12 @@ def inspect_citus_health(params, _check):
     return {"health": find_cluster_health_problems({**params, "nodes": []}), "notes": []}
 
 
+def inspect_etcd_member(params, _check):
+    from ansible_collections.cistern.core.plugins.module_utils.etcd.observe import detect_member_drift
+
+    return detect_member_drift(params)
+
+
 def check_redis_deployment_health(params):
     from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_availability_problems
 
@@ -169,6 +179,7 @@ PARTS = {
     "tables": inspect_citus_tables,
     "catalog": inspect_citus_catalog,
     "citus_health": inspect_citus_health,
+    "etcd": inspect_etcd_member,
     "cache": inspect_systemd_units,
     "backup": inspect_systemd_units,
     "node_backup": inspect_systemd_units,

@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import validat
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 
 # Only peers use these ports, so firewall_allow does not apply to them.
-PEER_ONLY_PORTS = ("cluster-port", "citus_patroni_port")
+PEER_ONLY_PORTS = ("cluster-port", "citus_patroni_port", "etcd_client_port", "etcd_peer_port")
 MAX_PORT = 65535
 FAMILIES = {4: "ip", 6: "ip6"}
 EVERYWHERE = {"all": ("0.0.0.0/0", "::/0")}
