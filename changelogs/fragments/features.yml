@@ -7,6 +7,7 @@ added:
     Redis in standalone, replication, Sentinel and Cluster mode, with live configuration changes, rolling restarts, planned switchover,
     online resharding and instance removal.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
+  - With ``citus_ha``, ``DATABASE_URL`` lists all coordinator members, and cache warming and the example application follow failovers.
   - >-
     Data safety checks. Steps that would destroy data require ``cistern_confirm``, a configuration that fails to start is rolled back, and
     only one run at a time can change a deployment. A start guard keeps an empty or stale Redis primary from overwriting its replicas.

@@ -70,17 +70,24 @@ class ActionModule(InventoryCheck):
                 yield text
 
     def _describe_citus_coordinator(self):
-        """Return the Citus coordinator's connection options, {host, port, name, ca}, or {} without a coordinator."""
-        names = self.inventory.groups["citus_coordinator"][:1]
-        for name in names:
-            node = citus_node.read_node_from_inventory(self.inventory, name)
-            options = citus_schema.load_role_argument_spec()
-            database = {
-                "host": str(node.get_address()),
-                "port": parse_integer_or_default(node.get("citus_port", options), 5432),
-            }
-            return {**database, "name": node.get("citus_database", options), "ca": f"{node.authority}/ca.crt"}
-        return {}
+        """Return the Citus coordinator's connection options, {host, port, name, ca}, or {} without a coordinator.
+
+        With high availability, `host` and `port` are libpq's comma-separated lists of the members of group 0.
+        """
+        names = self.inventory.groups["citus_coordinator"]
+        if not names:
+            return {}
+        nodes = [citus_node.read_node_from_inventory(self.inventory, name) for name in names]
+        options = citus_schema.load_role_argument_spec()
+        present = [node for node in nodes if node.has_ha() and node.get("citus_node_state", options) != "absent"]
+        nodes = present or nodes[:1]
+        ports = [parse_integer_or_default(node.get("citus_port", options), 5432) for node in nodes]
+        return {
+            "host": ",".join(str(node.get_address()) for node in nodes),
+            "port": ports[0] if len(set(ports)) == 1 else ",".join(map(str, ports)),
+            "name": nodes[0].get("citus_database", options),
+            "ca": f"{nodes[0].authority}/ca.crt",
+        }
 
     def _read_host_cache_settings(self, name):
         deployment = str(self.inventory[name]["redis_deployment"])

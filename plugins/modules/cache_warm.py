@@ -50,7 +50,7 @@ options:
     default: {}
     suboptions:
       host: {description: Database host., type: str}
-      port: {description: Database port., type: int, default: 5432}
+      port: {description: Database port or one comma-separated port per host., type: str, default: '5432'}
       name: {description: Database name., type: str}
       user: {description: Database user., type: str}
       password: {description: Database password., type: str}
@@ -108,7 +108,7 @@ SPEC = {
         "default": {},
         "options": {
             "host": {"type": "str"},
-            "port": {"type": "int", "default": 5432},
+            "port": {"type": "str", "default": "5432"},
             "name": {"type": "str"},
             "user": {"type": "str"},
             "password": {"type": "str", "no_log": True},

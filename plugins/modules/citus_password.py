@@ -51,6 +51,7 @@ EXAMPLES = r"""
 RETURN = r"""
 steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
 role: {description: The role in use. Empty if none exists yet., type: str, returned: with phase observe}
+is_primary: {description: Whether the server is not a standby., type: bool, returned: with phase observe}
 old_connections:
   description: Sessions that are still connected as the other role.
   type: list
@@ -74,11 +75,11 @@ QUIET_SECONDS = 10
 def report_active_login_role(module):
     """Finish the module run, reporting which of the application's two alternating PostgreSQL logins is in use."""
     params = module.params
-    have = citus_roles.read_role_login_state(
-        citus_sql.connect_to_local_server(params), params["roles"], params["password"]
-    )
+    connection = citus_sql.connect_to_local_server(params)
+    have = citus_roles.read_role_login_state(connection, params["roles"], params["password"])
+    [server] = citus_sql.fetch_rows(connection, "SELECT NOT pg_is_in_recovery() AS is_primary")
     state = citus_roles.determine_password_rotation_state(params["roles"], have)
-    module.exit_json(changed=False, steps=[], role=state["name"] if state else "")
+    module.exit_json(changed=False, steps=[], role=state["name"] if state else "", is_primary=server["is_primary"])
 
 
 def create_roles_and_set_passwords(module):

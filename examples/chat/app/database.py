@@ -9,10 +9,12 @@ from datetime import datetime
 from itertools import product
 
 from psycopg import AsyncConnection
+from psycopg.conninfo import conninfo_to_dict
 from psycopg.rows import dict_row
 from psycopg_pool import AsyncConnectionPool
 
 CONNECT_TIMEOUT = 8  # seconds that a request waits for a connection
+RECONNECT_TIMEOUT = 4  # seconds until the pool abandons its exponential backoff; the next request starts again
 KEEPALIVE = {"connect_timeout": CONNECT_TIMEOUT, "keepalives_idle": 5, "keepalives_interval": 2, "keepalives_count": 3}
 OPTIONS = "-c statement_timeout=5s -c timezone=UTC"
 COUNTER = "WHERE user_id = %s AND conversation_id = %s"
@@ -22,11 +24,17 @@ SENDER_MESSAGE = "conversation_id = %s AND sender_id = %s AND message_id"
 class Database:
     def __init__(self, url):
         self.url = url
-        options = {"row_factory": dict_row, "options": OPTIONS, **KEEPALIVE}
+        # With high availability, the URL has shorter timeouts, which apply to each of its hosts.
+        self.timeouts = {name: value for name, value in KEEPALIVE.items() if name not in conninfo_to_dict(url)}
         # Check connections on checkout, to replace those closed by a server restart.
-        check = AsyncConnectionPool.check_connection
         self.pool = AsyncConnectionPool(
-            url, kwargs=options, check=check, max_size=10, timeout=CONNECT_TIMEOUT, open=False
+            url,
+            kwargs={"row_factory": dict_row, "options": OPTIONS, **self.timeouts},
+            check=AsyncConnectionPool.check_connection,
+            max_size=10,
+            timeout=CONNECT_TIMEOUT,
+            reconnect_timeout=RECONNECT_TIMEOUT,
+            open=False,
         )
 
     @asynccontextmanager
@@ -47,7 +55,7 @@ class Database:
 
     async def notifications(self):
         """Yield ("", {}, False) once listening, then each payload sent by `notify`, until the connection fails."""
-        async with await AsyncConnection.connect(self.url, autocommit=True, **KEEPALIVE) as connection:
+        async with await AsyncConnection.connect(self.url, autocommit=True, **self.timeouts) as connection:
             await connection.execute("LISTEN chat")
             await self.pool.check()  # after a reconnect, pooled connections are probably broken too
             yield "", {}, False

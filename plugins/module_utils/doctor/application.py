@@ -48,7 +48,7 @@ def check_env_file_and_connections(want):
         "replicas": {},
     }
     if "DATABASE_URL" in values:
-        result["database"] = doctor_postgres.probe_postgres_url(values["DATABASE_URL"])
+        result["database"] = _probe_database(values["DATABASE_URL"])
     try:
         result.update(_probe_redis(values))
     except LibraryMissing:
@@ -59,6 +59,22 @@ def check_env_file_and_connections(want):
     return result
 
 
+def _probe_database(url):
+    """Probe each host of a PostgreSQL URL, and return the result of the one that the application depends on.
+
+    That is the host that accepts the login, or else one that refuses it, or else one that is unreachable. A standby's
+    refusal of target_session_attrs is expected, and is returned only if all hosts are standbys.
+    """
+    parts = re.fullmatch(r"([^/]*//(?:[^@/]*@)?)([^@/?]*)([/?].*)", url)
+    urls = [f"{parts[1]}{host}{parts[3]}" for host in parts[2].split(",")] if parts else [url]
+    with ThreadPoolExecutor(max_workers=8) as pool:
+        results = list(pool.map(doctor_postgres.probe_postgres_url, urls))
+    return max(
+        results,
+        key=lambda each: (each.get("login") == "accepted", "read-only" not in each.get("why", ""), each["connects"]),
+    )
+
+
 def _has_expected_env_value(name, value, expected):
     """Whether a .env variable has its expected value.
 
@@ -66,7 +82,7 @@ def _has_expected_env_value(name, value, expected):
     """
     if value == expected or name != "DATABASE_URL":
         return value == expected
-    first, second = citus_roles.derive_role_names(urlsplit(expected).username or "")
+    first, second = citus_roles.derive_role_names(expected.partition("//")[2].partition(":")[0])
     return value == expected.replace(f"//{first}:", f"//{second}:", 1)
 
 

@@ -10,6 +10,19 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
+# libpq tries the members in order. The TCP settings close a connection to an unresponsive machine after about 5 s.
+FAILOVER_OPTIONS = (
+    "&target_session_attrs=read-write&connect_timeout=2"
+    "&keepalives_idle=2&keepalives_interval=1&keepalives_count=3&tcp_user_timeout=5000"
+)
+
+
+def list_coordinators(cluster):
+    """Return the nodes that can be the coordinator: with high availability, all members of group 0 that stay."""
+    members = cluster["nodes"] if cluster.get("ha") else []
+    present = [node for node in members if node["is_coordinator"] and node["state"] == "present"]
+    return present or [cluster["coordinator"]]
+
 
 def build_database_url(host, variables, inventory, cluster):
     """Build an application's DATABASE_URL for the Citus coordinator.
@@ -33,6 +46,6 @@ def build_database_url(host, variables, inventory, cluster):
     credentials = ":".join(quote(text, safe="") for text in (cluster["role"], secret))
     ca = f"{str(variables['app_env_path']).rpartition('/')[0]}/citus-ca.crt" if mode.startswith("verify") else ""
     options = f"?sslmode={mode}" + (f"&sslrootcert={quote(ca)}" if ca else "")
-    return {
-        "DATABASE_URL": f"postgresql://{credentials}@{format_endpoint(coordinator)}/{cluster['database']}{options}"
-    }, ca
+    options += FAILOVER_OPTIONS if cluster.get("ha") else ""
+    endpoints = ",".join(map(format_endpoint, list_coordinators(cluster)))
+    return {"DATABASE_URL": f"postgresql://{credentials}@{endpoints}/{cluster['database']}{options}"}, ca

@@ -117,7 +117,7 @@ def resolve_source_database_settings(values, cluster):
     declared = values.get("cache_warm_database")
     base = {"port": 5432, "sslmode": "verify-full" if cluster else "require", "sslrootcert": "", "user": ""}
     own = declared if isinstance(declared, dict) else {}
-    if cluster and own.get("host", cluster["host"]) == cluster["host"]:
+    if cluster and own.get("host", cluster["host"]) in (cluster["host"], *cluster["host"].split(",")):
         base.update({key: cluster[key] for key in ("host", "port", "name")}, sslrootcert=cluster["ca"])
     elif cluster:
         base["sslmode"] = "require"

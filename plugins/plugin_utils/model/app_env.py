@@ -3,7 +3,7 @@
 import functools
 import os
 
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv, env_file
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env import database, dotenv, env_file
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import (
     read_ca_settings,
     read_signing_ca,
@@ -35,6 +35,21 @@ class Client(Model):
     def cluster(self):
         return self.get_validation_result("citus", "__citus_check")
 
+    def list_coordinators_to_query(self):
+        """Return the nodes that can be the coordinator, starting with those in --limit, since others may be down."""
+        nodes = database.list_coordinators(self.cluster) if self.cluster else []
+        return sorted(nodes, key=lambda node: node["host"] not in self["ansible_play_hosts_all"])
+
+    @property
+    def database_login(self):
+        """The citus_password result of the primary coordinator, or else of a standby, or {} if none responded."""
+        results = self.get_registered_result("__app_env_login").get("results", [])
+        return max((each for each in results if each.get("role")), key=lambda each: each["is_primary"], default={})
+
+    def find_primary_coordinator(self):
+        """Return the node that responded as the primary coordinator, or else any member of its group."""
+        return self.database_login.get("__app_env_coordinator") or self.list_coordinators_to_query()[0]
+
 
 class Application(Client):
     """The desired state of an application's .env file, and of the certificates and cache policy that it refers to."""
@@ -46,10 +61,7 @@ class Application(Client):
         if cluster:
             # Password rotation alternates between two roles. If the server is down, keep the role of the current file.
             uses_second = self.get_registered_result("__app_env_present").get("rc") == 0
-            cluster = {
-                **cluster,
-                "role": self.get_registered_result("__app_env_login").get("role") or cluster["roles"][uses_second],
-            }
+            cluster = {**cluster, "role": self.database_login.get("role") or cluster["roles"][uses_second]}
         policies = self.get_validation_result("redis", "__cache_check").get("policies", {})
         return self.inventory, self.deployments, env_file.BASELINE, cluster, policies
 
@@ -136,6 +148,8 @@ SPECS = {
     "services": lambda variables: Client(variables).detect_redis_and_citus_in_inventory(),
     "errors": lambda variables: Application(variables).find_errors(),
     "missing_authorities": lambda variables: Application(variables).find_missing_ca_certificates(),
+    "coordinators": lambda variables: Client(variables).list_coordinators_to_query(),
+    "database_role": lambda variables: Client(variables).database_login.get("role", ""),
     "database_password": lambda variables: Application(variables).coordinator["citus_password"],
     "files": lambda variables: Application(variables).build_file_specs(),
     "certificate": lambda variables: Application(variables).describe_client_certificate(),

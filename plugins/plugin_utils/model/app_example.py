@@ -104,6 +104,7 @@ SPECS = {
     "release": lambda variables: Example(variables).release["path"],
     "installation": lambda variables: Example(variables).describe_installation(),
     "migration": lambda variables: Example(variables).build_migration_command(),
+    "coordinator": lambda variables: Example(variables).find_primary_coordinator(),
     "tables": lambda variables: Example(variables).coordinator["citus_tables"],
     "units": lambda variables: Example(variables).describe_systemd_units(),
 }

@@ -11,11 +11,16 @@
   cistern.core.citus_password:
     phase: observe
     database: postgres
-    port: "{{ __citus_check.coordinator.port }}"
+    port: "{{ __app_env_coordinator.port }}"
     roles: "{{ __citus_check.roles }}"
     password: "{{ lookup('cistern.core.spec', 'app_env.database_password') }}"
   register: __app_env_login
-  delegate_to: "{{ __citus_check.coordinator.host | default(inventory_hostname) }}"
+  delegate_to: "{{ __app_env_coordinator.host | default(inventory_hostname) }}"
+  loop: "{{ lookup('cistern.core.spec', 'app_env.coordinators') }}"
+  loop_control:
+    loop_var: __app_env_coordinator
+    label: "{{ __app_env_coordinator.host }}"
+    break_when: ["__app_env_login.is_primary | default(false)"]
   run_once: true
   # The file is written even while the database is down.
   failed_when: false
@@ -32,7 +37,7 @@
   # A missing file means the first role.
   failed_when: false
   check_mode: false
-  when: __app_env_services.citus and __app_env_login.role | default('') == ''
+  when: __app_env_services.citus and lookup('cistern.core.spec', 'app_env.database_role') == ''
 
 - name: Install the application's TLS client certificate
   ansible.builtin.include_tasks:

@@ -58,9 +58,9 @@
 - name: Distribute the tables
   cistern.core.citus_table:
     database: "{{ __citus_check.database }}"
-    port: "{{ __citus_check.coordinator.port }}"
+    port: "{{ __app_example_coordinator.port }}"
     tables: "{{ lookup('cistern.core.spec', 'app_example.tables') }}"
-  delegate_to: "{{ __citus_check.coordinator.host }}"
+  delegate_to: "{{ __app_example_coordinator.host }}"
 
 - name: Install and start the application's systemd units
   cistern.core.systemd_units:

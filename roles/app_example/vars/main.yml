@@ -3,6 +3,7 @@ __app_example_dir: /opt/chat
 
 # Derived values. See plugins/plugin_utils/model/app_example.py.
 __app_example_errors: "{{ lookup('cistern.core.spec', 'app_example.errors') }}"
+__app_example_coordinator: "{{ lookup('cistern.core.spec', 'app_example.coordinator') }}"
 __app_example_release: "{{ lookup('cistern.core.spec', 'app_example.release') }}"
 
 # An interrupted run leaves no `complete` link, so the next run waits for its pip process and starts again.

@@ -501,6 +501,22 @@ def test_env_file_contains_the_citus_database_url(mode, options, ca):
     assert psycopg.conninfo.conninfo_to_dict(file["values"]["DATABASE_URL"])["password"] == "it's: sixteen/@ lett?rs #"
 
 
+def test_database_url_lists_the_present_coordinator_members():
+    host, hostvars, deployments, baseline = inventory()
+    hostvars |= {f"db{number}": {"citus_password": "sixteen letters."} for number in range(1, 5)}
+    member = {**COORDINATOR, "is_coordinator": True, "state": "present"}
+    nodes = [
+        member,
+        {**member, "host": "db2", "address": "2001:db8::2", "port": 5433},
+        {**member, "host": "db3", "state": "absent"},
+        {**member, "host": "db4", "is_coordinator": False},
+    ]
+    file = build(host, hostvars, deployments, baseline, {**CLUSTER, "ha": True, "nodes": nodes})
+    options = psycopg.conninfo.conninfo_to_dict(file["values"]["DATABASE_URL"])
+    assert (options["host"], options["port"]) == ("10.0.0.9,2001:db8::2", "5432,5433")
+    assert options["target_session_attrs"] == "read-write" and {"connect_timeout", "tcp_user_timeout"} <= {*options}
+
+
 def test_env_file_has_only_the_database_url_without_redis():
     host, hostvars, _deployments, baseline = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters."}

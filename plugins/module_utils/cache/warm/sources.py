@@ -146,6 +146,8 @@ class Query:
                 sslmode=database["sslmode"],
                 connect_timeout=10,
                 application_name="cistern-cache-warm",
+                # Unlike `read-write`, `primary` accepts a role that has default_transaction_read_only.
+                target_session_attrs="primary" if "," in database["host"] else None,
                 # Only if configured: with a root certificate, libpq also verifies in `require` mode.
                 **({"sslrootcert": database["sslrootcert"]} if database.get("sslrootcert") else {}),
             )
