@@ -68,6 +68,7 @@ nav:
           - citus-rebalance.md
           - citus-upgrade.md
           - citus-rotate.md
+          - citus-pgbouncer.md
           - citus-remove.md
       - Backup and recovery:
           - redis-backup.md

@@ -8,6 +8,7 @@ added:
     online resharding and instance removal.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - With ``citus_ha``, ``DATABASE_URL`` lists all coordinator members, and cache warming and the example application follow failovers.
+  - Optional PgBouncer on the Citus coordinators (``citus_pgbouncer``), with TLS and SCRAM. ``DATABASE_URL`` uses it when enabled.
   - >-
     Data safety checks. Steps that would destroy data require ``cistern_confirm``, a configuration that fails to start is rolled back, and
     only one run at a time can change a deployment. A start guard keeps an empty or stale Redis primary from overwriting its replicas.

@@ -153,6 +153,7 @@ class ActionModule(InventoryCheck):
             ha=nodes[0].has_ha(),
             coordinator=citus_groups.select_primaries(endpoints, {})[0],
             claims=claims,
+            pgbouncer_ports={node.name: port for node in nodes if (port := node.get_pgbouncer_port(options))},
             roles=citus_roles.derive_role_names(cluster["role"]),
             names=citus_inventory.list_external_certificate_common_names(nodes),
         )

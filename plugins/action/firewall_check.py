@@ -110,6 +110,9 @@ class ActionModule(InventoryCheck):
                 {"variable": "citus_port", "port": parse_integer_or_default(node.get("citus_port", options), 5432)}
             )
             networks = {"citus_port": _list_pg_hba_client_networks(node)}
+            if port := node.get_pgbouncer_port(options):
+                ports.append({"variable": "citus_pgbouncer_port", "port": port})
+                networks["citus_pgbouncer_port"] = node.values.get("citus_client_networks") or []
         return firewall_ports.Host(
             name=name,
             machine=self.inventory.get_ssh_address_and_port(name),
@@ -136,6 +139,7 @@ class ActionModule(InventoryCheck):
                 ("redis_sentinel_port", "redis_sentinel_tls_port"),
                 [*_list_deployment_hosts(monitored), *self._groups["app"]],
             ),
+            "citus_pgbouncer_port": [],
             "citus_port": self._groups["citus"],
             **dict.fromkeys(monitoring_host.MACHINE_VARIABLES, self._groups["monitoring"]),
         }

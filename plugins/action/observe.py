@@ -31,6 +31,7 @@ PARTS = {
     "cache": _make_systemd_file_renderer("cache"),
     "backup": _make_systemd_file_renderer("redis"),
     "node_backup": _make_systemd_file_renderer("citus"),
+    "pgbouncer": _make_systemd_file_renderer("citus"),
     "exporters": _make_systemd_file_renderer("monitoring"),
     "firewall": _make_systemd_file_renderer("firewall"),
 }

@@ -46,6 +46,7 @@ options:
   cache: {description: Cache jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   backup: {description: Redis backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   node_backup: {description: Citus backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
+  pgbouncer: {description: PgBouncer. Takes the options of M(cistern.core.systemd_units)., type: dict}
   exporters: {description: Monitoring services. Takes the options of M(cistern.core.systemd_units)., type: dict}
   firewall: {description: Firewall rules. Takes the options of M(cistern.core.systemd_units)., type: dict}
 """
@@ -71,6 +72,7 @@ tables: {description: "C(differs), C(notes).", type: dict, returned: when reques
 cache: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 node_backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
+pgbouncer: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 exporters: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 firewall: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 notes: {description: Differences that Cistern reports but does not change., type: list, returned: success}
@@ -91,6 +93,7 @@ SPEC = {
     "cache": {"type": "dict", "options": UNITS},
     "backup": {"type": "dict", "options": UNITS},
     "node_backup": {"type": "dict", "options": UNITS},
+    "pgbouncer": {"type": "dict", "options": UNITS},
     "exporters": {"type": "dict", "options": UNITS},
     "firewall": {"type": "dict", "options": UNITS},
 }
@@ -162,6 +165,7 @@ PARTS = {
     "cache": inspect_systemd_units,
     "backup": inspect_systemd_units,
     "node_backup": inspect_systemd_units,
+    "pgbouncer": inspect_systemd_units,
     "exporters": inspect_systemd_units,
     "firewall": inspect_systemd_units,
 }

@@ -263,6 +263,7 @@ PARTS = {
     "cache": "systemd_units",
     "backup": "systemd_units",
     "node_backup": "systemd_units",
+    "pgbouncer": "systemd_units",
     "exporters": "systemd_units",
 }
 

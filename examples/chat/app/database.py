@@ -16,9 +16,14 @@ from psycopg_pool import AsyncConnectionPool
 CONNECT_TIMEOUT = 8  # seconds that a request waits for a connection
 RECONNECT_TIMEOUT = 4  # seconds until the pool abandons its exponential backoff; the next request starts again
 KEEPALIVE = {"connect_timeout": CONNECT_TIMEOUT, "keepalives_idle": 5, "keepalives_interval": 2, "keepalives_count": 3}
-OPTIONS = "-c statement_timeout=5s -c timezone=UTC"
 COUNTER = "WHERE user_id = %s AND conversation_id = %s"
 SENDER_MESSAGE = "conversation_id = %s AND sender_id = %s AND message_id"
+
+
+async def _configure_session(connection):
+    """Apply the session's settings with SET, because PgBouncer rejects them as startup options."""
+    await connection.execute("SET statement_timeout = '5s'; SET timezone = 'UTC'")
+    await connection.commit()
 
 
 class Database:
@@ -29,7 +34,8 @@ class Database:
         # Check connections on checkout, to replace those closed by a server restart.
         self.pool = AsyncConnectionPool(
             url,
-            kwargs={"row_factory": dict_row, "options": OPTIONS, **self.timeouts},
+            kwargs={"row_factory": dict_row, **self.timeouts},
+            configure=_configure_session,
             check=AsyncConnectionPool.check_connection,
             max_size=10,
             timeout=CONNECT_TIMEOUT,

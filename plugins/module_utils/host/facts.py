@@ -15,6 +15,7 @@ EXPORTERS = "/etc/systemd/system/prometheus-node-exporter.service.d/cistern.conf
 PROGRAMS = (
     FIREWALL,
     EXPORTERS,
+    "/etc/systemd/system/cistern-pgbouncer-*",
     *("/etc/systemd/system/cistern-cache-*", "/etc/cistern/cache-*", "/var/lib/cistern/cache-warm-data/*/*.jsonl"),
     *(
         "/etc/systemd/system/cistern-redis-backup-*",

@@ -47,5 +47,8 @@ def build_database_url(host, variables, inventory, cluster):
     ca = f"{str(variables['app_env_path']).rpartition('/')[0]}/citus-ca.crt" if mode.startswith("verify") else ""
     options = f"?sslmode={mode}" + (f"&sslrootcert={quote(ca)}" if ca else "")
     options += FAILOVER_OPTIONS if cluster.get("ha") else ""
-    endpoints = ",".join(map(format_endpoint, list_coordinators(cluster)))
+    ports = cluster.get("pgbouncer_ports", {})
+    endpoints = ",".join(
+        format_endpoint({**node, "port": ports.get(node["host"], node["port"])}) for node in list_coordinators(cluster)
+    )
     return {"DATABASE_URL": f"postgresql://{credentials}@{endpoints}/{cluster['database']}{options}"}, ca

@@ -24,6 +24,11 @@ def find_errors(hosts, inventory):
             hosts_by_error[
                 f"[APP_GROUP_EMPTY] the group {group} has no hosts, but the example needs it for {purpose}"
             ] = []
+    for name in inventory.groups["citus_coordinator"]:
+        node = inventory[name]
+        if node.get_optional_boolean("citus_pgbouncer") and node.get("citus_pgbouncer_pool_mode") == "transaction":
+            text = "[APP_EXAMPLE_POOL_MODE] citus_pgbouncer_pool_mode: must be session, because the example uses LISTEN"
+            hosts_by_error.setdefault(text, []).append(name)
     for host in hosts:
         try:
             messages = list(_validate_host(host, inventory))

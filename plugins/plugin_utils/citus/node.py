@@ -51,6 +51,11 @@ class Node(typing.NamedTuple):
         default = 0 if self.coordinates else None
         return parse_integer_or_default(self.get("citus_group", options), default) if self.has_ha() else None
 
+    def get_pgbouncer_port(self, options):
+        """Return the port of the node's PgBouncer, or None if the node runs none."""
+        is_enabled = self.coordinates and boolean(self.values.get("citus_pgbouncer") or False, strict=False)
+        return parse_integer_or_default(self.get("citus_pgbouncer_port", options), 0) if is_enabled else None
+
     def get_data_dir(self, options):
         """Return citus_data_dir, or the role's default."""
         version, cluster = (self.get(name, options) for name in ("postgresql_version", "citus_cluster"))

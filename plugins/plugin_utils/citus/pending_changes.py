@@ -39,6 +39,7 @@ def needs_changes(observed, args):
     * role: the PostgreSQL role that owns the database.
     * observers: the PostgreSQL roles of the monitoring services.
     * backup: the name prefix of the systemd backup units to remove, or '' if backups are enabled.
+    * pgbouncer: the name of the PgBouncer unit to remove, or '' if the node runs PgBouncer.
     """
     node = observed["node"]
     if args["state"] == "absent":
@@ -52,7 +53,10 @@ def needs_changes(observed, args):
         )
     return (
         differs
-        or any(observed.get(part, {}).get("differs", False) for part in ("cluster", "tables", "node_backup"))
+        or any(
+            observed.get(part, {}).get("differs", False) for part in ("cluster", "tables", "node_backup", "pgbouncer")
+        )
+        or has_unit_installed(node, args.get("pgbouncer"))
         or bool(_list_health_problems(observed))
         or (bool(args["backup"]) and has_backup_services_installed(node, args["backup"]))
     )
@@ -84,6 +88,10 @@ def has_problem_that_role_cannot_repair(observed):
 
 def _list_health_problems(observed):
     return [text for part in ("cluster", "citus_health") for text in observed.get(part, {}).get("health", [])]
+
+
+def has_unit_installed(node, unit):
+    return f"/etc/systemd/system/{unit}" in node["facts"].get("programs", [])
 
 
 def has_backup_services_installed(node, unit):

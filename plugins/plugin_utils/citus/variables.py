@@ -4,6 +4,7 @@ import ipaddress
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import pgbouncer as citus_pgbouncer
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     format_variable_with_location,
@@ -26,6 +27,8 @@ PATTERNS = (
 RANGES = (
     ("citus_port", 1, 65535),
     ("citus_patroni_port", 1024, 65535),
+    ("citus_pgbouncer_port", 1024, 65535),
+    ("citus_pgbouncer_pool_size", 1, 10000),
     ("citus_max_client_connections", 1, 10000),
     ("citus_shard_move_timeout", 10, 7 * 86400),
     ("citus_certificate_days", 31, 3650),
@@ -49,6 +52,7 @@ def validate_variables(node, options):
     yield from validate_certificate_names(node, "citus_certificate_names")
     yield from _validate_client_networks(node)
     yield from _validate_hba(node)
+    yield from citus_pgbouncer.validate_variables(node, options)
     yield from _validate_apt_repositories(node, options)
     yield from _validate_versions(node, options)
 

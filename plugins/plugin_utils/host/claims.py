@@ -234,6 +234,9 @@ def list_required_citus_resources(nodes, options):
                 {*(names if len(present) > 1 else []), *_list_host_names_in_bind_addresses({"binds": [bound]})}
             ),
         }
+        if port := node.get_pgbouncer_port(options):
+            found[node.name]["ports"].append(_describe_required_port(node, "citus_pgbouncer_port", port, bind))
+            found[node.name]["ours"].append(f"cistern-pgbouncer-{node.get('citus_cluster', options)}.service")
         if node.has_ha():
             port = node.get("citus_patroni_port", options)
             found[node.name]["ports"].append(_describe_required_port(node, "citus_patroni_port", port, bind[:1]))

@@ -20,6 +20,7 @@ SPECS = {
     "changes": lambda variables: ServerModel(variables).plan_provisioning_steps(),
     "certificates": lambda variables: ServerModel(variables).plan_certificates(),
     "server": lambda variables: ServerModel(variables).build_citus_server_args(),
+    "pgbouncer": lambda variables: ServerModel(variables).build_pgbouncer_args(),
     "backup_units": lambda variables: BackupModel(variables).build_systemd_units_args(),
     "backup_error": lambda variables: BackupModel(variables).check_backup_prerequisites(),
     "restore_errors": lambda variables: RestoreModel(variables).check_restore_prerequisites(),

@@ -14,6 +14,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_pa
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import CHECK, COMMON_NAME, ClusterModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_pgbouncer import PgBouncerModel
 
 TLS_DIR = "/etc/ssl/cistern-citus"
 HOST_CA = f"{TLS_DIR}/ca.crt"
@@ -57,6 +58,7 @@ class ServerModel(ClusterModel):
     def __init__(self, variables):
         super().__init__(variables)
         self.backup, self.packages = BackupModel(variables), package_model.PackageModel(variables)
+        self.pgbouncer = PgBouncerModel(variables)
 
     @property
     def observers(self):
@@ -218,6 +220,9 @@ class ServerModel(ClusterModel):
             "patroni": self.patroni if self.has_ha else None,
         }
 
+    def build_pgbouncer_args(self):
+        return self.pgbouncer.build_systemd_units_args(self.tls)
+
     def build_host_inspection_options(self):
         """Return the observe action's options for inspecting this node.
 
@@ -245,6 +250,7 @@ class ServerModel(ClusterModel):
                     "role": self["citus_user"],
                     "observers": self.observers,
                     "backup": "" if self.is_backed_up else self.backup_unit,
+                    "pgbouncer": "" if self.pgbouncer.is_wanted else self.pgbouncer.service,
                 }
             },
         }
@@ -255,6 +261,8 @@ class ServerModel(ClusterModel):
             request["cluster"] = self.build_cluster_args()
             if tables := self["citus_tables"]:
                 request["tables"] = {"database": self["citus_database"], "port": self["citus_port"], "tables": tables}
+        if self.pgbouncer.is_wanted:
+            request["pgbouncer"] = self.build_pgbouncer_args()
         if self.is_backed_up:
             request["node_backup"] = self.backup.build_systemd_units_args()
         return request
@@ -288,6 +296,7 @@ class ServerModel(ClusterModel):
             and pending_changes.has_database_drift(report["database"], self["citus_user"], self.observers),
             "needs_backup_units": self.is_backed_up
             or pending_changes.has_backup_services_installed(report, self.backup_unit),
+            "needs_pgbouncer": self.pgbouncer.needs_tasks,
             "needs_stop": not is_present and self.start_file["path"] in report["facts"]["files"],
             "needs_revert": self.host in pending and any(result.get("failed") for result in configured.values()),
             "restarts": [*pending, *lowered] if self["citus_restart_policy"] == "rolling" else [],

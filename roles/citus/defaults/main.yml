@@ -32,6 +32,12 @@ citus_client_networks: []
 citus_max_client_connections: 100
 citus_hba: []
 
+# Connection pooling on the coordinators, disabled by default
+citus_pgbouncer: false
+citus_pgbouncer_port: 6432
+citus_pgbouncer_pool_mode: session
+citus_pgbouncer_pool_size: "{{ citus_max_client_connections }}"
+
 # Table distribution
 citus_tables: {}
 citus_auto_rebalance: false

@@ -156,6 +156,22 @@ argument_specs:
         type: list
         elements: str
         default: []
+      citus_pgbouncer:
+        description: Whether to run PgBouncer on the coordinators. The application's C(DATABASE_URL) then uses it.
+        type: bool
+        default: false
+      citus_pgbouncer_port:
+        description: TCP port of PgBouncer.
+        type: int
+        default: 6432
+      citus_pgbouncer_pool_mode:
+        description: PgBouncer's C(pool_mode). V(transaction) breaks C(LISTEN), C(SET), session locks and, before PgBouncer 1.24, prepared statements.
+        type: str
+        choices: [session, transaction]
+        default: session
+      citus_pgbouncer_pool_size:
+        description: Maximum number of connections from PgBouncer to PostgreSQL for each role. Defaults to O(citus_max_client_connections).
+        type: int
       citus_max_client_connections:
         description: Maximum number of application connections per node.
         type: int

@@ -92,5 +92,13 @@
       when: __citus_changes.needs_backup_units
       tags: [citus, citus_backup]
 
+    - name: Configure PgBouncer
+      ansible.builtin.include_tasks:
+        file: pgbouncer.yml
+        apply:
+          tags: [citus, citus_configure]
+      when: __citus_changes.needs_pgbouncer
+      tags: [citus, citus_configure]
+
     - name: Check the health of the cluster
       ansible.builtin.import_tasks: health.yml

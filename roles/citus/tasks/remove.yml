@@ -23,6 +23,12 @@
       when: __citus_changes.needs_backup_units
       tags: [citus, citus_remove]
 
+    - name: Remove PgBouncer from the removed nodes
+      cistern.core.systemd_units:
+        service: "{{ __citus_pgbouncer }}"
+      when: not __citus_node.is_present and __citus_changes.needs_pgbouncer
+      tags: [citus, citus_remove]
+
     - name: Delete the data of the removed nodes
       ansible.builtin.command:
         argv: [pg_dropcluster, "{{ postgresql_version }}", "{{ citus_cluster }}"]

@@ -11,6 +11,7 @@ VALID = {"app_example": "yes", "app_env_owner": "chat", "app_env": {"SESSION_KEY
 
 
 def errors(names, hosts, groups):
+    hosts = {"db1": {}, **hosts}
     return SPECS["errors"](local_role.resolve_host_variables("app_example", names[0], hosts, {**groups, "app": names}))
 
 
@@ -47,6 +48,12 @@ def test_example_app_requires_redis_and_citus_hosts():
 
 def test_example_app_validation_ignores_hosts_that_do_not_run_the_app():
     assert errors(["app1", "app2"], {"app1": VALID, "app2": {"app_example": "no"}}, GROUPS) == []
+
+
+def test_rejects_transaction_pooling():
+    coordinator = {"citus_pgbouncer": True, "citus_pgbouncer_pool_mode": "transaction"}
+    [text] = errors(["app1"], {"app1": VALID, "db1": coordinator}, GROUPS)
+    assert "[APP_EXAMPLE_POOL_MODE]" in text
 
 
 def test_rejects_two_example_apps_on_one_machine():

@@ -1,0 +1,28 @@
+---
+- name: Configure or remove PgBouncer
+  cistern.core.systemd_units:
+    service: "{{ __citus_pgbouncer }}"
+    requires_packages: true
+  register: __citus_pgbouncer_configured
+
+- name: Install PgBouncer without starting the package's default instance
+  ansible.builtin.apt:
+    name: "{{ __citus_pgbouncer_configured.missing }}"
+    install_recommends: false
+    update_cache: true
+    lock_timeout: 600
+    policy_rc_d: 101
+  when: __citus_pgbouncer_configured.missing != [] and (not ansible_check_mode or __citus_pgbouncer_configured.versions_unknown_reason == '')
+
+- name: Configure PgBouncer after installing the package
+  cistern.core.systemd_units:
+    service: "{{ __citus_pgbouncer }}"
+  when: __citus_pgbouncer_configured.missing != []
+
+- name: Wait for PgBouncer on the primary
+  ansible.builtin.wait_for:
+    host: "{{ citus_address }}"
+    port: "{{ citus_pgbouncer_port }}"
+    timeout: 30
+    msg: "[CITUS_PGBOUNCER_NOT_LISTENING] PgBouncer is not listening. Run journalctl -u cistern-pgbouncer-{{ citus_cluster }} on {{ inventory_hostname }}."
+  when: citus_pgbouncer | bool and __citus_node.is_present and __citus_node.is_coordinator and not ansible_check_mode

@@ -1,0 +1,180 @@
+"""The role's PgBouncer files, run by the real program in front of a primary and a standby."""
+
+import contextlib
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import time
+
+import local_role
+import psycopg2
+import pytest
+from certificates import Authority
+from local_postgres import AS_OS_USER, OS_USER
+from local_standby import restart_as_standby, run_primary_and_standby
+
+PATH = f"{os.environ['PATH']}:/usr/sbin"
+pytestmark = pytest.mark.skipif(not shutil.which("pgbouncer", path=PATH), reason="pgbouncer is not installed")
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + 30
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.1)
+
+
+class Pooler:
+    """The service on one member. A test calls start() where systemd would restart it."""
+
+    def __init__(self, server, mode):
+        self.server, self.mode, self.process = server, mode, None
+        self.authority, self.ca = Authority.unknown(), server.directory / "ca.crt"
+        with socket.create_server((server.address, 0)) as probe:
+            self.port = probe.getsockname()[1]
+        self.write_files()
+
+    def write_files(self, networks=("192.0.2.0/24", "2001:db8::/32", "127.0.0.0/8")):
+        directory = self.server.directory
+        shutil.rmtree(directory / "tls", ignore_errors=True)
+        tls = self.authority.certificate_for(directory / "tls", address=self.server.address)
+        os.chown(tls["sslkey"], OS_USER.pw_uid, -1)
+        self.ca.write_text(self.authority.pem())
+        values = {
+            "citus_database": "chat",
+            "citus_port": self.server.port,
+            "citus_client_networks": list(networks),
+            "citus_pgbouncer_port": self.port,
+            "citus_pgbouncer_pool_mode": self.mode,
+            "citus_pgbouncer_pool_size": 1,
+            "config_path": str(directory / "cistern.ini"),
+            "hba_path": str(directory / "cistern-hba.conf"),
+            "bin_dir": str(self.server.bin_dir),
+            "socket_dir": str(directory),
+            "auth_user": self.server.user,
+            "addresses": self.server.address,
+            "application_roles": ["app", "app_b"],
+            "tls": {"certificate": tls["sslcert"], "key": tls["sslkey"]},
+        }
+        for name in ("cistern.ini", "cistern-hba.conf", "cistern.sh"):
+            file = {"path": name, "template": f"etc/pgbouncer/{name}.j2", "vars": values}
+            (directory / name).write_text(local_role.render_file("citus", {}, file)["content"])
+
+    def start(self):
+        command, environment = ["sh", self.server.directory / "cistern.sh"], {**os.environ, "PATH": PATH}
+        self.process = subprocess.Popen(command, cwd="/", env=environment, start_new_session=True, **AS_OS_USER)
+
+    def stop(self):
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGKILL)
+        self.process.wait()
+
+    def is_listening(self):
+        with socket.socket() as probe:
+            return probe.connect_ex((self.server.address, self.port)) == 0
+
+
+@pytest.fixture(params=["session", "transaction"])
+def poolers(request):
+    """The poolers of the primary and the standby."""
+    with run_primary_and_standby() as servers, contextlib.ExitStack() as cleanup:
+        servers[0].sql("CREATE ROLE app LOGIN PASSWORD 'one'; CREATE ROLE other LOGIN PASSWORD 'one'")
+        servers[0].sql("CREATE ROLE app_b LOGIN IN ROLE app; ALTER ROLE app_b SET role = app")
+        servers[0].sql("CREATE DATABASE chat OWNER app")
+        found = [Pooler(server, request.param) for server in servers]
+        for pooler in found:
+            hba = pooler.server.data_dir / "pg_hba.conf"
+            hba.write_text(f"local all app,app_b,other scram-sha-256\n{hba.read_text()}")
+            pooler.server.sql("SELECT pg_reload_conf()")
+            pooler.authority = found[0].authority
+            pooler.write_files()
+            pooler.start()
+            cleanup.callback(pooler.stop)
+        wait_until(found[0].is_listening)
+        yield found
+
+
+def connect(*poolers, **overrides):
+    options = {
+        "host": ",".join(each.server.address for each in poolers),
+        "port": ",".join(str(each.port) for each in poolers),
+        "dbname": "chat",
+        "user": "app",
+        "password": "one",
+        "sslmode": "verify-full",
+        "sslrootcert": str(poolers[0].ca),
+        "target_session_attrs": "read-write",
+        "connect_timeout": 10,
+    }
+    connection = psycopg2.connect(**{**options, **overrides})
+    connection.autocommit = True
+    return contextlib.closing(connection)
+
+
+def query(connection, statement="SELECT current_setting('port')::int"):
+    with connection.cursor() as cursor:
+        cursor.execute(statement)
+        return cursor.fetchone()[0]
+
+
+def is_accepted(pooler, **overrides):
+    try:
+        with connect(pooler, target_session_attrs="any", **overrides):
+            return True
+    except psycopg2.OperationalError:
+        return False
+
+
+def test_clients_follow_a_switchover_and_back(poolers):
+    for old, new in (poolers, poolers[::-1]):
+        assert not new.is_listening()
+        with connect(new, old) as connection:
+            assert query(connection) == old.server.port
+            restart_as_standby(old.server, new.server)
+            old.process.wait(30)
+            with pytest.raises(psycopg2.OperationalError):
+                query(connection)
+        old.start()
+        new.server.sql("SELECT pg_promote()")
+        wait_until(new.is_listening)
+        with connect(old, new) as connection:
+            assert query(connection) == new.server.port
+
+
+def test_admits_only_the_application_and_applies_changes_live(poolers):
+    pooler, server = poolers[0], poolers[0].server
+    assert is_accepted(pooler)
+    for overrides in (
+        {"password": "wrong"},
+        {"sslmode": "disable"},
+        {"user": "other"},
+        {"user": "app_b"},
+        {"user": "app_b", "password": ""},
+        {"user": server.user},
+        {"dbname": "postgres"},
+        {"dbname": "pgbouncer"},
+        {"dbname": "pgbouncer", "user": "pgbouncer"},
+    ):
+        assert not is_accepted(pooler, **overrides), overrides
+
+    for old, new, password in (("app", "app_b", "two"), ("app_b", "app", "three")):
+        server.sql(f"ALTER ROLE {new} PASSWORD %s; ALTER ROLE {old} PASSWORD NULL", [password])
+        assert not any(is_accepted(pooler, user=old, password=each) for each in ("one", "two"))
+        for _ in range(2):  # The second client gets a server connection that has been reset.
+            with connect(pooler, user=new, password=password) as connection:
+                assert query(connection, "SELECT current_user") == "app"
+        server.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = %s", [old])
+
+    with connect(pooler, password="three") as connection:
+        pooler.authority = Authority.unknown("Another CA")
+        pooler.write_files()
+        pooler.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: is_accepted(pooler, password="three"))
+        assert query(connection) == server.port
+
+    pooler.write_files(networks=["192.0.2.0/24"])
+    pooler.process.send_signal(signal.SIGHUP)
+    wait_until(lambda: not is_accepted(pooler, password="three"))
+    assert pooler.is_listening()

@@ -1,0 +1,60 @@
+"""PgBouncer runs where the inventory enables it, and admits only the application."""
+
+import psycopg
+import pytest
+
+
+def is_enabled(node):
+    return node.coordinates and node.vars["citus_pgbouncer"]
+
+
+def is_primary(node):
+    return not node.value("SELECT pg_is_in_recovery()", "postgres")
+
+
+@pytest.fixture
+def pooled(node):
+    if not is_enabled(node):
+        pytest.skip("the node has no PgBouncer")
+    return node
+
+
+@pytest.fixture
+def serving(pooled):
+    if not is_primary(pooled):
+        pytest.skip("the node is a standby")
+    return pooled
+
+
+def connect(node, **overrides):
+    """Connect through PgBouncer as the role that has the password, which alternates with each rotation."""
+    roles = f"'{node.vars['citus_user']}', '{node.vars['citus_user']}_b'"
+    user = node.value(f"SELECT rolname FROM pg_authid WHERE rolname IN ({roles}) AND rolpassword IS NOT NULL")
+    return node.connect(**{"port": node.vars["citus_pgbouncer_port"], "user": user, **overrides})
+
+
+def test_only_the_managed_instance_is_enabled(pooled):
+    own, default = f"cistern-pgbouncer-{pooled.vars['citus_cluster']}.service", "pgbouncer.service"
+    assert pooled.host.run(f"systemctl is-active {own} {default}").stdout.split() == ["active", "inactive"]
+    assert pooled.host.run(f"systemctl is-enabled {own}").succeeded
+    assert pooled.host.run(f"systemctl is-enabled {default}").failed
+
+
+def test_port_is_open_only_on_the_primary(pooled):
+    assert bool(pooled.run(f"ss -Hltn 'sport = {pooled.vars['citus_pgbouncer_port']}'")) == is_primary(pooled)
+
+
+def test_application_reaches_the_local_server(serving):
+    with connect(serving, target_session_attrs="read-write") as connection:
+        row = connection.execute("SELECT current_user::text, inet_client_addr()").fetchone()
+    assert row == (serving.vars["citus_user"], None)
+
+
+@pytest.mark.parametrize(
+    "overrides",
+    [{"password": "wrong"}, {"sslmode": "disable"}, {"user": "postgres"}, {"dbname": "pgbouncer", "user": "pgbouncer"}],
+    ids=["wrong password", "no TLS", "superuser", "admin console"],
+)
+def test_rejects_other_logins(serving, overrides):
+    with pytest.raises(psycopg.OperationalError, match=r"FATAL|ERROR"):
+        connect(serving, **overrides)
