@@ -71,6 +71,7 @@ nav:
           - citus-upgrade.md
           - citus-users.md
           - citus-rotate.md
+          - citus-pgbouncer.md
           - citus-remove.md
           - citus-etcd.md
       - Backup and recovery:

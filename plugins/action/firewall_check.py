@@ -125,6 +125,9 @@ class ActionModule(InventoryCheck):
                 api_port = parse_integer_or_default(node.get("citus_patroni_port", options), 8008)
                 ports.append({"variable": "citus_patroni_port", "port": api_port})
             networks = {"citus_port": _list_pg_hba_client_networks(node)}
+            if port := node.get_pgbouncer_port(options):
+                ports.append({"variable": "citus_pgbouncer_port", "port": port})
+                networks["citus_pgbouncer_port"] = node.values.get("citus_client_networks") or []
         return firewall_ports.Host(
             name=name,
             machine=self.inventory.get_ssh_address_and_port(name),
@@ -153,6 +156,7 @@ class ActionModule(InventoryCheck):
                 ("redis_sentinel_port", "redis_sentinel_tls_port"),
                 [*_list_deployment_hosts(monitored), *self._groups["app"]],
             ),
+            "citus_pgbouncer_port": [],
             "citus_port": self._groups["citus"],
             "citus_patroni_port": self._groups["citus"],
             **dict.fromkeys(monitoring_host.MACHINE_VARIABLES, self._groups["monitoring"]),

@@ -49,6 +49,7 @@ options:
   cache: {description: Cache jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   backup: {description: Redis backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   node_backup: {description: Citus backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
+  pgbouncer: {description: PgBouncer. Takes the options of M(cistern.core.systemd_units)., type: dict}
   exporters: {description: Monitoring services. Takes the options of M(cistern.core.systemd_units)., type: dict}
   firewall: {description: Firewall rules. Takes the options of M(cistern.core.systemd_units)., type: dict}
 """
@@ -76,6 +77,7 @@ etcd: {description: "C(differs), C(health), C(has_data), C(members).", type: dic
 cache: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 node_backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
+pgbouncer: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 exporters: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 firewall: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 notes: {description: Differences that Cistern reports but does not change., type: list, returned: success}
@@ -98,6 +100,7 @@ SPEC = {
     "cache": {"type": "dict", "options": UNITS},
     "backup": {"type": "dict", "options": UNITS},
     "node_backup": {"type": "dict", "options": UNITS},
+    "pgbouncer": {"type": "dict", "options": UNITS},
     "exporters": {"type": "dict", "options": UNITS},
     "firewall": {"type": "dict", "options": UNITS},
 }
@@ -183,6 +186,7 @@ PARTS = {
     "cache": inspect_systemd_units,
     "backup": inspect_systemd_units,
     "node_backup": inspect_systemd_units,
+    "pgbouncer": inspect_systemd_units,
     "exporters": inspect_systemd_units,
     "firewall": inspect_systemd_units,
 }

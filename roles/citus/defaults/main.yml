@@ -35,6 +35,12 @@ citus_hba: []
 citus_users: []
 citus_extensions: []
 
+# Connection pooling on the coordinators, disabled by default
+citus_pgbouncer: false
+citus_pgbouncer_port: 6432
+citus_pgbouncer_pool_mode: session
+citus_pgbouncer_pool_size: "{{ citus_max_client_connections }}"
+
 # Table distribution
 citus_tables: {}
 citus_auto_rebalance: false

@@ -16,6 +16,7 @@ __citus_password_hashes: "{{ lookup('cistern.core.spec', 'citus.password_hashes'
 __citus_certificates: "{{ lookup('cistern.core.spec', 'citus.certificates') }}"
 __citus_server: "{{ lookup('cistern.core.spec', 'citus.server') }}"
 __citus_patroni_error: "{{ lookup('cistern.core.spec', 'citus.patroni_error') }}"
+__citus_pgbouncer: "{{ lookup('cistern.core.spec', 'citus.pgbouncer') }}"
 __citus_backup_units: "{{ lookup('cistern.core.spec', 'citus.backup_units') }}"
 __citus_backup_error: "{{ lookup('cistern.core.spec', 'citus.backup_error') }}"
 __citus_restore_errors: "{{ lookup('cistern.core.spec', 'citus.restore_errors') }}"
