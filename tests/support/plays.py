@@ -113,6 +113,9 @@ def _run_playbook_in_child(arguments, environment, output):
     os.dup2(descriptor, 1)
     os.dup2(descriptor, 2)
     os.close(descriptor)
+    # multiprocessing has imported the main script again. Ansible cannot use a collection that the script imported.
+    for name in [name for name in sys.modules if name.partition(".")[0] == "ansible_collections"]:
+        del sys.modules[name]
     from ansible.cli.playbook import PlaybookCLI
 
     _cache_collection_bytecode()
