@@ -19,8 +19,32 @@ all:
         citus_password: 'throw-away#1\of$citus-ha {für} "dich"'
         # The application host and the controller.
         citus_client_networks: [10.213.33.10/32, 10.213.33.1/32]
-        # Tests set citus_config, which would replace a value defined there.
-        citus_group_config: {shared_buffers: 32MB}
+        citus_config: {shared_buffers: 32MB}
+        # The conversion adds the following variables.
+        citus_pgbouncer: true
+        citus_users:
+          - {name: reporting, password: 'throw-away#2\of$reports {für} "dich"'}
+        citus_extensions:
+          - name: pg_trgm
+        citus_backup:
+          repository:
+            type: s3
+            s3-bucket: cistern
+            s3-endpoint: store1
+            s3-region: molecule
+            s3-key: throw-away-2-of-molecule
+            s3-key-secret: throw-away-3-of-molecule
+            s3-uri-style: path
+            path: /chat
+            storage-port: 8443
+            storage-ca-file: /etc/ssl/store.crt
+          password: throw-away-4-of-molecule
+          # The tests start the jobs.
+          full: yearly
+          differential: yearly
+          restore_point: yearly
+          verify: yearly
+          options: {compress-type: lz4}
         # The tables of tests/support/citus_transfers.py.
         citus_tables:
           currencies: {type: reference}
@@ -47,6 +71,9 @@ all:
     archive:
       hosts:
         repository: {ansible_host: 10.213.33.10}
+    store:
+      hosts:
+        store1: {ansible_host: 10.213.33.9, lab_suite: trixie}
     app:
       vars: {app_env_path: /srv/app/.env, app_env_owner: ops, app_env_group: ops}
       hosts:

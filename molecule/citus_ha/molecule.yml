@@ -3,12 +3,12 @@ ansible:
   playbooks:
     prepare: prepare.yml
 scenario:
-  # There is no verify step, because the Citus tests in tests/testinfra assume that every node is a primary.
   test_sequence:
     - destroy
     - create
     - prepare
     - converge
+    - verify
     - side_effect ../shared/scenario_tests.yml
     - side_effect
     - destroy

@@ -14,7 +14,7 @@ all:
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: 'throw-away#1\of$citus-ha {für} "dich"'
         citus_client_networks: [10.213.33.10/32, 10.213.33.1/32]
-        citus_group_config: {shared_buffers: 32MB}
+        citus_config: {shared_buffers: 32MB}
       children:
         citus_coordinator:
           hosts:

@@ -44,7 +44,10 @@ options:
   node: {description: A Citus node. Takes the options of M(cistern.core.citus_server)., type: dict}
   cluster: {description: The coordinator's node list. Takes the options of M(cistern.core.citus_node)., type: dict}
   tables: {description: The coordinator's tables. Takes the options of M(cistern.core.citus_table)., type: dict}
-  catalog: {description: "A Citus node's C(users) and C(extensions), and the tables' C(owner).", type: dict}
+  catalog:
+    description: A Citus node's C(users) and C(extensions), the tables' C(owner), and the connection options of
+      M(cistern.core.citus_health).
+    type: dict
   etcd: {description: An etcd member. Takes the option C(member) of M(cistern.core.etcd_member)., type: dict}
   cache: {description: Cache jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   backup: {description: Redis backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}

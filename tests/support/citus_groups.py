@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import shlex
 import subprocess
 import sys
 import time
@@ -15,6 +16,7 @@ INVENTORY = str(instances.ROOT / "molecule/citus_ha/inventory.yml")
 JOINED = ["--inventory", str(instances.ROOT / "molecule/citus_ha/joined.yml")]
 COORDINATORS, WORKERS, SPARE_WORKERS = 0, 1, 2
 ETCD_UNIT = "cistern-etcd.service"
+STORE_CERTIFICATE = "/etc/ssl/store.crt"
 TIMEOUT_SECONDS = 180
 
 
@@ -48,11 +50,12 @@ def wait_until_promoted(node):
     retry(check)
 
 
-def reinstall_machine(node):
-    """Replace the node's machine with an empty one that has the same name and address."""
+def reinstall_machine(node, peer):
+    """Replace the node's machine with an empty one of the same name and address. It trusts `peer`'s object store."""
     faults.run_podman("rm", "--force", "--time", "0", node.vars["lab_container"])
     subprocess.run([sys.executable, instances.ROOT / "lab/hosts.py", "up", "--inventory", INVENTORY], check=True)
-    retry(lambda: node.run("true"))
+    certificate = shlex.quote(peer.run(f"cat {STORE_CERTIFICATE}"))
+    retry(lambda: node.run(f"echo {certificate} > {STORE_CERTIFICATE}; chmod 644 {STORE_CERTIFICATE}"))
 
 
 class Cluster:

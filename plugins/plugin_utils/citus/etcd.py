@@ -78,7 +78,7 @@ def plan_cluster(members, reports, confirm, new_cluster_id):
     empty = [name for name, report in reports.items() if not report["has_data"]]
     is_new = len(empty) == len(members)
     want = {"members": members, "empty": empty, "confirm": confirm}
-    listed = next((report["members"] for report in reports.values() if report["members"]), [])
+    listed: list = next((report["members"] for report in reports.values() if report["members"]), [])
     errors = [text for name, report in reports.items() for text in _check_host(name, report)]
     errors += _check_identities(members, reports, listed)
     if empty and not is_new:

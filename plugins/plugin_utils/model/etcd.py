@@ -24,7 +24,7 @@ class EtcdModel(Model):
         super().__init__(variables)
         self.check = self.get_registered_result(CHECK)
         self.members = self.check.get("etcd_members", [])
-        self.own = next((each for each in self.members if each["name"] == self.host), {})
+        self.own: dict = next((each for each in self.members if each["name"] == self.host), {})
 
     @cached_property
     def first_node(self):

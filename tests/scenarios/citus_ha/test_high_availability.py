@@ -79,7 +79,7 @@ def test_max_connections_can_be_raised_and_lowered(playbook, cluster):
     before = read_max_connections(cluster)
     raised = max(before.values()) + 20
     with cluster.create_load() as load:
-        playbook.run({"citus_config": {"max_connections": raised}})
+        playbook.run({"citus_group_config": {"max_connections": raised}})
         assert set(read_max_connections(cluster).values()) == {raised}
         cluster.wait_until_redundant()
         playbook.run()
@@ -116,7 +116,7 @@ def test_rebuild_replaces_the_data_of_a_standby(playbook, cluster, primaries):
 def test_reinstalled_machine_rejoins_as_a_standby_and_an_etcd_member(playbook, cluster, primaries):
     primary, standby = cluster.find_roles(COORDINATORS)
     with cluster.create_load() as load:
-        citus_groups.reinstall_machine(standby)
+        citus_groups.reinstall_machine(standby, primary)
         playbook.run()
         assert cluster.wait_until_redundant() == primaries
     load.assert_nothing_lost()
@@ -177,3 +177,25 @@ def test_added_worker_group_gets_shards_and_stays_removed_after_a_drain(playbook
     load.assert_nothing_lost()
     for node in joined.groups[SPARE_WORKERS]:
         assert node.host.run("pgrep -x 'postgres|patroni'").failed
+
+
+def test_restore_returns_all_members_to_a_point_from_before_a_switchover(playbook, cluster):
+    def count_transfers():
+        with psycopg.connect(**cluster.connection_options) as connection:
+            return connection.execute("SELECT count(*) FROM transfers").fetchone()[0]
+
+    target = {"cistern_target": "chat"}
+    playbook.run({**target, "citus_backup_restore_point": "before-switchover"}, name="citus_backup")
+    expected = count_transfers()
+    with cluster.create_load() as load:
+        playbook.run(target, name="citus_restart")
+    load.assert_nothing_lost()
+    cluster.wait_until_redundant()
+    playbook.run(target, name="citus_backup")
+    assert count_transfers() > expected
+
+    playbook.run({**target, "citus_restore_to": "before-switchover"}, name="citus_restore")
+    cluster.wait_until_redundant()
+    assert count_transfers() == expected
+    assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
+    playbook.run(target, name="citus_backup")

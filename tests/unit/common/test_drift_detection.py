@@ -33,6 +33,7 @@ OBSERVED = {
     },
     "cluster": {"differs": False},
     "tables": {"differs": False},
+    "etcd": {"differs": False},
 }
 APT = {"version": "", "hold": False}
 SERVER = {"packages": ["redis-server", "redis-tools"], "apt": APT}
@@ -51,6 +52,7 @@ REQUIREMENTS = {
     "cache": {"has_files": False},
     "backup": {},
     "backup_left": {"unit": "cistern-redis-backup-cache"},
+    "etcd": {},
     "exporters": {},
     "firewall": {},
     "firewall_left": {},
