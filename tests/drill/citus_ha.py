@@ -100,7 +100,7 @@ def restart_former_primary(cluster):
 def reinstall_standby(cluster):
     primary, standby = cluster.find_roles(COORDINATORS)
     with cluster.create_load() as load:
-        citus_groups.reinstall_machine(standby)
+        citus_groups.reinstall_machine(standby, primary)
         run_playbook("site")
         assert cluster.wait_until_redundant()[COORDINATORS] is primary
     return load

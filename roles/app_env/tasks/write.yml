@@ -7,7 +7,7 @@
       Restore the directory, or run playbooks/site.yml first to create a new CA. Nothing was changed.
     quiet: true
 
-- name: Query which PostgreSQL role the application currently logs in as
+- name: Query which PostgreSQL role the application currently logs in as  # noqa: no-log-password - the option has no_log, and the items are hosts
   cistern.core.citus_password:
     phase: observe
     database: postgres

@@ -12,7 +12,7 @@
   loop_control:
     loop_var: __citus_name
 
-- name: Create the users and set their passwords
+- name: Create the users and set their passwords  # noqa: no-log-password - the option has no_log, and the items are names
   community.postgresql.postgresql_user:
     name: "{{ __citus_name }}"
     password: "{{ __citus_password_hashes[__citus_name] }}"
