@@ -6,14 +6,14 @@
   block:
     - name: Install etcd without starting the package's instance
       ansible.builtin.apt:
-        name: etcd-server
+        name: [etcd-server, python3-cryptography]
         update_cache: true
         lock_timeout: 600
         install_recommends: false
         # That instance has no authentication.
         policy_rc_d: 101
       # In check mode, a new machine may have no package lists.
-      when: __etcd_state.needs_package and not ansible_check_mode
+      when: (__etcd_state.needs_package or __etcd_state.needs_signature) and not ansible_check_mode
 
     - name: Disable the package's instance
       ansible.builtin.systemd_service:
