@@ -69,7 +69,9 @@ def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluste
     with cluster.load() as load:
         load.wait_steady()
         playbook.run(options=JOINED)
-        assert sorted(len(cluster.slots(node)) for node in joined.values()) == [0] * 4 + [SLOTS // 4] * 4
+        counts = sorted(len(cluster.slots(node)) for node in joined.values())
+        # A long migration is planned again at intervals, and ends once the new primary lacks at most 2% of its slots.
+        assert counts[:4] == [0] * 4 and counts[4] >= 0.98 * SLOTS / 4 and sum(counts) == SLOTS
         assert [cluster.call(node, "FCALL", "one", 0) for node in joined.values() if cluster.slots(node)] == [1] * 4
         playbook.run({"cistern_target": "feed7,feed8"}, JOINED, name="redis_remove")
         assert not joined["feed7"].role() and not joined["feed8"].role()
