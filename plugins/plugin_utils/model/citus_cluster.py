@@ -143,7 +143,12 @@ class ClusterModel(Model):
         the role in use. `next` is the role that receives the next password. `whole` is true if no role or password
         change is pending.
         """
-        roles = ((self.get_observed_node_state(host).get("database") or {}).get("role") for host in self.present_hosts)
+        hosts = self.present_hosts
+        if self.has_ha:
+            # Primaries first, because a lagging standby can report the role that was in use before the last rotation.
+            primaries = {node["host"] for node in self.primaries}
+            hosts = sorted(hosts, key=lambda host: host not in primaries)
+        roles = ((self.get_observed_node_state(host).get("database") or {}).get("role") for host in hosts)
         return [role for role in roles if role]
 
     def is_citus_role_needed(self):
