@@ -104,6 +104,14 @@ def find_member_errors(nodes, reports, may_restart):
     ]
     for primary, members in zip(primaries, split_into_groups(nodes)):
         found = {node["host"]: reports[node["host"]]["member"] for node in members if node["host"] in reports}
+        excluded = [node["host"] for node in members if node["host"] not in found]
+        is_in_use = found or any(format_endpoint(node) in registered for node in members)
+        has_primary = any(member["role"] == "primary" for member in found.values())
+        if primary["state"] == "absent" and is_in_use and excluded and not has_primary:
+            errors.append(
+                f"[CITUS_PRIMARY_UNKNOWN] Cannot remove group {primary['group']}: {', '.join(excluded)} may run its "
+                "primary, which Patroni would register again. Do not exclude it with --limit"
+            )
         if found and primary["state"] == "present":
             errors += _check_group(primary["host"], members, found)
             is_managed = any(member["is_managed"] for member in found.values())

@@ -74,6 +74,16 @@ def test_removes_a_member_only_if_another_one_is_the_running_primary(members, ab
 
 
 @pytest.mark.parametrize(
+    ("members", "codes"),
+    [([STANDBY, None], ["CITUS_PRIMARY_UNKNOWN"]), ([PRIMARY, None], []), ([STOPPED, STOPPED], [])],
+)
+def test_removes_a_group_only_if_the_run_includes_its_primary(members, codes):
+    nodes, reports = make_group(members, "ab")
+    reports["a"]["metadata"] = {"nodes": [{"address": "b", "port": 5432, "group": 0}]}
+    assert extract_codes(groups.find_member_errors(nodes, reports, True)) == codes
+
+
+@pytest.mark.parametrize(
     ("number", "may_restart", "codes"),
     [(0, True, []), (0, False, ["CITUS_HA_NEEDS_RESTART"]), (2, True, ["CITUS_GROUP_MISMATCH"])],
 )
