@@ -99,7 +99,7 @@ def build_health_check_result(hosts, strict):
 def _collect_etcd_problems(hosts):
     """Return etcd's problems as seen by the member with the best view, because a member may be cut off."""
     views = [view for each in hosts.values() if (view := _find_latest_health_result(each, ETCD)) is not None]
-    best: dict = min(views, key=lambda view: ("ETCD_NO_QUORUM" in map(extract_error_code, view), len(view)), default=[])
+    best: list = min(views, key=lambda view: ("ETCD_NO_QUORUM" in map(extract_error_code, view), len(view)), default=[])
     return [add_context_to_message("Citus", text) for text in best]
 
 

@@ -14,6 +14,8 @@ PAGES = instances.ROOT / "docs/alerts"
 UNSUPPORTED_COMMANDS = {
     "timedatectl timesync-status": "containers use the host's clock and run no time synchronization service",
     "journalctl --boot -1": "lab hosts have no persistent journal",
+    "sudo -u postgres patronictl": "this scenario has no Patroni",
+    "journalctl --unit 'patroni@": "this scenario has no Patroni",
     "ping": "ping is not installed on lab hosts",
     "journalctl --dmesg": "containers cannot read the kernel log",
 }
