@@ -59,7 +59,8 @@ def _restart(want, _subject):
 def _start_without_data(members, state, token):
     """Start the member for the first time, and wait until it has stored its identity."""
     # A failed first start leaves a database without a write-ahead log.
-    shutil.rmtree(f"{DATA_DIR}/member", ignore_errors=True)
+    if os.path.isdir(f"{DATA_DIR}/member"):
+        shutil.rmtree(f"{DATA_DIR}/member")
     cluster = ",".join(f"{each['name']}={each['peer_url']}" for each in members)
     text = f"ETCD_INITIAL_CLUSTER={cluster}\nETCD_INITIAL_CLUSTER_STATE={state}\nETCD_INITIAL_CLUSTER_TOKEN={token}\n"
     atomic.write_atomically(FIRST_START_FILE, text, mode=0o644)
