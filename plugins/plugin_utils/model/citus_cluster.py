@@ -229,9 +229,15 @@ class ClusterModel(Model):
             "port": self["citus_port"],
             "coordinator": get_node_endpoint(coordinator),
             "nodes": workers,
-            "rebalance": self["citus_auto_rebalance"],
+            "rebalance": self["citus_auto_rebalance"] and not self._is_waiting_for_standbys(),
             "timeout": self["citus_shard_move_timeout"],
         }
+
+    def _is_waiting_for_standbys(self):
+        """Whether this run will still start standbys. Shards must not move to a group that has none."""
+        if not self.has_ha or self["ansible_check_mode"]:
+            return False
+        return not all(map(self._is_under_patroni, self.present_nodes))
 
     def _is_under_patroni(self, node):
         """Whether Patroni manages the node. A node that was not inspected counts as managed."""

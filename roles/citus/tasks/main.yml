@@ -115,6 +115,12 @@
       when: __citus_changes.needs_backup_units
       tags: [citus, citus_backup]
 
+    - name: Rebalance the shards after the standbys have started
+      cistern.core.citus_node:
+        cluster: "{{ lookup('cistern.core.spec', 'citus.final_topology') }}"
+      when: __citus_check.ha and citus_auto_rebalance | bool and not ansible_check_mode and __citus_node.is_coordinator and __citus_node.is_present
+      tags: [citus, citus_topology]
+
     - name: Configure PgBouncer
       ansible.builtin.include_tasks:
         file: pgbouncer.yml

@@ -12,7 +12,7 @@ ETCD = {"e1": {}, "e2": {"ansible_host": "2001:db8::2"}, "e3": {"etcd_client_por
 PRIMARIES = ("c2", "w2")
 
 
-def resolve(host, configured=None, absent=(), **play):
+def resolve(host, configured=None, absent=(), unmanaged=(), **play):
     nodes = [
         {"host": name, "address": f"{name}.net", "port": 5432, "group": group, "is_coordinator": group == 0}
         | {"state": "absent" if name in absent else "present"}
@@ -23,7 +23,7 @@ def resolve(host, configured=None, absent=(), **play):
         name: {
             "__citus_check": check,
             "__citus_validated": {"lost": [], "verifier": "c1"},
-            "__citus_observed": {"node": describe_node(name in PRIMARIES)},
+            "__citus_observed": {"node": describe_node(name in PRIMARIES, name not in unmanaged)},
             "__citus_configured": (configured or {}).get(name, {}),
         }
         for name in GROUPS
@@ -34,8 +34,8 @@ def resolve(host, configured=None, absent=(), **play):
     return local_role.resolve_host_variables("citus", host, hosts, groups, registers, **{**usual, **play})
 
 
-def describe_node(is_primary):
-    member = {"role": "primary" if is_primary else "standby", "is_managed": True, "has_databases": True}
+def describe_node(is_primary, is_managed):
+    member = {"role": "primary" if is_primary else "standby", "is_managed": is_managed, "has_databases": True}
     return {
         "member": {**member, "has_standby_signal": not is_primary},
         "differs": False,
@@ -108,6 +108,15 @@ def test_leaving_group_is_drained_before_patroni_stops_and_removed_afterwards():
     variables = resolve("c2", absent=("w1", "w2"))
     [drained], [removed] = (SPECS[part](variables)["nodes"] for part in ("topology", "final_topology"))
     assert (drained["state"], drained["shards"], removed["state"]) == ("present", False, "absent")
+
+
+def test_shards_do_not_move_before_a_new_standby_has_started():
+    def is_rebalancing(**options):
+        variables = resolve("c2", citus_auto_rebalance=True, **{"ansible_check_mode": False, **options})
+        return SPECS["topology"](variables)["rebalance"]
+
+    assert is_rebalancing() and not is_rebalancing(unmanaged=("w1",))
+    assert is_rebalancing(unmanaged=("w1",), ansible_check_mode=True)
 
 
 def test_leaving_standby_does_not_drain_its_group():
