@@ -40,15 +40,15 @@ def test_conversion_keeps_the_data_and_puts_all_servers_under_patroni(cluster):
     """Only prepare.yml inserts accounts, before the conversion."""
     assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
     for node in cluster.nodes.values():
-        patroni = node.host.service(node.unit.replace("postgresql@", "patroni@"))
+        patroni, postgresql = node.host.service(node.unit), node.unit.replace("patroni@", "postgresql@")
         assert patroni.is_running and patroni.is_enabled
-        assert node.run(f"systemctl show --property LoadState --value {node.unit}") == "masked"
+        assert node.run(f"systemctl show --property LoadState --value {postgresql}") == "masked"
 
 
 def test_rejects_a_standby_that_has_other_data(playbook, joined, tmp_path):
     spare, directory = joined.nodes["worker2a"], "/srv/other-data"
     overlay = tmp_path / "standby.yml"
-    hosts = {spare.name: {"citus_group": WORKERS, "citus_data_dir": directory}}
+    hosts = {str(spare.name): {"citus_group": WORKERS, "citus_data_dir": directory}}
     overlay.write_text(yaml.safe_dump({"citus_worker": {"hosts": hosts}}), encoding="utf-8")
     spare.run(f"mkdir -p {directory}; echo 15 > {directory}/PG_VERSION")
     try:
