@@ -8,6 +8,7 @@ added:
     online resharding and instance removal.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.
+  - The Molecule scenarios record the recovery times of a manual Redis promotion, a Redis restore and a Citus node recovery.
   - >-
     Citus high availability with Patroni (``citus_ha``): synchronous standbys, automatic failover, conversion of a running cluster, and
     playbooks for a switchover, a rolling restart and rebuilding a standby.

@@ -30,6 +30,7 @@ DEFAULT_PLAYBOOKS = {
 }
 # Holds the extra variables files for the whole session.
 EXTRA_VARS_DIRECTORY = tempfile.TemporaryDirectory(prefix="cistern-more-")
+RECOVERY_TIMES = instances.ROOT / "lab/.state/recovery-times.tsv"
 # Otherwise redis-py loads the system CA bundle for every TLS connection, which stalls a test client for 70 ms. OpenSSL
 # can still find these CAs in its certificate directory.
 os.environ["SSL_CERT_FILE"] = ""
@@ -128,3 +129,17 @@ def all_instances(inventory):
 @pytest.fixture(scope="session")
 def playbook(inventory):
     return Playbook(inventory)
+
+
+@pytest.fixture
+def record_recovery(capsys):
+    """Return a function that prints a recovery time and appends it to RECOVERY_TIMES. `size` describes the data."""
+
+    def record(procedure, seconds, size):
+        line = f"{time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime())}\t{procedure}\t{seconds:.1f}\t{size}"
+        with RECOVERY_TIMES.open("a", encoding="utf-8") as file:
+            print(line, file=file)
+        with capsys.disabled():
+            print(f"\nRecovery time: {procedure}: {seconds:.1f} s ({size})")
+
+    return record

@@ -21,6 +21,11 @@ def count_keys(all_instances):
     return {name: instance.redis().dbsize() for name, instance in all_instances.items()}
 
 
+def describe_data_size(instance):
+    client = instance.redis()
+    return f"{client.dbsize()} keys, {client.info('memory')['used_memory_human']} used_memory"
+
+
 def build_expected_counts(all_instances, count=KEYS):
     return dict.fromkeys(all_instances, count)
 

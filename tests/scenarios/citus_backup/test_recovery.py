@@ -3,6 +3,7 @@
 import re
 import subprocess
 import sys
+import time
 
 import chat_tables
 import faults
@@ -28,30 +29,49 @@ def prepare_for_restore(playbook, refused):
     return dict(re.findall(r"-e (cistern_target|citus_restore_to)=(\w+)", prepared.output))
 
 
-def test_restore_recovers_a_reinstalled_worker(backed_up, playbook, inventory, coordinator, worker):
+def write_to_shards(coordinator):
+    """Commit a write to a distributed table as the application, without changing any value."""
+    with coordinator.connect() as connection:
+        connection.execute("UPDATE conversations SET title = title")
+
+
+def describe_data_size(*nodes):
+    size = sum(node.value("SELECT pg_database_size(current_database()) AS bytes") for node in nodes)
+    return f"{size >> 20} MiB on {len(nodes)} nodes"
+
+
+def test_restore_recovers_a_reinstalled_worker(backed_up, playbook, inventory, coordinator, worker, record_recovery):
     reinstall(worker, inventory)
     refused = playbook.run(fails=True)
     assert Message("CITUS_NODE_DATA_LOST", worker.name, 20) in refused.messages, refused.output
     assert refused.changed == 0
 
+    started = time.monotonic()
     request = prepare_for_restore(playbook, refused)
     report = playbook.run(name="doctor", fails=True).output
     assert "citus-shards-missing" in report and "cistern_target=chat" in report
     playbook.run(request, name="citus_restore")
+    write_to_shards(coordinator)
+    record_recovery("citus-worker", time.monotonic() - started, describe_data_size(coordinator, worker))
     assert chat_tables.checksum_messages(coordinator) == backed_up
 
 
-def test_restore_recovers_a_coordinator_that_lost_its_data_directory(backed_up, playbook, coordinator, worker):
+def test_restore_recovers_a_coordinator_that_lost_its_data_directory(
+    backed_up, playbook, coordinator, worker, record_recovery
+):
     shard_map = worker.rows("SELECT * FROM pg_dist_shard")
     coordinator.run(f"rm -rf {coordinator.vars['citus_data_dir']}/*")
     refused = playbook.run(fails=True)
     assert Message("CITUS_DATA_DIR_MISSING", coordinator.name) in refused.messages, refused.output
     assert Message("CITUS_COORDINATOR_DATA_LOST", worker.name) in refused.messages and refused.changed == 0
 
+    started = time.monotonic()
     request = prepare_for_restore(playbook, refused)
     assert worker.rows("SELECT * FROM pg_dist_shard") == shard_map != []
     assert len(coordinator.run("pg_lsclusters --no-header").splitlines()) == 1
     playbook.run(request, name="citus_restore")
+    write_to_shards(coordinator)
+    record_recovery("citus-coordinator", time.monotonic() - started, describe_data_size(coordinator, worker))
     assert chat_tables.checksum_messages(coordinator) == backed_up
 
 

@@ -2,12 +2,14 @@
 
 import itertools
 import subprocess
+import time
 
 import faults
 import instances
 import pytest
 import redis
 from contents import dump_keys, write_mixed_keys
+from keys import describe_data_size
 from messages import Message, extract_codes
 from sentinel_health import QuorumProbe, has_quorum, is_healthy, read_monitors
 from sentinels import UNIT
@@ -51,7 +53,7 @@ def test_switchover_loses_no_writes(playbook, cache, load):
 
 
 @pytest.mark.smoke
-def test_restores_backup_without_failover(playbook, cache):
+def test_restores_backup_without_failover(playbook, cache, record_recovery):
     primary = find_primary(cache)
     client = primary.redis()
     client.flushall()
@@ -62,7 +64,11 @@ def test_restores_backup_without_failover(playbook, cache):
     client.flushall()
     client.set("written-after-backup", 1)
 
+    started = time.monotonic()
     playbook.run({"cistern_target": "cache", "redis_restore_to": "latest"}, name="redis_restore")
+    # The transaction deletes its key, so that the comparison below sees only the restored data.
+    wait_for(lambda: primary.redis().pipeline().set("probe", 1).delete("probe").execute(), 60)
+    record_recovery("redis-restore", time.monotonic() - started, describe_data_size(primary))
 
     wait_for(lambda: all(dump_keys(instance.redis()) == saved for instance in cache.values()), 60)
     assert find_primary(cache) is primary

@@ -1,12 +1,13 @@
 """The playbooks on a replicated deployment: health, audit, adding a replica, rolling restart and removal."""
 
 import json
+import time
 from types import SimpleNamespace
 
 import instances
 import pytest
 import redis
-from keys import build_expected_counts, count_keys, write_test_keys
+from keys import KEYS, build_expected_counts, count_keys, describe_data_size, write_test_keys
 from leaks import LEAK_SOURCES, count_occurrences
 from messages import Message
 from waiting import wait_for
@@ -63,6 +64,29 @@ def test_wrong_masteruser_fails_the_playbook_and_later_runs_report_the_replica_l
     run = playbook.run({}, LIMIT)
     assert run.changed and link_down not in run.messages and "[WARNING]" not in run.output
     assert is_linked(replica)
+
+
+def test_manually_promoted_replica_keeps_its_keys_and_accepts_writes(all_instances, playbook, record_recovery):
+    replica, primary = all_instances["feed1"], all_instances["feed2"]
+    write_test_keys({primary.name: primary})
+    wait_for(lambda: replica.redis().dbsize() == KEYS, 60)
+    primary.run(f"systemctl stop {primary.unit}")
+    try:
+        started = time.monotonic()
+        replica.redis().replicaof("NO", "ONE")
+        # Both instances share a machine, so a run without the limit would start the old primary.
+        playbook.run({}, ["--limit", replica.name])
+        assert replica.direct(seconds=60).set("written-after-promotion", 1)
+        record_recovery("redis-promotion", time.monotonic() - started, describe_data_size(replica))
+        assert replica.redis().dbsize() == KEYS + 1
+    finally:
+        # The old primary starts as a replica. The other tests require the original roles.
+        primary.run(f"systemctl start {primary.unit}")
+        wait_for(lambda: is_linked(primary), 60)
+        primary.redis().replicaof("NO", "ONE")
+        replica.redis().replicaof(primary.address, primary.port)
+        wait_for(lambda: is_linked(replica), 60)
+        playbook.run({}, LIMIT)
 
 
 @pytest.fixture(scope="module")
