@@ -13,8 +13,8 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import shard_mo
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint, format_refusal_reasons
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import (
-    follow_failovers,
     read_nodes_and_shard_balance,
+    use_current_primary_addresses,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_and_check_data_safety
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
@@ -241,7 +241,7 @@ def main():
     want = typing.cast("Want", {**module.params, "check": module.check_mode})
     try:
         with citus_sql.connect_with_advisory_lock(module) as connection:
-            want = follow_failovers(connection, want)
+            want = use_current_primary_addresses(connection, want)
             result = reconcile_cluster_nodes(module, connection, want)
             verify_inter_node_connections(module, connection, want, result)
     except citus_sql.Absent as error:

@@ -55,7 +55,7 @@ def plan_start(want, have, _candidate):
     if have["patroni"]["is_managed"]:
         return []
     if want["patroni"]["is_primary"]:
-        return [("[CITUS_PATRONI_TAKE_OVER] restart the primary under Patroni", apply.hand_over_primary)]
+        return [("[CITUS_PATRONI_TAKE_OVER] restart the primary under Patroni", apply.put_server_under_patroni)]
     return [
         ("[UNIT_START] start Patroni", apply.start_patroni),
         ("[CITUS_STANDBY_CLONE] copy the data from the primary", apply.wait_until_member_is_ready),

@@ -7,7 +7,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import apply as patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.drift import (
     is_cloned_by_patroni,
-    is_lowering_limits,
+    would_restart_lower_limits,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import (
@@ -223,7 +223,7 @@ def configure_postgresql_server(module):
         if not steps:
             rollback.discard_settings_backup(want)
     result["pending"] = [describe_step(step, want) for step in steps if step["do"] == "report"]
-    module.exit_json(changed=bool(actions), lowers_limits=is_lowering_limits(want, have), **result)
+    module.exit_json(changed=bool(actions), lowers_limits=would_restart_lower_limits(want, have), **result)
 
 
 def main():

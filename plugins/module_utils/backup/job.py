@@ -80,7 +80,7 @@ class Job:
 
     @contextlib.contextmanager
     def locked(self, name="lock", seconds=None):
-        """Hold a file lock so that no other backup job of this server runs. The lock ends if the process dies."""
+        """Hold a file lock so that only one backup job runs for this server. A killed job releases the lock."""
         with open(self.path(name), "w", encoding="utf-8") as file:
             until = time.monotonic() + (LOCK_SECONDS if seconds is None else seconds)
             while True:

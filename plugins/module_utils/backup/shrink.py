@@ -10,8 +10,8 @@ def find_size_drop(before, after):
     """Compare two backups' key counts and sizes, and return the first value that fell by more than half, or None.
 
     Both arguments are {measure: amount}, such as {"keys": 900, "keys in database 0": 500}, and the result is {measure,
-    before, after}. Measures that only one backup has are ignored. Small amounts are ignored unless a total, such as
-    "keys", fell by 90%.
+    before, after}. Measures that only one backup has are ignored. Amounts that were small to begin with are ignored
+    too, unless they are a total, such as "keys", and fell by at least 90%.
     """
     for measure, old in before.items():
         new = after.get(measure, old)
@@ -24,12 +24,12 @@ def find_size_drop(before, after):
 def find_backups_after_size_drop(backups, compare, key="id"):
     """Detect backups that are much smaller than an earlier one, and choose the backups to keep for recovery.
 
-    Return ({backup name: drop in size}, names to keep). `backups` are dicts, newest first, with the name under `key`
-    and the time under "at". `compare(older, newer)` returns the drop in size or None; the older backup's name is added
-    to it as "from".
+    `backups` are dicts, newest first, with the name under `key` and the time under "at". `compare(older, newer)`
+    returns the sizes of both backups if the newer one is much smaller, otherwise None.
 
-    For each drop, keep the last large backup and the first and last small ones, until a week after the last small one.
-    A backup that the operator has accepted becomes the new reference size.
+    Return ({name of a small backup: result of `compare`, with the older backup's name as "from"}, names to keep). The
+    last large backup and the first and last small ones are kept until a week after the last small one. Once the
+    operator accepts a small backup as intended, later backups are no longer compared with the ones before it.
     """
     shrunk: dict = {}
     candidates: list = []
@@ -51,10 +51,10 @@ def find_backups_after_size_drop(backups, compare, key="id"):
 
 
 def describe_size_drop(drop):
-    """Describe a drop in the amount of data, for example "0 keys, down from 5000 in 3810fb4c"."""
+    """Describe how much a backup shrank, for example "0 keys, down from 5000 in 3810fb4c" (the earlier backup's ID)."""
     return f"{drop['after']} {drop['measure']}, down from {drop['before']} in {drop['from']}"
 
 
 def compute_remaining_data_ratio(drop):
-    """Return the fraction of the data that remains after a drop in size, or 1 if there was no drop."""
+    """Return the size of a shrunken backup as a fraction of the earlier backup's size, or 1 if it did not shrink."""
     return drop["after"] / drop["before"] if drop else 1

@@ -148,6 +148,6 @@ class Families:
         self._match = re.compile(joined, re.DOTALL).fullmatch if patterns else lambda _key: None
 
     def find_family_matching_key(self, key):
-        """Return the name of the cache key family whose pattern matches a key (bytes), or None."""
+        """Given a Redis key as bytes, return the name of the cache key family whose pattern matches it, or None."""
         found = self._match(key)
         return self.names[(found.lastindex or 1) - 1] if found else None

@@ -19,9 +19,10 @@ def is_redirect(error):
 
 
 def run_key_commands(client, commands):
-    """Run single-key commands and return their replies, with None for keys on another node.
+    """Run single-key commands and return their replies, with None for keys on another Redis Cluster node.
 
-    READONLY allows reads on a replica, and ASKING allows access to an importing slot. Both are harmless on other nodes.
+    READONLY is sent first to allow reads on a replica, and ASKING to allow access to a slot that is being imported.
+    Neither has an effect where it is not needed.
     """
     pipeline = client.pipeline(transaction=False)
     pipeline.execute_command("READONLY")

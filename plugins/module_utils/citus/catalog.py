@@ -55,9 +55,10 @@ FROM pg_authid r
 
 
 def build_grant_statements(owner: str) -> list[str]:
-    """Return the statements that grant all missing privileges. The last but one returns their number as `missing`.
+    """Return the SQL statements that grant all missing privileges.
 
-    `owner` is citus_user, which validation restricts to letters, digits and underscores.
+    The second-to-last statement only counts the missing privileges, in the column `missing`. `owner` is citus_user,
+    which validation restricts to letters, digits and underscores.
     """
     query = MISSING_GRANTS.format(owner=owner, **ACCESS_ROLES)
     return [
@@ -68,7 +69,10 @@ def build_grant_statements(owner: str) -> list[str]:
 
 
 def read_catalog(connection, owner: str) -> dict:
-    """Return {roles: {name: row of ROLES}, extensions: {available extension: is installed}, lacks_grants}."""
+    """Read the database's roles and extensions, and whether any privileges still have to be granted.
+
+    Return {roles: {name: row of the ROLES query}, extensions: {name: whether it is installed}, lacks_grants}.
+    """
     *settings, count, _grant = build_grant_statements(owner)
     for statement in settings:
         citus_sql.execute_statement(connection, statement)
@@ -81,9 +85,10 @@ def read_catalog(connection, owner: str) -> dict:
 
 
 def plan_catalog_changes(users: list[dict], extensions: list[dict], have: dict) -> dict:
-    """Return the names of the access roles and extensions to create and of the users to set up or drop. Pure.
+    """Compare the database's users and extensions with the inventory, and return the changes needed. Does no I/O.
 
-    `grants` in the result is whether privileges are missing.
+    The result names the group roles to create (`access_roles`), the `users` to create or update, the users to drop
+    (`dropped`) and the `extensions` to create. `grants` is whether privileges are missing.
     """
     roles, present = have["roles"], [user for user in users if user["state"] == "present"]
     return {
@@ -105,7 +110,7 @@ def _is_user_in_sync(user, role):
 
 
 def describe_changes(changes: dict) -> list[str]:
-    """Describe the result of plan_catalog_changes() for the operator."""
+    """Describe the planned changes to database users, privileges and extensions for the operator."""
     return [
         *(f"[CITUS_ROLE_CREATE] create role {name}" for name in changes["access_roles"]),
         *(f"[CITUS_USER_SET] create or update user {name}" for name in changes["users"]),
@@ -116,9 +121,10 @@ def describe_changes(changes: dict) -> list[str]:
 
 
 def detect_catalog_drift(params):
-    """Return {differs, changes: the result of plan_catalog_changes(), notes, errors} for the local node.
+    """Check whether the local node's database users, privileges and extensions differ from the inventory.
 
-    If the database cannot be read, everything counts as drift. The server's own inspection reports the reason.
+    Return {differs, changes, notes, errors}, where `changes` is from plan_catalog_changes(). If the database cannot be
+    read, everything counts as differing; the separate check of the PostgreSQL server reports the reason.
     """
     users, extensions = params["users"], params["extensions"]
     try:

@@ -144,7 +144,10 @@ def hash_password(connection, role, password):
 
 
 def acquire_advisory_lock(connection, seconds=60):
-    """Hold the advisory lock until the connection closes. Raise Busy if it is not available within `seconds`."""
+    """Take the advisory lock that excludes other playbook runs. Raise Busy if it is still taken after `seconds`.
+
+    The lock is held until the connection closes.
+    """
     until = time.monotonic() + seconds
     while not fetch_value(connection, f"SELECT pg_catalog.pg_try_advisory_lock({LOCK})"):
         if time.monotonic() > until:

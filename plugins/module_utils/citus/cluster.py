@@ -220,7 +220,7 @@ def _parse_node_probe_result(success, result) -> Answer:
 
 
 def count_shards(connection, known, sizes) -> dict[str, Shards]:
-    """Return the number and total size of the movable shards on each node.
+    """Return the number and total size of the shards on each node, counting only those that a rebalance can move.
 
     The result is {endpoint: {count, bytes}}. `bytes` is None unless `sizes` is true.
     """
@@ -271,7 +271,7 @@ def find_rebalance_job(connection) -> Job | None:
 
 
 def read_rebalance_plan(connection, strategy=None) -> list[Move]:
-    """Return the moves that a rebalance would make. Colocated shards count as one move."""
+    """Return the shard moves that a Citus rebalance would make. Colocated shards count as one move."""
     found = citus_sql.fetch_rows(
         connection,
         "SELECT m.table_name::text AS name, m.shardid AS shard, p.colocationid AS colocation,"

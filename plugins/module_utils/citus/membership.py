@@ -53,7 +53,7 @@ def has_never_joined_cluster(metadata: Metadata) -> bool:
 
 
 def count_shards_only_on_group(metadata: Metadata, group) -> int:
-    """Return the number of shards whose only placement is in a node group."""
+    """Return the number of shards that exist only on the Citus node group `group`, with no copy elsewhere."""
     return metadata["sole_copies"].get(str(group), 0)
 
 

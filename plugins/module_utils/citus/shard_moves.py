@@ -105,7 +105,7 @@ def wait_for_rebalance(connection, job, until, pause, hosts):
 
 
 def cancel_rebalance(connection, seconds=60):
-    """Cancel the running job. Completed moves remain, and a partial move is rolled back."""
+    """Cancel the running Citus rebalance job. Completed shard moves remain, and an unfinished move is rolled back."""
     active_job = citus_cluster.find_rebalance_job(connection)
     if not active_job:
         return

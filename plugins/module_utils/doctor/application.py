@@ -60,10 +60,10 @@ def check_env_file_and_connections(want):
 
 
 def _probe_database(url):
-    """Probe each host of a PostgreSQL URL, and return the result of the one that the application depends on.
+    """Probe each host of a multi-host PostgreSQL URL, and return the result for the host that is likely the primary.
 
-    That is the host that accepts the login, or else one that refuses it, or else one that is unreachable. A standby's
-    refusal of target_session_attrs is expected, and is returned only if all hosts are standbys.
+    A host that accepts the login is preferred, then one that refuses it, then an unreachable one. A standby is expected
+    to be rejected by target_session_attrs, so its result is returned only if all hosts are standbys.
     """
     parts = re.fullmatch(r"([^/]*//(?:[^@/]*@)?)([^@/?]*)([/?].*)", url)
     urls = [f"{parts[1]}{host}{parts[3]}" for host in parts[2].split(",")] if parts else [url]

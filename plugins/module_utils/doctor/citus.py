@@ -79,7 +79,10 @@ def _read_member_state(want):
 
 
 def _read_metadata(want, data):
-    """Return the node's Citus metadata, which is empty without Citus. None if a node with data cannot be queried."""
+    """Return the node's Citus metadata, which is empty if the Citus extension is not installed.
+
+    Return None if the node has databases but the query fails.
+    """
     has_citus = run_json_query(want, "SELECT to_json(EXISTS (SELECT FROM pg_extension WHERE extname = 'citus'))")
     if has_citus:
         return run_json_query(want, membership.METADATA_QUERY)

@@ -175,7 +175,7 @@ def _read_slowlog(connection: redis_queries.Connection):
 
 
 def _read_latency_events(connection: redis_queries.Connection):
-    """Return the events of the latency monitor of the last hour."""
+    """Return the events that the Redis latency monitor recorded in the last hour."""
     [now, _micro] = connection.call_or_none("TIME") or [0, 0]
     events = connection.call_or_none("LATENCY", "LATEST") or []
     return {

@@ -76,7 +76,10 @@ def list_members(want) -> list[dict]:
 
 
 def change_members(want, members, operation, body):
-    """Send the `operation` add or remove to a healthy member of the inventory. Raises ApiError."""
+    """Add or remove an etcd member (`operation` is "add" or "remove"). Raises ApiError.
+
+    The request is sent to a healthy member that is in the inventory.
+    """
     own = {each["client_url"] for each in want["members"]}
     urls = [each["client_url"] for each in members if each["is_healthy"] and each["client_url"] in own]
     if not urls:

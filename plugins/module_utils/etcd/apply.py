@@ -29,12 +29,15 @@ def wait_until(is_done, goal):
 
 
 def wait_until_healthy(want):
-    url = plan.get_own_entry(want)["client_url"]
+    url = plan.get_local_member(want)["client_url"]
     wait_until(lambda: api.is_healthy(want["tls"], url), f"{want['name']} to become healthy")
 
 
-def can_restart_now(want):
-    """Wait until a restart is safe. Return False if it is not, and a member outside of this run is down."""
+def wait_until_restart_is_safe(want):
+    """Wait until this etcd member can restart without the cluster losing its quorum, and return True.
+
+    Return False at once if the restart is unsafe and an unhealthy member will not be repaired by this playbook run.
+    """
     members = api.list_members(want)
     if plan.is_restart_safe(want, members):
         return True
@@ -57,7 +60,7 @@ def _restart(want, _subject):
 
 
 def _start_without_data(members, state, token):
-    """Start the member for the first time, and wait until it has stored its identity."""
+    """Start this etcd member for the first time, and wait until it has created its write-ahead log."""
     # A failed first start leaves a database without a write-ahead log.
     if os.path.isdir(f"{DATA_DIR}/member"):
         shutil.rmtree(f"{DATA_DIR}/member")
@@ -88,7 +91,7 @@ def _remove(want, member_id):
 
 
 def _join(want, _subject):
-    own = plan.get_own_entry(want)
+    own = plan.get_local_member(want)
     others: list = []
 
     def is_added():
@@ -120,15 +123,18 @@ OPERATIONS = {
 
 
 def run_phase(want, phase, is_check_mode, before_change):
-    """Plan and apply one phase, and return {changed, steps, pending}, with `health` in the phase verify."""
+    """Plan and apply this etcd member's steps for one phase, such as "join" or "restart".
+
+    Return {changed, steps, pending}. In the phase "verify", the result also lists the cluster's problems in `health`.
+    """
     if not is_check_mode and phase == "verify":
         wait_until_healthy(want)
     if not is_check_mode and phase == "remove":
         wait_until(lambda: api.list_members(want), "a quorum")
     have = observe.observe_member(want)
-    steps = [step for step in plan.plan_member(want, have) if step.phase == phase]
+    steps = [step for step in plan.plan_member_changes(want, have) if step.phase == phase]
     result: dict = {"pending": []}
-    if phase == "restart" and steps and not is_check_mode and not can_restart_now(want):
+    if phase == "restart" and steps and not is_check_mode and not wait_until_restart_is_safe(want):
         if want["tls"]["changes_ca"]:
             raise RuntimeError(
                 "[ETCD_RESTART_UNSAFE] The new CA needs a restart, which would lose the quorum because an etcd member "

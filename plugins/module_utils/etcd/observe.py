@@ -40,14 +40,14 @@ def find_listen_errors(address, ports):
 
 
 def detect_member_drift(want):
-    """Return the `etcd` part of the observe module's result."""
+    """Check whether the local etcd member differs from the inventory (`differs`), and report its state and health."""
     have = observe_member(want)
     is_running = bool(have["unit"]["pid"])
     return {
         "why": have["why"],
         "has_data": have["has_data"],
         "members": have["members"],
-        "differs": bool(plan.plan_member(want, have)),
+        "differs": bool(plan.plan_member_changes(want, have)),
         "is_running": is_running,
         "version": packages.query_installed_packages([PACKAGE]).get(PACKAGE, {}).get("version", ""),
         "listen_errors": [] if is_running else find_listen_errors(want["bind"], want["ports"]),

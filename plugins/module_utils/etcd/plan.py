@@ -8,8 +8,8 @@ from ansible_collections.cistern.core.plugins.module_utils.host import certifica
 PHASES = ("prepare", "bootstrap", "restart", "certificate", "remove", "join", "verify")
 
 
-def plan_member(want: Want, have: Have) -> list[Step]:
-    """Return the steps of all phases."""
+def plan_member_changes(want: Want, have: Have) -> list[Step]:
+    """Return the steps that make the local etcd member match the inventory. Each step names the phase that runs it."""
     unit = have["unit"]
     differing = [file for file in want["files"] if files.list_differences(file, have["files"][file["path"]])]
     steps = [Step("prepare", "write", f"[ETCD_FILE_WRITE] write {file['path']}", file) for file in differing]
@@ -19,7 +19,7 @@ def plan_member(want: Want, have: Have) -> list[Step]:
         # Running peers accept a new CA only after their restart. etcd reads its own certificate for each connection.
         phase = "certificate" if have["has_data"] and have["why"] == certificate.OTHER_CA else "prepare"
         steps.append(Step(phase, "certificate", f"{have['why']}: install a new certificate"))
-    steps += _plan_service(want, have, [file["path"] for file in differing])
+    steps += _plan_member_start_or_restart(want, have, [file["path"] for file in differing])
     steps += [
         Step("remove", "remove", f"[ETCD_MEMBER_REMOVE] remove the member {each['name']}", each["id"])
         for each in select_members_to_remove(want, have["members"])
@@ -27,7 +27,7 @@ def plan_member(want: Want, have: Have) -> list[Step]:
     return steps
 
 
-def _plan_service(want, have, differing):
+def _plan_member_start_or_restart(want, have, differing):
     unit = have["unit"]
     if not have["has_data"]:
         if unit["pid"]:
@@ -57,7 +57,7 @@ def select_members_to_remove(want, members):
     return lost + [each for each in list_unknown_members(want, members) if each["name"] in want["confirm"]]
 
 
-def get_own_entry(want):
+def get_local_member(want):
     """Return this member's {name, peer_url, client_url}."""
     return next(each for each in want["members"] if each["name"] == want["name"])
 
@@ -65,11 +65,11 @@ def get_own_entry(want):
 def is_restart_safe(want, members):
     """Whether the cluster keeps its quorum while this member restarts. An unhealthy member can always restart."""
     healthy = [each["peer_url"] for each in members if each["is_healthy"]]
-    return get_own_entry(want)["peer_url"] not in healthy or len(healthy) - 1 > len(members) // 2
+    return get_local_member(want)["peer_url"] not in healthy or len(healthy) - 1 > len(members) // 2
 
 
 def find_health_problems(want, have):
-    """Return the cluster's problems as this member sees them, or None if it has not joined the cluster."""
+    """Return the etcd cluster's problems as the local member sees them, or None if that member has not joined yet."""
     members = have["members"]
     if not have["has_data"]:
         return None

@@ -176,7 +176,7 @@ def _check_certificate(certificate, key, stamps, authority, days_left, names, co
 
 
 def _is_trusted(certificate, key, authorities):
-    """Return whether one of the CAs issued the certificate, ignoring expiry. True if it cannot be loaded."""
+    """Return whether one of the CAs issued the certificate, ignoring expiry. An unreadable certificate gives True."""
     import ssl
 
     try:

@@ -14,7 +14,10 @@ TIMEOUT = 10
 
 
 def read_fixed_cves(names, root=""):
-    """Return the sorted CVE IDs in the changelog of the first package that has one, or None if none has."""
+    """Return the sorted CVE IDs in a package's changelog, or None if there is no changelog.
+
+    `names` lists alternative package names. The first package that has a changelog is used.
+    """
     for name in names:
         try:
             with gzip.open(root + PATH.format(name), "rt", encoding="utf-8", errors="replace") as file:

@@ -41,7 +41,7 @@ def apply_and_verify_steps(module, steps, apply_all, replan, describe, result):
 
 
 def fail_unless_converged(module, remaining, describe, result):
-    """Fail the module if the host still needs changes after they were applied: something else has reverted them."""
+    """Fail the module if the host still differs from the inventory after all planned changes were applied."""
     if remaining:
         pending = "; ".join(map(describe, remaining))
         module.fail_json(

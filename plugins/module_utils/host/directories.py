@@ -50,7 +50,10 @@ def explain_unreadable(path, user):
 
 
 def _has_permission(found, uid, groups, permission):
-    """Return whether a user has a permission, given as an owner bit such as S_IRUSR, on a stat result."""
+    """Return whether a user may read or traverse a file, according to the file's stat result (`found`).
+
+    `permission` is the owner's form of the mode bit to check, such as S_IRUSR.
+    """
     if uid == 0:
         return True
     if uid == found.st_uid:

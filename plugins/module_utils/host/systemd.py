@@ -37,7 +37,7 @@ def _call_systemctl(*words, seconds=QUERY_TIMEOUT_SECONDS):
 
 
 def read_service_state(unit) -> UnitState:
-    """Return the state of a service."""
+    """Return the state of a systemd service, such as whether it is active and enabled, and its PID."""
     return read_service_states([unit])[unit]
 
 

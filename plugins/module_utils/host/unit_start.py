@@ -6,7 +6,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host import logs, sys
 
 
 def start_or_restart_unit(operation, unit, log="", **timeout):
-    """Start or restart a unit. Raises RuntimeError with systemd's error and the new log lines, secrets masked."""
+    """Start or restart a systemd unit.
+
+    On failure, raise RuntimeError with systemd's error and the lines that were added to `log`, with secrets masked.
+    """
     before = _get_log_size(log)
     try:
         systemd.run_systemctl(operation, unit, **timeout)

@@ -223,7 +223,7 @@ def adjust_user_lines_for_acl_file_change(text, previous_path, path):
 def replace_managed_users(text, users, former=()):
     """Return the text of an ACL file with the managed users replaced by `users`.
 
-    Only for a file that no server uses yet. A running server writes the file itself with ACL SAVE.
+    Use this only for a file that no server uses yet. A running server writes the file itself with ACL SAVE.
     """
     managed = redis_users.list_managed_users(
         [words[1] for words in map(_split_line, text.split("\n")) if _is_user_line(words)], users, former

@@ -183,7 +183,10 @@ def wait_until_loaded(client, seconds=3600):
 
 
 def set_config_at_runtime(client, values, version):
-    """Apply {directive: value} with CONFIG SET: atomically since Redis 7.0, and one directive at a time before."""
+    """Apply {directive: value} with CONFIG SET.
+
+    Redis 7.0 and later get all directives in one atomic command. Older versions get one command per directive.
+    """
     if parse_major_minor_version(version) >= [7, 0]:
         client.execute_command("CONFIG", "SET", *[word for pair in values.items() for word in pair])
         return

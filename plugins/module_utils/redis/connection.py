@@ -230,7 +230,7 @@ class Connection:
         return sock
 
     def log_in(self, password, users):
-        """Authenticate as the first of `users` that has this password. "" is `default`."""
+        """Try AUTH with this password for each of `users`, until one succeeds. The name "" means the user `default`."""
         for user in users:
             try:
                 self.call("AUTH", *filter(None, [user]), password)
@@ -259,7 +259,10 @@ class Connection:
         return time.monotonic() - self._last_reply >= IDLE_SECONDS
 
     def reconnect_if_closed(self):
-        """Send PING, reconnect if the connection is closed, and return True if so. No reply may be pending."""
+        """Test the connection with PING, and reconnect if it is closed. Return whether it had to reconnect.
+
+        Call this only when no reply is pending.
+        """
         try:
             self.call("PING")
         except ErrorReply:  # For example MISCONF. The connection works.

@@ -37,7 +37,7 @@ def query_shard_members(client):
 
 
 def select_shard_nodes(nodes, shard):
-    """Return the nodes that belong to the shard, or all nodes if `shard` is None."""
+    """Return the nodes that belong to a Redis Cluster shard, or all nodes if `shard` is None."""
     return [node for node in nodes if _get_endpoint(node) in shard.members] if shard else nodes
 
 
@@ -92,7 +92,7 @@ def _list_online_replicas(replication):
 
 
 def is_synchronized(replication):
-    """Whether a replica's link is up and its synchronization has finished."""
+    """Whether a replica's link to its primary is up and its synchronization has finished."""
     return replication.get("master_link_status") == "up" and not int(replication.get("master_sync_in_progress", 0))
 
 

@@ -83,7 +83,7 @@ def find_client_certificate(path):
 
 
 def _needs_hostname_verification(host):
-    """Whether the server's certificate must match the host name. A loopback address can only be this machine."""
+    """Whether the server's certificate must match `host`. That is not required for a loopback address."""
     return not str(host).startswith("127.") and str(host) not in ("::1", "localhost")
 
 

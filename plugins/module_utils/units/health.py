@@ -19,5 +19,5 @@ def describe_failed_units(want: Want) -> list[str]:
 
 
 def _list_unit_and_timer_service(name):
-    """Return the unit and, for a timer, the service that it starts."""
+    """Return [unit name] for a systemd unit, or [timer name, name of the service that it starts] for a timer."""
     return [name] if not name.endswith(".timer") else [name, name[: -len(".timer")] + ".service"]

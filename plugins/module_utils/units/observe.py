@@ -40,7 +40,7 @@ def read_units_files_and_users(want: Want) -> Have:
         "swept": swept,
         "aside": {}
         if is_ours
-        else {path: _choose_backup_path(path) for path, file in found.items() if _is_unmanaged(path, file)},
+        else {path: _choose_backup_path(path) for path, file in found.items() if _is_custom_file(path, file)},
     }
 
 
@@ -58,7 +58,7 @@ def _is_crash_looping(state, address):
     return bool(state["restarts"] and address and not readiness.is_responding(address))
 
 
-def _is_unmanaged(path, file):
+def _is_custom_file(path, file):
     return bool(file) and file["kind"] == "file" and not files.is_unmodified_package_conffile(path, file["text"])
 
 

@@ -90,7 +90,7 @@ def _find_files_modified_since(paths, have: Have, since):
 
 
 def summarize_steps(steps: list[Step]) -> list[str]:
-    """Return a message for each step. Many writes to one directory are summarized in one message."""
+    """Return an operator message for each step. If many files in one directory are written, they share one message."""
     directories: dict = {}
     for step in steps:
         if step["do"] == "write" and not step["file"].get("absent"):

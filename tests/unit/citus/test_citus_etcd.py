@@ -116,7 +116,7 @@ def test_replacing_a_dead_member_needs_confirmation(confirm, codes):
     ],
 )
 def test_plans_the_steps_of_a_member(changes, steps):
-    assert [f"{step.phase} {step.operation}" for step in plan.plan_member(*build_states(**changes))] == steps
+    assert [f"{step.phase} {step.operation}" for step in plan.plan_member_changes(*build_states(**changes))] == steps
 
 
 @pytest.mark.parametrize(

@@ -119,7 +119,7 @@ def test_refuses_hazardous_steps(step, change, code):
     ("value", "have", "expected"), [(50, {}, True), (200, {}, False), (50, STANDBY, False), (50, UNMANAGED, False)]
 )
 def test_only_a_primary_lowers_limits(value, have, expected):
-    assert drift.is_lowering_limits(*make_state(set_max_connections(value), have)) is expected
+    assert drift.would_restart_lower_limits(*make_state(set_max_connections(value), have)) is expected
 
 
 @pytest.mark.parametrize(

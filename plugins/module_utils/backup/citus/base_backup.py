@@ -30,8 +30,9 @@ def find_base_backup(node, backups, at):
 def find_restore_points_after_size_drop(points):
     """Find the restore points at which the database was much smaller than before, which suggests data loss.
 
-    `points` are one cluster's restore points, newest first. Return (drops, names). `drops` is {restore point name:
-    {measure, before, after, from}}. `names` are the restore points to keep so that the data can be recovered.
+    `points` are one cluster's restore points, newest first. Return (drops, names). `drops` maps each such restore point
+    to the database size before and after the loss, as {measure, before, after, from}. `names` are the restore points to
+    keep so that the data can be recovered.
     """
     return shrink.find_backups_after_size_drop(
         points,

@@ -69,10 +69,11 @@ def restore_and_verify(job, pgbackrest, request):
 
 @contextlib.contextmanager
 def _reserve_archived_timelines(job, request):
-    """Make recovery end on a timeline that the group's own stanza does not have yet.
+    """Create empty timeline history files during recovery, so that PostgreSQL does not reuse an archived timeline ID.
 
-    PostgreSQL takes the first number without a history file in the source stanza or in pg_wal (findNewestTimeLine). A
-    restore point from before the conversion to high availability has another source stanza.
+    PostgreSQL takes the first ID that has no history file in pg_wal or in the pgBackRest stanza being restored
+    (findNewestTimeLine). A backup from before high availability was enabled is in another stanza than the one that the
+    node archives to now, so PostgreSQL would not see the IDs that are in use there.
     """
     archives = job.pgbackrest.info().get(job.stanza, {}).get("archive", [])
     newest = max((int(each["max"][:8], 16) for each in archives if each.get("max")), default=0)

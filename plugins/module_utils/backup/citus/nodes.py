@@ -36,7 +36,7 @@ def connect_to_node(local, address, port, database, **options):
 
 
 def connect_to_coordinator(job, local):
-    """Return a connection to the coordinator, which is `local` on the coordinator itself."""
+    """Return a connection to the Citus coordinator. If this node is the coordinator, reuse the connection `local`."""
     if job.coordinates:
         return local
     # With high availability, the address and port are comma-separated lists, from which libpq selects the primary.
@@ -91,7 +91,7 @@ def query_all_nodes(connection, command):
 
 @contextlib.contextmanager
 def pause_worker_commits(connection, database):
-    """Block distributed transactions that started on a worker from committing while a restore point is created.
+    """While a restore point is created, block the commit of distributed transactions that started on a worker.
 
     Before Citus 14.0, a restore point locks only the coordinator, so such a transaction could be committed before the
     point on one node and after it on another.

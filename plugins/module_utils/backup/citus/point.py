@@ -114,7 +114,9 @@ def create_restore_point(job, connection, name, at):
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
     sizes = nodes.query_all_nodes(connection, SIZES_QUERY)
     _wait_until_wal_archived(connection, nodes.query_all_nodes(connection, SWITCH_WAL_QUERY))
-    if job.has_ha and _list_timelines(nodes.query_all_nodes(connection, POSITION_QUERY)) != _list_timelines(before):
+    if job.has_ha and _map_groups_to_timelines(
+        nodes.query_all_nodes(connection, POSITION_QUERY)
+    ) != _map_groups_to_timelines(before):
         raise BackupFailed(
             f"[BACKUP_POINT_INTERRUPTED] a group changed its primary while restore point {name} was created; create "
             "another one with a new name"
@@ -135,14 +137,17 @@ def create_restore_point(job, connection, name, at):
 
 
 def _map_endpoints_to_stanzas(job, positions):
-    """Return {(address, port): stanza}. With high availability, the group number selects the stanza."""
+    """Return each Citus node's pgBackRest stanza, as {(address, port): stanza}.
+
+    With high availability, the stanza is looked up by Citus node group, because a failover changes the address.
+    """
     if not job.has_ha:
         return {(node["address"], node["port"]): node["stanza"] for node in job.nodes}
     by_group = {node["group"]: node["stanza"] for node in job.nodes}
     return {each: by_group[group] for each, (group, _found) in positions.items() if group in by_group}
 
 
-def _list_timelines(positions):
+def _map_groups_to_timelines(positions):
     return {group: found["timeline"] for group, found in positions.values()}
 
 

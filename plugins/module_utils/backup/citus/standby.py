@@ -9,7 +9,10 @@ from .retention import REQUIRED_POINTS
 
 
 def skip_unless_primary(operation):
-    """Decorate a job's main(). On a member that is not a running primary, the job succeeds with `is_skipped`."""
+    """Decorate a backup job's main() so that, with high availability, it runs only on a running primary.
+
+    On any other server, the job does nothing and reports success with `is_skipped`.
+    """
 
     @functools.wraps(operation)
     def run(job):
@@ -36,7 +39,7 @@ def _explain_why_not_primary(job):
 
 
 def _delete_results_of_former_primary(job):
-    """Delete the metrics and job results, which would be outdated now and after the next promotion."""
+    """Delete the backup metrics and job results that this standby recorded while it was the primary."""
     for path in filter(os.path.exists, (job.metrics, os.path.join(job.data_dir, REQUIRED_POINTS))):
         os.unlink(path)
     job.update_state(run={}, check={}, verify={}, point={}, backups=[], reachable=True)

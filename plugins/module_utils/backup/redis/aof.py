@@ -93,7 +93,7 @@ def validate_aof(directory):
 
 
 def truncate_aof(directory, moment):
-    """Truncate the backup's AOF after a Unix time, and return its appendfilename."""
+    """Remove the commands written after the Unix time `moment` from the backup's AOF. Return its appendfilename."""
     path = _find_manifest_path(directory)
     if not path:
         raise BackupFailed("[BACKUP_AOF_MISSING] this backup has no append-only file")

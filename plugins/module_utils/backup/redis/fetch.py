@@ -54,7 +54,7 @@ def _find_shard_snapshot(found, original_id):
 
 
 def _recover_to_time(directory, manifest, moment):
-    """Rebuild the backup's RDB file as of a given Unix time: truncate the AOF there, load it, and save the result."""
+    """Rebuild the backup's RDB file with the data as of the Unix time `moment`, by replaying the AOF up to then."""
     name = aof.truncate_aof(directory, moment)
     os.unlink(os.path.join(directory, DUMP))
     with TemporaryServer(directory, manifest["memory"], (aof.DIRECTORY, name)) as shadow:

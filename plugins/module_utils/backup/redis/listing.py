@@ -56,7 +56,7 @@ def select_backup(found, wanted):
             **covering[-1],
             "moment": int(until),
             "shrunk": None,
-            "baseline": _find_last_backup_before_size_drop(before),
+            "baseline": _find_last_backup_before_data_shrank(before),
         }
     if not before:
         raise BackupFailed(
@@ -66,7 +66,7 @@ def select_backup(found, wanted):
     return before[0]
 
 
-def _find_last_backup_before_size_drop(earlier):
+def _find_last_backup_before_data_shrank(earlier):
     """Return the ID and key count of the newest backup that shows no sign of data loss, or None.
 
     A backup shows such a sign if it is much smaller than an earlier one.
@@ -82,7 +82,7 @@ def list_backups(snapshots):
     marks a safety backup taken before a restore. `shrunk` is set if the backup is much smaller than an earlier one. The
     shard snapshots of a Redis Cluster are combined into one backup.
     """
-    return _sort_backups_and_flag_size_drops(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
+    return _sort_backups_and_flag_shrunken_ones(sets.merge_shard_snapshots(list(map(_parse_snapshot, snapshots))))
 
 
 def merge_backup_listings(listings, preferred=None):
@@ -93,10 +93,10 @@ def merge_backup_listings(listings, preferred=None):
     """
     hosts = sorted(listings, key=lambda host: host == preferred)
     unique = {each["was"]: {**each, "stored_on": host} for host in hosts for each in listings[host]}
-    return _sort_backups_and_flag_size_drops(unique.values())
+    return _sort_backups_and_flag_shrunken_ones(unique.values())
 
 
-def _sort_backups_and_flag_size_drops(backups):
+def _sort_backups_and_flag_shrunken_ones(backups):
     found = sorted(backups, key=lambda each: (each["at"], each.get("taken", 0)), reverse=True)
     shrunk = find_backups_with_size_drop(found)[0]
     return [{**each, "shrunk": shrunk.get(each["id"])} for each in found]
@@ -105,12 +105,12 @@ def _sort_backups_and_flag_size_drops(backups):
 def find_backups_with_size_drop(found):
     """Detect Redis backups that are much smaller than an earlier one, which suggests data loss.
 
-    Return ({backup ID: drop in size}, IDs of the backups to keep for recovery).
+    Return ({backup ID: its size and the earlier backup's size}, IDs of the backups to keep for recovery).
     """
-    return shrink.find_backups_after_size_drop(filter_usable_backups(found), _find_size_drop_between_backups)
+    return shrink.find_backups_after_size_drop(filter_usable_backups(found), _compare_backup_sizes)
 
 
-def _find_size_drop_between_backups(older, newer):
+def _compare_backup_sizes(older, newer):
     # INFO omits empty databases.
     emptied = dict.fromkeys(older.get("databases", ()), 0) if "databases" in newer else {}
     return shrink.find_size_drop(

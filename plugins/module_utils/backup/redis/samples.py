@@ -28,7 +28,7 @@ def sample_keys(connect, keyspace):
 
 
 def compute_key_digest(client, key):
-    """Return the hash of a key's value and its expiry time, or ('', 0) if the key is missing or not comparable."""
+    """Return (hash of a key's value, the key's expiry time), or ('', 0) if the value is missing or cannot be hashed."""
     found, ttl_ms = value.hash_value(client.execute_command, key), client.pttl(key)
     return (found, round(time.time() + ttl_ms / 1000, 1) if ttl_ms >= 0 else 0) if found else ("", 0)
 

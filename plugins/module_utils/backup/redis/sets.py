@@ -88,9 +88,9 @@ def includes_slot_zero(ranges):
 
 
 def select_snapshots_for_shard_to_verify(backup, ranges):
-    """Return the snapshots of a Redis Cluster backup that the shard with the hash slots `ranges` must test-restore.
+    """Return the snapshots of a Redis Cluster backup that one shard must test-restore. `ranges` are its hash slots.
 
-    A snapshot is assigned to the shard that now owns its first slot, so that exactly one shard tests it.
+    Each snapshot is assigned to the shard that now owns the snapshot's first slot, so that exactly one shard tests it.
     """
     own = set(redis_slots.expand_ranges(ranges))
     return [part for part in backup.get("parts", []) if redis_slots.expand_ranges(part[SLOTS])[0] in own]

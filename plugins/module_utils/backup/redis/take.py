@@ -31,7 +31,7 @@ REPEAT_SECONDS = 60
 
 
 def main(job):
-    """Take a backup if this instance is the one chosen to be backed up. Update the backup metrics in either case."""
+    """Take a backup if this Redis instance is its deployment's or shard's backup source. Always update the metrics."""
     with job.locked():
         start, election = time.time(), None
         try:
@@ -58,9 +58,9 @@ def main(job):
 
 
 def _choose_cluster_backup_time(job, request):
-    """Return the Unix time that identifies this Redis Cluster backup. All shards use it, so their snapshots match up.
+    """Return the Unix time that all shards use to mark their snapshots as parts of the same Redis Cluster backup.
 
-    This is the last scheduled time, or the time in a manual request.
+    This is the last scheduled backup time, or the time in a manual request.
     """
     wanted = request.get("set") if job.operation == "now" else find_last_scheduled_time(job.schedule, time.time())
     return int(wanted or time.time())

@@ -175,9 +175,9 @@ def _tag_snapshot_as_verified(job, snapshots, verified):
 
 
 def _tag_shard_snapshots_as_verified(job, name, parts):
-    """Tag the shard snapshots of a cluster backup as verified.
+    """Tag the shard snapshots of a Redis Cluster backup as verified.
 
-    The previously verified backup keeps its tags until all snapshots of this one are tagged.
+    The previously verified backup keeps its tags until all snapshots of the new backup are tagged.
     """
     try:
         for part in parts:

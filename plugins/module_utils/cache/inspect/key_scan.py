@@ -90,7 +90,7 @@ class Scan:
         self._measure_server_time_per_scan_page(None)
 
     def _measure_server_time_per_scan_page(self, now):
-        """Periodically measure the server time that one SCAN page takes, from INFO commandstats."""
+        """Periodically measure how much time Redis spends on one batch of scanned keys, from INFO commandstats."""
         if now is not None and self._measured_at is not None and now - self._measured_at < MEASURE_INTERVAL_SECONDS:
             return
         records = self.client.info("commandstats")

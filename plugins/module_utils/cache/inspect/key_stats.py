@@ -55,7 +55,7 @@ class _KeyStats:
         if ttl < 0:
             self.without += 1
 
-    def record_violating_key(self, violation, key):
+    def record_example_of_policy_violation(self, violation, key):
         found = self.samples.setdefault(violation, [])
         if len(found) < SAMPLES:
             found.append(key)
@@ -81,12 +81,12 @@ class _FamilyStats(_KeyStats):
         self.count(key, ttl, size)
         self.types[kind] = self.types.get(kind, 0) + 1
         if kind != self.family["type"] and self.family["type"] != "any":
-            self.record_violating_key("wrong_type", key)
+            self.record_example_of_policy_violation("wrong_type", key)
         if ttl < 0:
-            self.record_violating_key("without_ttl", key)
+            self.record_example_of_policy_violation("without_ttl", key)
         elif ttl > self.limit + TOLERANCE:
             self.over += 1
-            self.record_violating_key("over_ttl", key)
+            self.record_example_of_policy_violation("over_ttl", key)
         else:
             self.tenths[min(TENTHS - 1, ttl * TENTHS // self.limit)] += 1
 

@@ -37,7 +37,7 @@ class EmptyRow(Exception):
 
 
 def compute_min_ttl(family):
-    """Return the shortest TTL, in seconds, that a key of a cache key family can get after jitter."""
+    """Return the shortest TTL, in seconds, that random jitter can give a key in this cache key family."""
     return family["ttl"] * (100 - family.get("jitter", 0)) / 100
 
 

@@ -130,7 +130,7 @@ class Query:
 
     @contextlib.contextmanager
     def _connect_read_only(self):
-        """Yield a connection that is read-only regardless of the role's privileges."""
+        """Yield a read-only connection to the PostgreSQL database, even if the database user has write privileges."""
         try:
             import psycopg2  # Not needed on hosts that warm from files.
         except ImportError as error:

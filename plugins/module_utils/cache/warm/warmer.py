@@ -192,7 +192,7 @@ class FamilyWarmer:
             self._save_progress()
 
     def _read_replies(self, left=0):
-        """Read replies until at most `left` batches are outstanding."""
+        """Read Redis' replies to the pipelined command batches, until at most `left` batches still await replies."""
         while len(self._sent) > left:
             self._count_replies(*self._sent.popleft())
             if self._probe and not self.report["written"] and self.report["kept"] >= WARM_PROBE_KEYS:

@@ -18,8 +18,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 FAILURES = (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, Refused, OSError, RuntimeError)
 
 
-def follow_failovers(connection, want: Want) -> Want:
-    """Return `want` with each worker group represented by the member that Patroni has registered as its primary."""
+def use_current_primary_addresses(connection, want: Want) -> Want:
+    """Return the desired state `want`, with each worker's address replaced by that of its group's current primary.
+
+    After a failover, Patroni registers the new primary in pg_dist_node.
+    """
     if not any(node["members"] for node in want["nodes"]):
         return want
     citus_cluster.read_citus_version_group_and_port(connection)  # Raises Absent without the extension.
@@ -54,7 +57,7 @@ def detect_membership_drift(params):
     want = typing.cast("Want", {**params, "check": True})
     try:
         with contextlib.closing(citus_sql.connect_to_local_server({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:
-            want = follow_failovers(connection, want)
+            want = use_current_primary_addresses(connection, want)
             have = read_nodes_and_shard_balance(connection, want)
         health = citus_health.evaluate_health(have, map_endpoints_to_hosts(want))
         return {

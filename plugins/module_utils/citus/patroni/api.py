@@ -45,13 +45,16 @@ def send_request(want, method, path, body=None, seconds=QUERY_SECONDS) -> str:
 
 
 def read_group(want) -> Group:
-    """Return Patroni's view of this node's group. Raises ApiError, also if etcd is unavailable."""
+    """Query Patroni for the leader and standbys of this node's Citus group.
+
+    Raises ApiError if Patroni or etcd is unavailable.
+    """
     cluster = json.loads(send_request(want, "GET", "/cluster"))
     return parse_group(cluster, want["patroni"]["settings"]["synchronous_mode"])
 
 
 def parse_group(cluster, is_synchronous) -> Group:
-    """Convert the response of GET /cluster."""
+    """Extract the leader, standbys and pause state from Patroni's response to GET /cluster."""
     members = cluster["members"]
     streaming = [each for each in members if each["state"] == "streaming"]
     return Group(

@@ -46,7 +46,10 @@ def wait_for(want, condition, description, seconds=STATE_SECONDS):
 
 
 def wait_until_member_is_ready(want):
-    """Wait until this node is the running leader or a streaming standby. A copy of the data may take any time."""
+    """Wait until this node is the running leader or a streaming standby.
+
+    There is no timeout while Patroni is copying the primary's data to this node.
+    """
 
     def is_ready():
         group = api.read_group(want)
@@ -68,11 +71,11 @@ def wait_until_member_is_ready(want):
 def wait_until_failover_is_possible(want):
     """Wait until the group has a leader and a standby that Patroni may promote."""
 
-    def is_redundant():
+    def has_leader_and_failover_candidate():
         group = api.read_group(want)
         return group.leader and group.candidates
 
-    wait_for(want, is_redundant, f"group {want['patroni']['group']} has an up-to-date standby")
+    wait_for(want, has_leader_and_failover_candidate, f"group {want['patroni']['group']} has an up-to-date standby")
 
 
 def start_patroni(want):
@@ -85,8 +88,11 @@ def start_patroni(want):
     systemd.run_systemctl("start", want["patroni"]["unit"])
 
 
-def hand_over_primary(want):
-    """Restart the group's only server under Patroni. If that fails, the postgresql@ unit runs it again."""
+def put_server_under_patroni(want):
+    """Put a standalone PostgreSQL server under Patroni's control, which restarts the server.
+
+    If Patroni fails, start the server with its postgresql@ systemd unit again.
+    """
     patroni = want["patroni"]
     members = api.list_registered_members(want)
     others = [each for each in members if each["Member"] not in patroni["hosts"] or each["Group"] == patroni["group"]]
@@ -116,7 +122,7 @@ def hand_over_primary(want):
 
 
 def store_settings(want, settings):
-    """Replace the group's dynamic configuration in etcd, and wait until this node's Patroni has applied it."""
+    """Replace Patroni's dynamic configuration for this Citus group in etcd, and wait until this node has applied it."""
     paused = {"pause": True} if (observe.read_applied_settings(want) or {}).get("pause") else {}
     api.send_request(want, "PUT", "/config", {**settings, **paused}, STATE_SECONDS)
     # Unlike PUT, PATCH makes Patroni read the configuration immediately.
@@ -127,7 +133,7 @@ def store_settings(want, settings):
 
 
 def restore_parameters(want):
-    """Store the PostgreSQL settings of the restored settings file in etcd again, after a rollback."""
+    """After the PostgreSQL settings file was rolled back, copy its values to Patroni's configuration in etcd."""
     settings = want["patroni"]["settings"]
     previous = dict(re.findall(r"^(\S+) = '?(.*?)'?$", reading.read_text_or_empty(want["conf"]["path"]), re.MULTILINE))
     parameters = {name: previous[name] for name in settings["postgresql"]["parameters"] if name in previous}
@@ -153,13 +159,16 @@ def switch_over(want, candidate=""):
 
 
 def restart_member(want, have):
-    """Restart a standby in place, and a primary by a switchover if possible. Wait until the group is redundant."""
+    """Restart this node's PostgreSQL server through Patroni. A primary is restarted by a switchover if possible.
+
+    If a standby was streaming before, wait until a failover is possible again.
+    """
     group = api.read_group(want)
     if group.leader == want["host"] and group.streaming:
         wait_until_failover_is_possible(want)
         # A standby that this run is about to remove must not become the primary.
         has_successor = {*api.read_group(want).candidates} <= {*want["patroni"]["members"]}
-        if has_successor and not drift.is_lowering_limits(want, have):
+        if has_successor and not drift.would_restart_lower_limits(want, have):
             switch_over(want)
             return
     api.send_request(want, "POST", "/restart", {}, RESTART_SECONDS)
@@ -171,30 +180,36 @@ def restart_member(want, have):
 
 
 def _wait_until_standbys_have_replayed(want, have, standbys):
-    """Wait until the standbys have replayed this primary's restart, and with it the primary's new limits.
+    """After this primary has restarted, wait until its standbys have replayed the WAL up to the current position.
 
-    Patroni can still report the standbys' state from before the restart.
+    That WAL carries the primary's new limits, such as max_connections. PostgreSQL is queried directly, because Patroni
+    may still report the standbys' state from before the restart.
     """
     query = "SELECT count(*) FROM pg_stat_replication WHERE application_name = ANY(%s) AND replay_lsn >= %s::pg_lsn"
     with connect_to_local_database(want, have) as connection:
         position = citus_sql.fetch_value(connection, "SELECT pg_current_wal_flush_lsn()::text")
 
-        def has_replayed():
+        def have_standbys_caught_up():
             return citus_sql.fetch_value(connection, query, [standbys, position]) >= len(standbys)
 
-        wait_for(want, has_replayed, "the standbys have caught up")
+        wait_for(want, have_standbys_caught_up, "the standbys have caught up")
 
 
 def rebuild_standby(want):
     """Delete this standby's data and copy it from the primary again."""
-    before = _identify_data_directory(want)
+    before = _read_data_directory_creation_time(want)
     api.send_request(want, "POST", "/reinitialize", {"force": True}, STATE_SECONDS)
-    wait_for(want, lambda: _identify_data_directory(want) != before, "Patroni has deleted the data", RESTART_SECONDS)
+    wait_for(
+        want,
+        lambda: _read_data_directory_creation_time(want) != before,
+        "Patroni has deleted the data",
+        RESTART_SECONDS,
+    )
     wait_until_member_is_ready(want)
     wait_until_failover_is_possible(want)
 
 
-def _identify_data_directory(want):
+def _read_data_directory_creation_time(want):
     with contextlib.suppress(FileNotFoundError):
         return os.stat(f"{want['data_dir']}/PG_VERSION").st_ctime_ns
     return None
@@ -217,14 +232,19 @@ def detach_member(want):
     """
     systemd.run_systemctl("disable", "--now", want["patroni"]["unit"])
 
-    def has_expired():
+    def has_member_expired_in_etcd():
         return all(each["Member"] != want["host"] for each in api.list_registered_members(want))
 
-    wait_for(want, has_expired, "the member has expired in etcd", STATE_SECONDS + want["patroni"]["settings"]["ttl"])
+    wait_for(
+        want,
+        has_member_expired_in_etcd,
+        "the member has expired in etcd",
+        STATE_SECONDS + want["patroni"]["settings"]["ttl"],
+    )
 
 
 def has_patroni_configuration(want):
-    """Whether Patroni has configured this server, and stop_patroni_and_server() has not run since."""
+    """Whether this PostgreSQL server is set up for Patroni. stop_patroni_and_server() undoes that setup."""
     return os.path.exists(f"{get_config_dir(want)}/postgresql.base.conf")
 
 

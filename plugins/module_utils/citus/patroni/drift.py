@@ -14,12 +14,12 @@ def is_managed(have) -> bool:
 
 
 def is_cloned_by_patroni(want, have) -> bool:
-    """Whether Patroni fills an empty data directory of this node, by copying it from the primary."""
+    """Whether this node, if its data directory is empty, gets its data from the primary through Patroni."""
     return bool(want.get("patroni")) and (is_managed(have) or not want["patroni"]["is_primary"])
 
 
-def find_refusals(want, have) -> list[str]:
-    """Return the changes to a node under Patroni that Cistern does not support."""
+def find_unsupported_patroni_changes(want, have) -> list[str]:
+    """Return an error for each unsupported inventory change to a Patroni-managed node, such as a new address."""
     if not is_managed(have):
         return []
     if not want["patroni"]:
@@ -40,12 +40,15 @@ def find_refusals(want, have) -> list[str]:
 
 
 def has_settings_drift(want, applied) -> bool:
-    """Whether Patroni's dynamic configuration differs from the inventory. The operator owns `pause`."""
+    """Whether Patroni's dynamic configuration differs from the inventory.
+
+    The `pause` setting is ignored, so that an operator can pause Patroni.
+    """
     return {key: value for key, value in applied.items() if key != "pause"} != want["patroni"]["settings"]
 
 
 def predict_limits_after_restart(want, have) -> dict[str, str]:
-    """Return the values that Patroni would start the server with, for the settings in STANDBY_LIMITS.
+    """Return the values that max_connections and similar limits would have after Patroni restarts the server.
 
     Patroni starts a standby with at least the primary's values (ConfigHandler.effective_configuration), so
     pg_settings.pending_restart does not show whether a restart would change them.
@@ -55,8 +58,11 @@ def predict_limits_after_restart(want, have) -> dict[str, str]:
     return {name: str(max(int(parameters[name]), floors.get(name, 0))) for name in STANDBY_LIMITS}
 
 
-def is_lowering_limits(want, have) -> bool:
-    """Whether this primary must restart with lower limits before its standbys can. A switchover would not help."""
+def would_restart_lower_limits(want, have) -> bool:
+    """Whether this node is a primary on which a restart would lower max_connections or a similar limit.
+
+    A standby cannot run with lower limits than its primary, so the primary must restart first, without a switchover.
+    """
     running = have["running"]
     if not (is_managed(have) and running) or running["standby"]:
         return False

@@ -36,7 +36,10 @@ def format_unit_name(version, cluster) -> str:
 
 
 def read_patroni_state(want, unit: UnitState) -> FoundPatroni:
-    """Return the state of the node's Patroni service. `is_moving_shards` is false; see is_moving_shards()."""
+    """Return the state of the node's Patroni service.
+
+    `is_moving_shards` is a placeholder that is always false here, because determining it needs a database connection.
+    """
     is_running = unit["active"] in ("active", "reloading")
     return {
         "is_managed": is_running or unit["enabled"] == "enabled",
@@ -85,7 +88,7 @@ def is_moving_shards(connection) -> bool:
 
 
 def find_group_problems(want) -> list[str]:
-    """Return health warnings for this node's group."""
+    """Return health warnings for the Patroni group (primary and standbys) that this node belongs to."""
     try:
         return evaluate_group_health(api.read_group(want), want["patroni"]["group"], want["patroni"]["members"])
     except api.ApiError as error:

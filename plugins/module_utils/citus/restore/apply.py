@@ -54,7 +54,7 @@ class Restore:
         return self.journal.get("state", "")
 
     def _is_in_progress(self):
-        """Whether this node has already begun a restore to the requested restore point that is still unfinished.
+        """Whether this node has an unfinished restore whose target is the requested restore point.
 
         A restore is unfinished until all nodes of the cluster have completed it.
         """
@@ -111,7 +111,7 @@ class Restore:
         return former
 
     def _delete_unused_restored_directory(self):
-        """Delete a downloaded data directory and its tablespaces if it never replaced the live data directory."""
+        """Delete a data directory that was restored from a backup but never put into use, and its tablespaces."""
         if self._restore_state in ("fetching", "fetched") and self.journal["point"] != FORMER:
             for path in (self.journal["incoming"], self.journal["tablespaces"]):
                 shutil.rmtree(path, ignore_errors=True)

@@ -62,12 +62,12 @@ def apply_server_step(step: Step, want: Want, have: Have) -> None:
         # After an upgrade, the installed libraries differ from the loaded ones.
         citus_server_candidate.validate_settings(want, [])
         if is_managed(have):
-            _restart_by_patroni_or_roll_back(want, have)
+            _restart_through_patroni_or_roll_back(want, have)
         else:
             _start_or_roll_back("restart", want, have)
 
 
-def _restart_by_patroni_or_roll_back(want: Want, have: Have):
+def _restart_through_patroni_or_roll_back(want: Want, have: Have):
     try:
         patroni.restart_member(want, have)
     except RuntimeError as error:
@@ -79,7 +79,10 @@ def _restart_by_patroni_or_roll_back(want: Want, have: Have):
 
 
 def revert_settings(want: Want, have: Have) -> bool:
-    """Restore the previous configuration files, and their values in etcd. Return whether any file was restored."""
+    """Roll back the PostgreSQL configuration files and, with Patroni, the settings in etcd.
+
+    Return whether any file was restored.
+    """
     is_restored = rollback.restore_previous_settings(want, have)
     if is_restored and is_managed(have):
         patroni.restore_parameters(want)
@@ -130,7 +133,7 @@ def _find_file_for_step(step: Step, want: Want):
 
 
 def _create_cluster(want: Want, have: Have):
-    """Create the database cluster. Leftover directories are renamed, so that old configuration is not read."""
+    """Run pg_createcluster. A leftover data directory is renamed first, so that its configuration is not read."""
     if have["unit"]["active"] not in ("inactive", "failed"):
         # A server that has lost its data directory cannot shut down cleanly.
         if have["unit"]["pid"]:
@@ -144,7 +147,7 @@ def _create_cluster(want: Want, have: Have):
 
 
 def _create_standby_configuration(want: Want):
-    """Create the configuration directory that the primary has too, and an empty data directory for Patroni to fill."""
+    """Create a new standby's PostgreSQL configuration directory, and an empty data directory for Patroni to fill."""
     systemd.run_systemctl("mask", format_unit_name(want))
     with tempfile.TemporaryDirectory(prefix="cistern-standby-") as work:
         os.chmod(work, 0o755)
@@ -202,7 +205,10 @@ def _reload_config_or_roll_back(want: Want, have: Have):
 
 
 def _reload_config_and_wait(connection, service=None):
-    """Reload PostgreSQL. With a Patroni `service`, reload that instead; it reloads PostgreSQL in its next loop."""
+    """Reload the PostgreSQL configuration and wait until the reload has happened.
+
+    If `service` is given, reload that Patroni service instead. Patroni then reloads PostgreSQL.
+    """
     before = citus_sql.fetch_value(connection, "SELECT pg_conf_load_time()")
     if service:
         systemd.run_systemctl("daemon-reload")

@@ -96,7 +96,10 @@ def detect_server_drift(params):
 
 
 def _describe_group_member(want: Want, have: Have):
-    """Return {member: the facts that select a group's primary, health: the group's warnings, on its primary}."""
+    """Describe this node's role and data, from which the Ansible controller determines the Patroni group's primary.
+
+    Return {member: that description, health: the group's warnings}. Only the primary reports warnings.
+    """
     found, running = have["patroni"], have["running"]
     role = running and ("standby" if running["standby"] else "primary")
     member = {
@@ -112,6 +115,6 @@ def _describe_group_member(want: Want, have: Have):
 
 
 def format_node_error(error, params):
-    """Return the message for an error on a node, with its configuration directory."""
+    """Format an error on a Citus node as a message that names the node's PostgreSQL configuration directory."""
     code, text = extract_error_code(citus_sql.format_error_with_code(error)), strip_error_code(error)
     return f"[{code}] {text[:1].upper()}{text[1:]}. The configuration directory is {get_config_dir(params)}."

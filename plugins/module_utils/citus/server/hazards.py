@@ -64,7 +64,7 @@ def _find_risks_of_creating_cluster(_step: Step, want: Want, have: Have):
         )
 
 
-def _find_risks_of_storing_settings(_step: Step, want: Want, have: Have):
+def _find_risks_of_changing_patroni_settings(_step: Step, want: Want, have: Have):
     was_synchronous = (have["patroni"]["settings"] or {}).get("synchronous_mode")
     if was_synchronous and want["patroni"] and not want["patroni"]["settings"]["synchronous_mode"]:
         yield Risk(
@@ -91,7 +91,7 @@ STEP_HAZARDS = {
     "start patroni": Hazard(
         Effect.DESTROYS_DATA, safeguard="Patroni rewinds a former primary only after another member has replaced it."
     ),
-    "store settings": Hazard(Effect.REDUCES_DURABILITY, _find_risks_of_storing_settings),
+    "store settings": Hazard(Effect.REDUCES_DURABILITY, _find_risks_of_changing_patroni_settings),
     "remove": HARMLESS,
     "certificate": HARMLESS,
     "start": HARMLESS,

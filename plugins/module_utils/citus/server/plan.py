@@ -50,7 +50,7 @@ def plan_server_changes(want: Want, have: Have) -> list[Step]:
 
 
 def _refuse_unsupported_changes(want: Want, have: Have):
-    if reasons := patroni.find_refusals(want, have):
+    if reasons := patroni.find_unsupported_patroni_changes(want, have):
         raise Refused(*reasons)
     if have["running"] and have["running"]["standby"] and not patroni.is_managed(have):
         raise Refused(

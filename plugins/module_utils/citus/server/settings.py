@@ -89,7 +89,10 @@ def compute_default_settings(machine, cluster):
 
 
 def compute_patroni_parameters(cluster, layers):
-    """Return the settings in PATRONI_PARAMETERS as strings. `cluster` needs only `nodes` and `clients`."""
+    """Return the PostgreSQL settings that Patroni stores in etcd for all members, as {name: string}.
+
+    `cluster` needs only the keys `nodes` and `clients`. `layers` are the inventory's overrides.
+    """
     found = {
         "shared_preload_libraries": "citus",
         **compute_connection_limits(cluster),

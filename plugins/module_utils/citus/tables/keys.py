@@ -179,7 +179,7 @@ def choose_session_settings(name, pending: dict[str, Table], have: Have) -> dict
 
 
 def _find_tables_to_distribute_first(name, pending: dict[str, Table], have: Have):
-    """Return the tables that this table's foreign keys reference, which must be distributed before it."""
+    """Return the tables that must be distributed before the table `name`, because its foreign keys reference them."""
     needs = {key["to"] for key in have["keys"] if key["table"] == name}
     return (needs & set(pending)) - {name}
 

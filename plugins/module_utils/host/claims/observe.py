@@ -65,7 +65,7 @@ def inspect_required_host_resources(claims):
 
 
 def _resolves_to_no_local_address(name, found):
-    """Return whether a host name resolves to no local address. A timeout counts as False."""
+    """Return True if none of a host name's IP addresses belongs to this machine, and False if the lookup timed out."""
     answer = found["names"].get(name, {"why": names.TIMED_OUT})
     return answer["why"] != names.TIMED_OUT and answer["addresses"] == addresses.find_unbindable_addresses(
         answer["addresses"]

@@ -268,7 +268,10 @@ class Run:
     # -- Removing nodes
 
     def forget_node(self, step):
-        """Remove a node by sending CLUSTER FORGET to all members. This must finish within Redis' one-minute ban."""
+        """Remove a node by sending CLUSTER FORGET to all members.
+
+        All members must get the command within one minute. After that, gossip can add the node again.
+        """
         for endpoint in self.ids:
             if endpoint == step["at"] and self.ids[endpoint] == step["id"]:
                 continue

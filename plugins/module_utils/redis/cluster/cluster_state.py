@@ -81,14 +81,20 @@ def select_primaries_with_slots(have: Have) -> dict[str, NodeView]:
 
 
 def get_cluster_state_seen_by_primary(have: Have, endpoint: str) -> NodeView:
-    """Return the cluster state as reported by a node's primary, or by the node itself if no primary is reachable."""
+    """Return the cluster state as reported by the primary that the node at `endpoint` replicates.
+
+    If the node is itself a primary, or its primary is unreachable, return the state that the node reports.
+    """
     view = have["nodes"][endpoint]
     primary = view["knows"][view["id"]]["of"] if view["answers"] else ""
     return next((each for each in select_reachable_nodes(have).values() if each["id"] == primary), view)
 
 
 def compute_slot_owners(views: typing.Iterable[NodeView]) -> list[str | None]:
-    """Return the owner's ID, or None, for each slot. As in Redis, the claim with the highest config epoch wins."""
+    """Return a list with the ID of the node that owns each hash slot, or None for an unassigned slot.
+
+    If several nodes report owning a slot, the one with the highest config epoch wins, as in Redis.
+    """
     claims: dict[tuple[str, str], int] = {}
     views = list(views)
     reachable_ids = {view["id"] for view in views}
@@ -178,7 +184,7 @@ def find_nodes_not_in_inventory(want: Want, have: Have) -> list[UnknownNode]:
 
 
 def has_no_address(endpoint: str) -> bool:
-    """Whether a member has no address, which happens when another node takes over its endpoint."""
+    """Whether CLUSTER NODES lists a member without an address, as it does once another node uses that address."""
     return endpoint.endswith(" 0")
 
 

@@ -119,7 +119,7 @@ class SlotMigrator:
         self.source.execute_command("CLUSTER", "SETSLOT", slot, "STABLE")
 
     def _delete_source_key_if_on_target(self, key):
-        """Delete a key from the source if the target also has it."""
+        """Delete a key from the migration's source node if the key also exists on the target node."""
         if not self._execute_with_asking_command(self.target, "EXISTS", key):
             return
         self._back_up_value_if_nodes_differ(key, self.source)
@@ -137,7 +137,7 @@ class SlotMigrator:
             self.source.execute_command("MIGRATE", *self._target_arguments, "REPLACE", *self._login, "KEYS", key)
 
     def _exists_on_source(self, key) -> bool:
-        """Whether the source has a key. For a missing key in a migrating slot, it replies with ASK."""
+        """Whether a key exists on the migration's source node. An ASK redirect means that it does not."""
         try:
             return bool(self.source.execute_command("EXISTS", key))
         except redis_server.RedisError as error:

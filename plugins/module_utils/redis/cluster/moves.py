@@ -115,7 +115,7 @@ def _make_slot_ranges_contiguous(moves: list[Move]) -> list[Move]:
 
 
 def is_unbalanced(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, int]) -> bool:
-    """Whether any primary has too few slots (by more than TOLERANCE), or has slots although it should have none."""
+    """Whether any primary is short of its target slot count by more than TOLERANCE, or owns slots but should not."""
     return any(want - len(owned.get(name, [])) > want * TOLERANCE for name, want in wanted.items()) or any(
         each and not wanted.get(name) for name, each in owned.items()
     )

@@ -141,7 +141,10 @@ def _find_best_replica_to_promote(have: Have, now: Topology, name: str, among: l
 
 
 def _plan_slot_assignment(have: Have, now: Topology, chosen: list[str]) -> list[Step]:
-    """Return the steps that assign unowned slots: to a node that has keys in them, otherwise evenly."""
+    """Return the steps that assign the hash slots which have no owner.
+
+    A slot goes to a node that already has keys in it. The other slots are used to even out the primaries' slot counts.
+    """
     missing = [slot for slot, owner in enumerate(now.owner) if owner is None]
     if not missing:
         return []
@@ -212,7 +215,7 @@ def _plan_promotions(have: Have, now: Topology, chosen: list[str]) -> list[Step]
 
 
 def _plan_replica_assignment(want: Want, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
-    """Return the steps that give each primary its replicas on other machines."""
+    """Return the steps that attach replicas to each primary, if possible from other machines than the primary's."""
     # A primary that is being drained keeps its replicas until it has no slots.
     draining = {name for name in now.list_primaries() if name not in chosen}
     free = [each for each in nodes if not {(name := now.ids[each["endpoint"]]), now.of.get(name)} & draining]
@@ -235,7 +238,7 @@ def _plan_replica_assignment(want: Want, now: Topology, nodes: list[Member], cho
 
 
 def _is_replica_placement_valid(want: Want, nodes, primaries: list[str], present: dict[str, str]) -> bool:
-    """Whether the current replica assignment satisfies the replica count and the failure domains."""
+    """Whether each primary already has enough replicas, and no replica shares a machine or zone with its primary."""
     replica_counts = [sum(of == primary for of in present.values()) for primary in primaries]
     return (
         all(of in primaries for of in present.values())

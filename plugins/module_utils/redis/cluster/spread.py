@@ -12,7 +12,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 
 
 def plan_failovers_to_spread_primaries(have: Have, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:
-    """Return the failovers that spread the primaries so that no machine hosts half of them, where replicas allow."""
+    """Return the failovers that leave every machine with fewer than half of the cluster's primaries.
+
+    If there are no suitable replicas on other machines, the goal may not be reached.
+    """
     machines = {now.ids[each["endpoint"]]: each["machine"] for each in nodes}
     linked = {view["id"] for view in select_reachable_nodes(have).values() if view["linked"]}
     primaries = [name for name in chosen if name in machines]

@@ -63,7 +63,7 @@ def list_sentinel_connections_to_test(want, have):
 
 
 def _list_peers(deployment, kind, hosts):
-    """Return the deployment's other Redis instances or Sentinels, limited to `hosts` because the rest may be down."""
+    """Return the deployment's other Redis instances or Sentinels that run on `hosts`. Other hosts may be down."""
     return [
         each
         for each in (deployment or {}).get(kind, [])
@@ -91,7 +91,10 @@ def verify_connections(connections, timeout=RETRY_SECONDS):
 
 
 def find_instances_rejecting_new_connections(want, have):
-    """Return a message for each reachable instance that rejects a new connection. The next reconnect would fail."""
+    """Return a message for each running Redis instance to which a new connection fails.
+
+    Existing connections may still work, so the problem would otherwise show only when a client reconnects.
+    """
     if have["running"] is None:
         return []
     seen = have["seen"]["nodes"] if have["seen"] else {}

@@ -31,7 +31,7 @@ def find_data_settings_of_stopped_server(have: Have, text) -> Settings:
 
 
 def has_data_at_new_data_path(have: Have) -> bool:
-    """Whether the inventory changes the data directory or file names of a server to files that already contain keys.
+    """Whether the inventory moves a server to another data directory or file name where keys are already stored.
 
     This is checked only for a running server that has no keys; otherwise the result is False.
     """
@@ -78,7 +78,7 @@ def needs_aof_rewrite(old: Settings, new: Settings) -> bool:
 
 
 def rewrite_aof(client, old: Settings, new: Settings):
-    """Replace the command history in the AOF with the current data."""
+    """Rewrite the AOF, so that it contains the current data instead of the history of commands."""
     try:
         redis_server.rewrite_aof(client)
     except redis_server.RedisError as error:

@@ -10,9 +10,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 
 
 def select_primary_to_replicate(want: Want, have: Have) -> str | None:
-    """Return the endpoint of the instance's primary, "" if it is itself the primary, or None to keep its role.
+    """Decide which primary this Redis instance should replicate, and return that primary's endpoint.
 
-    Raises Refused during a failover, or if a new instance has no known primary.
+    Return "" if this instance should be the primary, or None if its role should not change. Raises Refused during a
+    failover, or if a new instance has no known primary.
     """
     deployment, decision = want["deployment"], have["decision"]
     if not deployment or not decision:

@@ -29,7 +29,7 @@ def find_risks_of_attaching_to_primary(step: Step, want: Want, have: Have):
         return
     if source is None:
         if not is_replica:
-            yield _build_unverified_replica_keys_risk(want, have, step["of"])
+            yield _build_risk_of_replicating_unchecked_primary(want, have, step["of"])
     elif not data_sets.source_has_all_writes_of_copy(source, own) and (
         not is_replica or data_sets.has_diverged(source, own) or data_sets.has_fewer_keys(source, own)
     ):
@@ -54,7 +54,7 @@ def find_risks_of_reconnecting_replica(_step: Step, want: Want, have: Have):
 
 
 def _find_risks_of_starting_primary(want: Want, have: Have):
-    """Yield a data loss risk for each replica where it is unclear whether it or the stopped primary has newer data.
+    """Yield a data loss risk for each replica that may or may not have newer data than the stopped primary.
 
     Starting the primary would overwrite the data of one of the two. If the replica's data is clearly newer, the primary
     copies it before starting, so there is no risk.
@@ -85,7 +85,7 @@ def _find_risks_of_starting_replica(want: Want, have: Have, primary):
     if source is None:
         # For a previous replica, the controller and the primary's start guard make the comparison.
         if not was_replica and not is_managed:
-            yield _build_unverified_replica_keys_risk(want, have, primary)
+            yield _build_risk_of_replicating_unchecked_primary(want, have, primary)
         return
     if data_sets.source_has_all_writes_of_copy(source, own):
         return
@@ -108,7 +108,7 @@ def _build_data_overwrite_risk(want: Want, have: Have, primary) -> Risk:
     )
 
 
-def _build_unverified_replica_keys_risk(want: Want, have: Have, primary) -> Risk:
+def _build_risk_of_replicating_unchecked_primary(want: Want, have: Have, primary) -> Risk:
     name, reason = _get_host_for_endpoint(want, primary), _get_node_state(have, primary).get("why", "loading")
     return Risk(
         f"[REDIS_REPLICA_KEYS_UNVERIFIED] {want['host']} has {_summarize_local_data(have)} and would become a replica "

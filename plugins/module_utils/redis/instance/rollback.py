@@ -69,7 +69,7 @@ def _get_drop_ins(want, have):
 
 
 def build_rollback_files_for_restart(want: Want, have: Have, client) -> dict:
-    """Return the file contents that restore the server's running configuration if its restart fails.
+    """Return the configuration files to put back if a running server fails to restart with its new configuration.
 
     The result is {path: observed file or None}.
     """

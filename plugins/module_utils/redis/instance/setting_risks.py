@@ -96,18 +96,18 @@ def _build_unverifiable_setting_risk(subject, setting, want):
     )
 
 
-def _rank_eviction_policy_scope(settings):
+def _rank_policy_by_evictable_keys(settings):
     return EVICTION_SCOPES.index(settings["maxmemory-policy"].split("-")[0])
 
 
 def _find_risks_of_maxmemory_change(subject, old, new, want, have):
-    limit, data, scope = int(new["maxmemory"]), have["data"], _rank_eviction_policy_scope(new)
+    limit, data, scope = int(new["maxmemory"]), have["data"], _rank_policy_by_evictable_keys(new)
     if not limit:
         return
     is_lowered = not 0 < int(old["maxmemory"]) <= limit
     is_stricter = (
         is_lowered
-        or scope != _rank_eviction_policy_scope(old)
+        or scope != _rank_policy_by_evictable_keys(old)
         or _is_setting_changing_to(old, new, "replica-ignore-maxmemory", "no")
     )
     setting = f"maxmemory {format_redis_size(limit)} with maxmemory-policy {new['maxmemory-policy']}"

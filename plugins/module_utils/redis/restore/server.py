@@ -139,7 +139,10 @@ def has_data(client):
 
 
 def persist_data_to_disk(client):
-    """Wait until a server's files contain its current data. Older files would undo the restore at the next start."""
+    """Wait for any AOF rewrite, and save an RDB snapshot if snapshots are enabled.
+
+    Otherwise the server would load the data from before the restore at its next start.
+    """
     until = time.monotonic() + LOAD_SECONDS
     while True:
         state = client.info("persistence")

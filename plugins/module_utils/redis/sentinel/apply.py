@@ -103,7 +103,7 @@ def _forget_removed_replicas_and_sentinels(step: Step, want: Want, have: Have, l
 
 
 def _apply_step_to_running_sentinel(step: Step, want: Want, client):
-    """Apply a step to a running Sentinel. Sentinel saves its file automatically, except after ACL changes."""
+    """Apply a step to a running Sentinel. Sentinel rewrites sentinel.conf automatically, except after ACL changes."""
     do = step["do"]
     if do == "unmonitor":
         client.execute_command("SENTINEL", "REMOVE", step["name"])
@@ -138,7 +138,7 @@ def _get_config_for_installed_version(want: Want, have: Have):
 def _update_config_file(want: Want, have: Have):
     """Update sentinel.conf while the Sentinel is stopped, and return the file's previous text.
 
-    One backup of a hand-written file is kept.
+    If Cistern did not write the existing file, it is saved once with the suffix .before-cistern.
     """
     path = want["conf"]["path"]
     on_disk = files.read_file_states([path])[path]
@@ -207,7 +207,10 @@ def _restore_previous_files(want: Want, previous, drop_ins) -> str:
 
 
 def _restart_with_new_config(step: Step, want: Want, have: Have, link: Link):
-    """Stop the Sentinel, edit its file, start it, and wait for its quorum. Roll back if it does not start."""
+    """Stop the Sentinel, update sentinel.conf, start the Sentinel and wait for a quorum.
+
+    Roll back if the Sentinel does not start.
+    """
     client, unit = link.client, step["unit"]
     quorate = [name for name in have["monitors"] if not check_quorum(client, name)]
     client.execute_command("SENTINEL", "FLUSHCONFIG")

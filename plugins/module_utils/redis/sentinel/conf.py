@@ -54,17 +54,17 @@ GLOBAL_DEFAULTS = {
 
 
 def supports_runtime_config_changes(version):
-    """Whether this version can change its global options and passwords at runtime."""
+    """Whether this Sentinel version can change its global options and passwords without a restart."""
     return _is_version_at_least(version, [6, 2])
 
 
 def uses_bind_address_as_source_address(version):
-    """Whether this version uses its first bind address as the source address of outgoing connections."""
+    """Whether this Sentinel version uses its first bind address as the source address of outgoing connections."""
     return not _is_version_at_least(version, [7, 0])
 
 
 def version_logs_passwords(version):
-    """Whether this version logs auth-pass in plain text when it is set (redis/redis#9652)."""
+    """Whether this Sentinel version writes the password to its log when auth-pass is set (redis/redis#9652)."""
     return not _is_version_at_least(version, [7, 0])
 
 
@@ -122,7 +122,10 @@ def parse_config(text):
 
 
 def get_primary(monitor):
-    """Return the endpoint of a monitor's primary, from SENTINEL MASTER or the file; '' if it is incomplete."""
+    """Return the endpoint of the primary that a Sentinel monitors, or '' if the address or port is missing.
+
+    `monitor` is a reply to SENTINEL MASTER, or a monitor parsed from sentinel.conf.
+    """
     address, port = monitor.get("ip") or monitor.get("address"), str(monitor.get("port"))
     return Endpoint(address, int(port)).format_for_comparison() if address and port.isdigit() else ""
 
@@ -154,7 +157,10 @@ def is_same_setting(name, args, found, version):
 
 
 def _sort_bind_addresses(addresses, announced):
-    """Sort Sentinel's bind addresses, announced address first and loopback last, as it may connect from the first."""
+    """Sort a Sentinel's bind addresses so that the announced address is first and loopback addresses are last.
+
+    Some Sentinel versions use the first bind address as the source address of outgoing connections.
+    """
     return sorted(addresses, key=lambda address: (is_loopback(address), [address] not in announced))
 
 

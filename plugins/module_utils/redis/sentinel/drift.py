@@ -94,12 +94,12 @@ def _has_replica_changed_address(have: Have, each: MonitoredDeployment) -> bool:
 
 
 def rekey_by_deployment_name(want: Want, by_monitor: dict) -> dict:
-    """Return a mapping with deployment names instead of monitor names as its keys."""
+    """Return a copy of a dictionary in which each key, a Sentinel monitor name, is replaced by the deployment name."""
     return {each["deployment"]: by_monitor[each["name"]] for each in want["deployments"] if each["name"] in by_monitor}
 
 
 def _summarize_monitor(have: Have, each: MonitoredDeployment) -> dict:
-    """Return a monitor's primary, reachable replicas, and whether the Sentinel has a quorum and valid credentials.
+    """Summarize a deployment as this Sentinel sees it: primary, reachable replicas, quorum and validity of credentials.
 
     From these, the controller predicts whether this Sentinel can perform a switchover.
     """

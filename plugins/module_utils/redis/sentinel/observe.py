@@ -97,7 +97,8 @@ def list_replicas_not_in_inventory(have: Have, each: MonitoredDeployment) -> lis
 def _find_stale_replicas(want: Want, have: Have, each: MonitoredDeployment) -> list[str]:
     """Return the obsolete replica endpoints that SENTINEL RESET would remove, or [] if a reset is unsafe.
 
-    A reset is unsafe if it would lose track of a member.
+    A reset also makes the Sentinel forget replicas that are down. If any is down, a reset is therefore allowed only if
+    the Sentinel could otherwise promote an obsolete entry.
     """
     name, unknown = each["name"], list_replicas_not_in_inventory(have, each)
     if not unknown or have["flags"][name] != ["master"] or have["quorum"][name]:
@@ -149,7 +150,7 @@ def _read_acl_user_rules(want: Want, have: Have, link: Link):
 
 
 def connect_to_local_sentinel(want: Want, reported, seconds=10):
-    """Connect to the local Sentinel, trying the addresses and passwords of its parsed file and of the inventory."""
+    """Connect to the local Sentinel, trying the addresses and passwords from both sentinel.conf and the inventory."""
     wanted = conf.parse_config(want["conf"]["content"])["settings"]
     current = reported["settings"]
     old = [reported["own"].get("sentinel-pass"), " ".join(current.get("requirepass", [])), ""]
@@ -296,7 +297,10 @@ def look_up_current_primaries(want: Want, have: Have, names, seconds=30):
 
 
 def _primary_accepts_new_credentials(each: MonitoredDeployment, monitor):
-    """Whether the primary accepts Sentinel's new auth-user and auth-pass. True if they are unchanged or it is down."""
+    """Whether the Redis primary accepts the auth-user and auth-pass that the Sentinel is about to be given.
+
+    Also True if these credentials are unchanged or the primary is unreachable.
+    """
     user, password = each["settings"].get("auth-user", ""), each["auth_pass"]
     if (monitor.get("auth-user", ""), monitor.get("auth-pass")) == (user, password):
         return True

@@ -328,7 +328,7 @@ def _plan_monitor_settings(each: MonitoredDeployment, monitor, deferred) -> list
 
 
 def _plan_acl_user_changes(want: Want, have: Have) -> list[Step]:
-    """Return the steps that create, update or remove the Sentinel's ACL users. Each also saves sentinel.conf."""
+    """Return the steps that create, update or remove the Sentinel's ACL users and save them to sentinel.conf."""
     steps = [_build_step(**step) for step in redis_users.plan_acl_user_changes(have["users"], have["users_running"])]
     return steps if steps or have["users_on_disk"] else [_build_step("flush", path=want["conf"]["path"])]
 

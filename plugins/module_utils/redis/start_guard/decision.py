@@ -75,11 +75,13 @@ def _decide_whether_replica_may_start(situation: Situation) -> Decision:
         return Decision(Action.JOIN)
     primary = max(primaries, key=lambda peer: (peer.is_upstream, peer.data.keys))
     return (
-        _decide_to_wait_for_loading_peer(primary) if primary.is_loading else _decide_to_join_primary(situation, primary)
+        _decide_to_wait_for_loading_peer(primary)
+        if primary.is_loading
+        else _decide_whether_to_replicate_primary(situation, primary)
     )
 
 
-def _decide_to_join_primary(situation: Situation, primary: Peer) -> Decision:
+def _decide_whether_to_replicate_primary(situation: Situation, primary: Peer) -> Decision:
     own = situation.data
     is_suspect = data_sets.has_diverged(primary.data, own) or (
         data_sets.has_restarted_since_copy_was_made(primary.data, own)
@@ -95,7 +97,7 @@ def _decide_to_join_primary(situation: Situation, primary: Peer) -> Decision:
 def _decide_whether_primary_may_start(situation: Situation) -> Decision:
     followers = {peer.host: peer.data for peer in situation.peers if peer.is_follower and not peer.is_loading}
     if successor := _find_new_primary(situation, followers):
-        return _decide_to_join_primary(situation, successor)
+        return _decide_whether_to_replicate_primary(situation, successor)
     loading = [peer for peer in situation.peers if peer.is_loading]
     if loading and situation.data.origin != "complete":
         return _decide_to_wait_for_loading_peer(loading[0])
@@ -141,7 +143,7 @@ def _decide_start_as_primary(situation: Situation, followers) -> Decision:
     return (
         Decision(Action.JOIN)
         if followers or situation.request
-        else _decide_to_join_primary(situation, rivals[0])._replace(peer=None)
+        else _decide_whether_to_replicate_primary(situation, rivals[0])._replace(peer=None)
     )
 
 

@@ -45,7 +45,7 @@ FAILOVER_TIMEOUT_SECONDS = 300
 
 
 def switch_over_to_replica(deployment: Deployment, passwords, sentinel_password, target=None, report=lambda text: None):
-    """Make `target`, or the best replica, primary. Returns the endpoint of the new primary."""
+    """Promote the replica `target`, or the best replica if none is given. Return the endpoint of the new primary."""
     servers = Servers(deployment, passwords, sentinel_password)
     try:
         have, steps = servers.wait_until_ready_and_plan_switchover(target)
@@ -226,7 +226,7 @@ class Run(TemporaryChanges):
         return reported and len(self.servers.query_instance_state(self.new)["replicas"]) >= required
 
     def _disconnect_clients_and_resume_writes(self, endpoint):
-        """Disconnect the clients, which discards their blocked writes, and then end the pause."""
+        """Disconnect the clients, which discards their blocked writes, and then let the server accept writes again."""
         commands = [["CLIENT", "KILL", "TYPE", kind] for kind in ("normal", "pubsub")]
         self.servers.execute_transaction(endpoint, *commands, *self.build_unpause_commands(endpoint))
 

@@ -85,7 +85,10 @@ class Servers:
         return self._call_with_retry(endpoint, True, lambda client: client.execute_command("SENTINEL", *words))
 
     def query_reported_primary(self, endpoint):
-        """Return the primary that this Sentinel reports to clients, which changes as soon as it sees the promotion."""
+        """Return the primary's endpoint as this Sentinel reports it to clients (SENTINEL GET-MASTER-ADDR-BY-NAME).
+
+        During a failover, the reply changes as soon as the Sentinel sees that a replica was promoted.
+        """
         address = self.run_sentinel_command(
             endpoint, "GET-MASTER-ADDR-BY-NAME", redis_topology.get_monitor_name(self.deployment)
         )

@@ -76,7 +76,10 @@ class TemporaryChanges:
             self.servers.execute_transaction(endpoint, *build_config_commands(changes))
 
     def set_min_replicas_to_write(self, endpoint, minimum):
-        """Make a server reject writes unless it has `minimum` replicas. A maximum lag of 0 would disable the check."""
+        """Make a server reject writes unless it has at least `minimum` replicas.
+
+        Redis ignores min-replicas-to-write if min-replicas-max-lag is 0, so that setting must be nonzero too.
+        """
         settings = self.have["nodes"][endpoint]["settings"]
         required = max(minimum, settings[REPLICAS] % TEMPORARY_OFFSET)
         self.change_settings_temporarily(endpoint, {REPLICAS: required, LAG: settings[LAG] or 10})

@@ -160,7 +160,7 @@ def _select_sentinel_to_run_failover(deployment: Deployment, have: Have, needed)
     for sentinel in reversed(deployment["sentinels"]):
         endpoint = redis_topology.get_endpoint(sentinel)
         state, name = have["sentinels"][endpoint], f"the Sentinel on {sentinel['host']}"
-        unseen = [hosts[each] for each in needed if not _is_healthy(state.get("knows", {}).get(each))]
+        unseen = [hosts[each] for each in needed if not _is_replica_healthy(state.get("knows", {}).get(each))]
         if not state["answers"]:
             problems.append(f"[SENTINEL_UNREACHABLE] {name} is unreachable ({state['why']})")
         elif state["primary"] != have["primary"]:
@@ -171,7 +171,9 @@ def _select_sentinel_to_run_failover(deployment: Deployment, have: Have, needed)
             problems.append(
                 f"[SENTINEL_TILT_MODE] {name} is in TILT mode after a clock change or a stall, and resumes within 30 s"
             )
-        elif unknown := [each for each, seen in state["knows"].items() if each not in hosts and _is_healthy(seen)]:
+        elif unknown := [
+            each for each, seen in state["knows"].items() if each not in hosts and _is_replica_healthy(seen)
+        ]:
             problems.append(
                 f"[SENTINEL_UNKNOWN_REPLICA] {name} could promote {', '.join(unknown)}, which is not in the "
                 "inventory; stop that replica and run SENTINEL RESET, or add it to the inventory"
@@ -187,7 +189,7 @@ def _select_sentinel_to_run_failover(deployment: Deployment, have: Have, needed)
     )
 
 
-def _is_healthy(seen):
+def _is_replica_healthy(seen):
     return bool(seen) and not {"s_down", "o_down", "disconnected"} & set(seen["flags"])
 
 

@@ -47,7 +47,10 @@ class Sender:
         return self._serving
 
     def copy_keys_to_cluster(self, source, slots: list[str]) -> int:
-        """Copy the backup's keys in these slot ranges to the cluster, replacing existing keys. Return the key count."""
+        """Copy the backup's keys in the hash slot ranges `slots` to the cluster. Return the number of keys copied.
+
+        Existing keys with the same names are replaced.
+        """
         wanted, count = set(redis_slots.expand_ranges(slots)), 0
         for page in scan_keys_in_batches(source):
             keys = {key: redis_slots.compute_key_slot(key.encode(errors="surrogateescape")) for key in page}
@@ -97,7 +100,7 @@ class Sender:
                 raise Failed(f"[RESTORE_VALUE_MISMATCH] the value of {key} differs from the backup")
 
     def copy_functions(self, source, policy="FLUSH") -> str:
-        """Copy the source's function libraries (Redis 7.0 and later) to each primary with a FUNCTION RESTORE policy.
+        """Copy the backup's Redis function libraries to each primary, using FUNCTION RESTORE with the given `policy`.
 
         Return the server's error if another library already defines one of the functions, otherwise ''.
         """
