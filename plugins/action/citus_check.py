@@ -123,8 +123,9 @@ class ActionModule(InventoryCheck):
         unsigned = ", ".join(name for name, report in reports.items() if report["why"])
         if unsigned and not has_key and certificates.read_signing_ca(directory, values.get("citus_ca_certificate")):
             errors.append(
-                f"[TLS_CA_KEY_MISSING] citus_ca_dir: etcd needs new certificates on {unsigned}, but {directory} has no "
-                "ca.key. Restore the key or set citus_ca_key. Without a CA key, use citus_etcd_endpoints"
+                f"[TLS_CA_KEY_MISSING] citus_ca_dir: etcd needs new certificates on {unsigned}, but {directory} has "
+                "no ca.key. Restore the key or set citus_ca_key. If the CA key is not available, run etcd yourself "
+                "and list its members in citus_etcd_endpoints"
             )
         has_failed_node = cluster_model.find_failed_hosts([node.name for node in nodes], self.vars)
         return etcd.NO_CHANGES if has_failed_node else plan, errors
@@ -143,7 +144,10 @@ class ActionModule(InventoryCheck):
         elif self.operation == "citus_restart":
             hosts = citus_removal.select_hosts(nodes, options, self.target)
             if not hosts:
-                yield f"[CITUS_TARGET_REQUIRED] cistern_target: must be {database}, or Citus hosts separated by commas"
+                yield (
+                    f"[CITUS_TARGET_REQUIRED] cistern_target: must be the database name {database}, or Citus hosts "
+                    "separated by commas"
+                )
             yield from self._require_targets_in_play([] if self.target == database else hosts)
         elif (is_required or (self.operation == "citus_rebalance" and self.target)) and self.target != database:
             yield (

@@ -92,8 +92,8 @@ class ActionModule(InventoryCheck):
             ]
         if not self.inventory.groups["monitoring"] and not boolean(self._task.args.get("removing", False)):
             return [
-                "[INVENTORY_GROUP_MISSING] cistern_monitoring: is true, but the group monitoring has no hosts. Add the "
-                "host that will run Prometheus, or name its group in cistern_groups"
+                "[INVENTORY_GROUP_MISSING] cistern_monitoring: is true, but the group monitoring has no hosts. Add "
+                "the host that will run Prometheus to that group, or select another group with cistern_groups"
             ]
         return []
 

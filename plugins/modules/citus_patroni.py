@@ -59,7 +59,10 @@ def plan_start(want, have, _candidate):
     return [
         ("[UNIT_START] start Patroni", apply.start_patroni),
         ("[CITUS_STANDBY_CLONE] copy the data from the primary", apply.wait_until_member_is_ready),
-        ("[CITUS_STANDBY_WAIT] wait until the group can fail over", apply.wait_until_failover_is_possible),
+        (
+            "[CITUS_STANDBY_WAIT] wait until the node group has a standby that can be promoted",
+            apply.wait_until_failover_is_possible,
+        ),
     ]
 
 
@@ -69,8 +72,8 @@ def plan_switchover(want, have, candidate):
         return []
     if want["patroni"]["is_moving_shards"]:
         raise Refused(
-            "[CITUS_SHARD_MOVE_RUNNING] A switchover would abort the running shard move. Wait for it, or cancel it "
-            "with playbooks/citus_rebalance.yml -e citus_rebalance_stop=true"
+            "[CITUS_SHARD_MOVE_RUNNING] A switchover would abort the running shard move. Wait for the move to finish, "
+            "or cancel it with playbooks/citus_rebalance.yml -e citus_rebalance_stop=true"
         )
     if not group.candidates or (candidate and candidate not in group.candidates):
         raise Refused(
@@ -85,13 +88,18 @@ def plan_rebuild(want, have, _candidate):
     leader = _read_unpaused_group(want, have).leader
     if leader in ("", want["host"]):
         problem = "is the primary" if leader else "may have the newest data, because its group has no primary"
-        raise Refused(f"[CITUS_REBUILD_UNSAFE] {want['host']} {problem}. Only a standby of a primary can be rebuilt")
+        raise Refused(
+            f"[CITUS_REBUILD_UNSAFE] {want['host']} {problem}. Only a standby can be rebuilt, and only while its "
+            "group has a primary"
+        )
     if os.path.islink(want["data_dir"]):
         raise Refused(
             f"[CITUS_REBUILD_UNSAFE] citus_data_dir is a symbolic link on {want['host']}, and Patroni would delete the "
             "link instead of the data. Set citus_data_dir to the link's target"
         )
-    return [(f"[CITUS_STANDBY_REBUILD] delete the data and copy it from {leader}", apply.rebuild_standby)]
+    return [
+        (f"[CITUS_STANDBY_REBUILD] delete the standby's data and take a new copy from {leader}", apply.rebuild_standby)
+    ]
 
 
 def _read_unpaused_group(want, have):
@@ -99,7 +107,10 @@ def _read_unpaused_group(want, have):
         raise Refused(f"[CITUS_PATRONI_NOT_RUNNING] Patroni is not running on {want['host']}. Run playbooks/citus.yml")
     group = api.read_group(want)
     if group.is_paused:
-        raise Refused(f"[CITUS_PATRONI_PAUSED] Run patronictl resume --group {want['patroni']['group']} first")
+        raise Refused(
+            "[CITUS_PATRONI_PAUSED] Patroni is paused for this node group. Run patronictl resume --group "
+            f"{want['patroni']['group']} first"
+        )
     return group
 
 
@@ -119,7 +130,10 @@ def plan_stop(want, have, _candidate):
 
 
 def plan_set_aside(want, have, candidate):
-    step = (f"[RESTORE_STANDBY_DATA_KEPT] rename {want['data_dir']} to <data>.before-<time>", set_standby_data_aside)
+    step = (
+        f"[RESTORE_STANDBY_DATA_KEPT] keep the standby's data: rename {want['data_dir']} by appending .before-<time>",
+        set_standby_data_aside,
+    )
     return [*plan_stop(want, have, candidate), *([step] if have["data"]["has_files"] else [])]
 
 

@@ -168,7 +168,7 @@ def switch_over_cluster_shard(module):
     if is_forced:
         notes.append(
             "[CLUSTER_FAILOVER_FORCED] To recover the previous primary's last writes, copy its data directory before "
-            "it rejoins the cluster. It then becomes a replica and replaces its data."
+            "that node rejoins the cluster. On rejoining, it becomes a replica and its data is overwritten."
         )
     module.exit_json(changed=bool(steps), steps=steps, primary=to, notes=notes)
 

@@ -176,7 +176,7 @@ def list_or_restore_backups(module):
     if "path" in snapshot and not module.check_mode and not os.path.exists(snapshot["path"]):
         raise Refused(
             f"[RESTORE_NOT_TRANSFERRED] backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this "
-            "host, which may just have become the primary; run playbooks/redis_restore.yml again"
+            "host, possibly because this host became the primary during the run; run playbooks/redis_restore.yml again"
         )
     apply_restore_steps_and_exit(
         module,
@@ -199,7 +199,7 @@ def select_backup_from_all_hosts(params, selector, hosts):
     if missing and (selector == "latest" or parse_timestamp(selector) is not None):
         raise Refused(
             f"[RESTORE_MEMBER_NOT_LISTED] this run did not read the backup repository on {', '.join(missing)}, which "
-            "may contain a newer backup; include all members in the run, or select a backup by its ID"
+            "may contain a newer backup; include all hosts of the deployment in the run, or select a backup by its ID"
         )
     snapshot = listing.select_backup(listing.merge_backup_listings(params["listings"], me), selector)
     if snapshot["stored_on"] == me:

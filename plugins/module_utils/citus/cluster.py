@@ -328,7 +328,8 @@ def find_shard_move_blockers(have: Cluster, mode, hosts) -> list[str]:
         several = len(have["bare"]) > 1
         problems.append(
             f"[CITUS_REPLICA_IDENTITY_MISSING] {', '.join(have['bare'])} {'have' if several else 'has'} no primary "
-            f"key or replica identity, which shard moves require; add one to {'each' if several else 'it'} (ALTER "
-            f"TABLE {have['bare'][0]} REPLICA IDENTITY FULL), or set shard_transfer_mode to `block_writes`"
+            "key or replica identity, which shard moves require; add one to "
+            f"{'each table' if several else 'the table'} (ALTER TABLE {have['bare'][0]} REPLICA IDENTITY FULL), or "
+            "set shard_transfer_mode to `block_writes`"
         )
     return problems

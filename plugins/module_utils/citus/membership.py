@@ -68,7 +68,8 @@ def find_nodes_with_lost_or_foreign_data(coordinator: Member, workers: list[Memb
     if has_never_joined_cluster(coordinator.metadata) and joined:
         loss = (
             f"[CITUS_COORDINATOR_DATA_LOST] The coordinator {coordinator.host} has no cluster metadata, but there is "
-            f"an existing cluster on {', '.join(joined)}. An empty coordinator would erase its shard map."
+            f"an existing cluster on {', '.join(joined)}. An empty coordinator would erase the shard map of that "
+            "cluster."
         )
         return {coordinator.host: Risk(loss, REBUILD, coordinator.host)}
     found = {coordinator.host: _check_for_missing_shards(coordinator, coordinator.metadata)}
@@ -111,8 +112,8 @@ def _check_unregistered_worker(worker: Member, cluster: Metadata) -> Risk | None
     if registered and group != 0:
         address, port = worker.endpoint.split()
         return Risk(
-            f"[CITUS_NODE_ADDRESS_CHANGED] {worker.host} ({worker.endpoint}) holds the data of the node registered "
-            f"at {registered}. Adding it as a new node would detach its shards.",
+            f"[CITUS_NODE_ADDRESS_CHANGED] {worker.host} ({worker.endpoint}) holds the data of the node registered at "
+            f"{registered}. If the host were added as a new node, the cluster would lose access to the shards on it.",
             "Correct citus_address and citus_port or, if the node has moved, run "
             f"SELECT citus_update_node({_index_nodes_by_endpoint(cluster)[registered]['id']}, '{address}', {port}) "
             "on the coordinator first.",
@@ -148,7 +149,8 @@ def _describe_node_group_id_mismatch(member: Member, group) -> Risk:
 def _describe_worker_of_other_cluster(worker: Member) -> Risk:
     return Risk(
         f"[CITUS_NODE_FOREIGN] {worker.host} has Citus metadata that differs from the coordinator's, so it may belong "
-        f"to another cluster. It holds {count_shards_only_on_group(worker.metadata, worker.metadata['group'])} shards "
-        f"for a coordinator at {_find_endpoint_of_node_group(worker.metadata, 0)}.",
+        "to another cluster. The worker holds "
+        f"{count_shards_only_on_group(worker.metadata, worker.metadata['group'])} shards for a coordinator at "
+        f"{_find_endpoint_of_node_group(worker.metadata, 0)}.",
         "Correct the inventory, or delete the worker's data if it is obsolete; see docs/citus-recovery.md.",
     )

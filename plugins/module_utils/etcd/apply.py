@@ -131,11 +131,13 @@ def run_phase(want, phase, is_check_mode, before_change):
     if phase == "restart" and steps and not is_check_mode and not can_restart_now(want):
         if want["tls"]["changes_ca"]:
             raise RuntimeError(
-                "[ETCD_RESTART_UNSAFE] The new CA needs a restart, which would lose the quorum because an etcd member "
-                "is down. Restore the previous CA, repair or replace that member, and then change the CA"
+                "[ETCD_RESTART_UNSAFE] etcd must restart to use the new CA, but would lose its quorum because another "
+                "member is down. Restore the previous CA, repair or replace that member, and then change the CA"
             )
         steps = []
-        result["pending"] = ["[ETCD_RESTART_POSTPONED] a restart would lose the quorum, because a member is down"]
+        result["pending"] = [
+            "[ETCD_RESTART_POSTPONED] etcd was not restarted: it would lose its quorum, because another member is down"
+        ]
     for step in [] if is_check_mode else steps:
         before_change()
         OPERATIONS[step.operation](want, step.subject)

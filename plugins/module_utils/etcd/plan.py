@@ -21,7 +21,7 @@ def plan_member(want: Want, have: Have) -> list[Step]:
         steps.append(Step(phase, "certificate", f"{have['why']}: install a new certificate"))
     steps += _plan_service(want, have, [file["path"] for file in differing])
     steps += [
-        Step("remove", "remove", f"[ETCD_MEMBER_REMOVE] remove the member {each['name']}", each["id"])
+        Step("remove", "remove", f"[ETCD_MEMBER_REMOVE] remove the etcd member {each['name']}", each["id"])
         for each in select_members_to_remove(want, have["members"])
     ]
     return steps
@@ -86,8 +86,8 @@ def find_health_problems(want, have):
             if each["peer_url"] not in healthy
         ),
         *(
-            f"[ETCD_MEMBER_UNKNOWN] the etcd member {each['name']} is not in the group citus_etcd. To remove it, "
-            f"rerun with -e cistern_confirm={each['name']}"
+            f"[ETCD_MEMBER_UNKNOWN] the etcd member {each['name']} is not in the inventory group citus_etcd. To "
+            f"remove it from the etcd cluster, rerun with -e cistern_confirm={each['name']}"
             for each in list_unknown_members(want, members)
         ),
     ]

@@ -50,14 +50,14 @@ def read_acl_file(path, user=None):
             text = file.read()
     except OSError as error:
         raise Unusable(
-            f"[ACL_FILE_UNREADABLE] {_format_acl_path_for_message(path)} cannot be read ({error.strerror}), "
-            f"so the server would not start. Create it with a line for the user {USER}, or remove aclfile"
+            f"[ACL_FILE_UNREADABLE] {_format_acl_path_for_message(path)} cannot be read ({error.strerror}), so the "
+            f"server would not start. Create the file with a line for the user {USER}, or remove the aclfile directive"
         ) from error
     reason = directories.explain_unreadable(path, user) if user else ""
     if reason:
         raise Unusable(
             f"[ACL_FILE_PERMISSION_DENIED] {_format_acl_path_for_message(path)} cannot be read by the server: "
-            f"{reason}; set its owner to {user} and its mode to 0640"
+            f"{reason}; set the file's owner to {user} and its mode to 0640"
         )
     return text
 
@@ -167,8 +167,9 @@ def validate_default_user_password(path, state, password):
     if hash_password(password) not in state["digests"]:
         raise Unusable(
             f"[ACL_FILE_PASSWORD_MISMATCH] The password of the user {USER} in {_format_acl_path_for_message(path)} "
-            "differs from redis_password. Cistern can change it only through a running server that uses this file. "
-            "Add #<sha256 of redis_password> to that user's line, or set redis_password to the password in the file"
+            "differs from redis_password. Cistern can change that password only while Redis is running with this ACL "
+            "file. Add #<sha256 of redis_password> to that user's line, or set redis_password to the password in the "
+            "file"
         )
 
 

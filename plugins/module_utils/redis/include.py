@@ -86,7 +86,7 @@ def _read_included_file(path, user, parents):
     reason = directories.explain_unreadable(path, user) if user else ""
     if reason:
         raise Unreadable(
-            f"[REDIS_INCLUDE_PERMISSION_DENIED] {origin} cannot be read by the server: {reason}; make it readable for "
-            f"{user}"
+            f"[REDIS_INCLUDE_PERMISSION_DENIED] {origin} cannot be read by the server: {reason}; make the file "
+            f"readable for {user}"
         )
     return expand_includes(text, user, (*parents, path))

@@ -213,8 +213,8 @@ def _determine_primary_from_instances(deployment: Deployment, seen: View) -> Dec
         hosts = map_endpoints_to_hosts(deployment)
         both = " and ".join(hosts[endpoint] for endpoint in sorted(followed))
         why = (
-            f"[REDIS_MULTIPLE_PRIMARIES] {deployment['name']} has more than one primary with replicas, "
-            f"{both}: make one a replica of the other"
+            f"[REDIS_MULTIPLE_PRIMARIES] {deployment['name']} has more than one primary, each with its own replicas: "
+            f"{both}. Make one primary a replica of the other"
         )
         return Decision(None, False, why)
     if followed:

@@ -37,8 +37,8 @@ def wait_until_responding(unit, address):
             if _stays_running(unit):
                 return
             message = (
-                "[UNIT_PORT_CONFLICT] the service does not stay running, and another program responds at its address "
-                f"{address}"
+                "[UNIT_PORT_CONFLICT] the service does not stay running, and another program responds at the "
+                f"service's address {address}"
             )
         except (OSError, http.client.HTTPException) as error:
             message = f"[UNIT_NOT_READY] the request to {address} failed: {error}"

@@ -37,9 +37,9 @@ def build_database_url(host, variables, inventory, cluster):
     for node in cluster["nodes"]:
         if inventory.get_ssh_address_and_port(host) == inventory.get_ssh_address_and_port(node["host"]):
             raise InvalidVariables(
-                f"[APP_ON_DATABASE_HOST] ansible_host of {host}: is the same machine as the Citus node "
-                f"{node['host']}. PostgreSQL accepts connections from that machine only with the client certificate "
-                "of a Citus node. Move the application to another machine"
+                f"[APP_ON_DATABASE_HOST] ansible_host of {host}: puts this application on the same machine as the "
+                f"Citus node {node['host']}. PostgreSQL accepts connections from that machine only with the client "
+                "certificate of a Citus node. Move the application to another machine"
             )
     coordinator = cluster["coordinator"]
     secret = read_password(inventory, coordinator, "citus_password")

@@ -201,7 +201,8 @@ def _select_deployment(name, deployments):
         format_spelling_hint(name, deployments) or ".",
     )
     raise InvalidVariables(
-        f"[APP_DEPLOYMENT_UNKNOWN] {label}: there is no deployment {name}{hint} The inventory has {known}"
+        f"[APP_DEPLOYMENT_UNKNOWN] {label}: there is no deployment {name}{hint} The inventory has these deployments: "
+        f"{known}"
     )
 
 

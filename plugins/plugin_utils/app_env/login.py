@@ -43,16 +43,16 @@ def select_credentials(name, node, inventory, values):
     by_certificate = not secret
     if by_certificate and "REDIS_TLS_CERT" not in values:
         raise InvalidVariables(
-            f"[APP_REDIS_USER_NO_CREDENTIALS] {label}: {name} has no password, "
-            "and the deployment does not accept client certificates yet; "
-            "run playbooks/redis.yml again, or set a password for the user"
+            f"[APP_REDIS_USER_NO_CREDENTIALS] {label}: {name} has no password, and the deployment does not accept "
+            "client certificates yet; run playbooks/redis.yml again to finish enabling them, or set a password for "
+            "the user"
         )
     problem = "" if by_certificate else env.validate_value(secret)
     if problem:
         raise InvalidVariables(add_context_to_message(f"{label}: the password of {name} in redis_users", problem))
     if values.get("REDIS_SENTINEL_PASSWORD") == values["REDIS_PASSWORD"]:
         raise InvalidVariables(
-            f"[APP_SENTINEL_PASSWORD_SHARED] {label}: the Sentinels use redis_password, "
-            "so the .env file would reveal it to the application; set a separate redis_sentinel_password"
+            f"[APP_SENTINEL_PASSWORD_SHARED] {label}: the Sentinels use redis_password, so the .env file would reveal "
+            "that administrator password to the application; set a separate redis_sentinel_password"
         )
     return dict.fromkeys(CREDENTIAL_KEYS) if by_certificate else dict(zip(CREDENTIAL_KEYS, (name, secret)))

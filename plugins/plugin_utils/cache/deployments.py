@@ -36,8 +36,8 @@ def resolve_cache_warming_request(policies, deployment, names):
     if deployment not in known:
         if not known:
             text = (
-                "[CACHE_WARM_NOT_CONFIGURED] No deployment has a family with `warm`; "
-                "configure it for a family in cache_families"
+                "[CACHE_WARM_NOT_CONFIGURED] No deployment has a key family with a `warm` setting; add one to a key "
+                "family in cache_families"
             )
         elif deployment:
             text = (
@@ -50,7 +50,7 @@ def resolve_cache_warming_request(policies, deployment, names):
     families = known[deployment]
     wanted = [name.strip() for name in str(names).split(",") if name.strip()] or list(families)
     errors = [
-        f"[CACHE_FAMILY_NOT_WARMED] cache_warm_families: {deployment} does not warm {name}; "
+        f"[CACHE_FAMILY_NOT_WARMED] cache_warm_families: {deployment} has no key family {name} with a `warm` setting; "
         f"use one or more of {', '.join(families)}"
         for name in wanted
         if name not in families

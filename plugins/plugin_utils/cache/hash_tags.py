@@ -22,8 +22,8 @@ def format_cross_slot_invalidation_warning(policy):
     if not events:
         return None
     return (
-        f"[CACHE_EVENT_CROSS_SLOT] {policy['deployment']} is a Redis Cluster, "
-        f"and some events delete keys in several slots ({', '.join(events)}). "
-        "A single DEL or transaction for these keys fails with CROSSSLOT. "
-        "Delete them individually, or give their families a common hash tag, such as user_profile:{<user_id>}"
+        f"[CACHE_EVENT_CROSS_SLOT] {policy['deployment']} is a Redis Cluster, and some invalidation events delete "
+        f"keys in several slots ({', '.join(events)}). A single DEL or transaction for these keys fails with "
+        "CROSSSLOT. Delete them individually, or give their key families a common hash tag, such as "
+        "user_profile:{<user_id>}"
     )

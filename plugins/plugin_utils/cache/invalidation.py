@@ -77,8 +77,8 @@ def _resolve_key_patterns_for_family(variables, policy):
     if family not in policy["families"]:
         suggestion = format_spelling_hint(family, policy["families"])
         return [], [
-            f"[CACHE_FAMILY_UNKNOWN] cache_family: unknown family {family}{suggestion}; "
-            f"use one of {', '.join(policy['families'])}"
+            f"[CACHE_FAMILY_UNKNOWN] cache_family: unknown key family {family}{suggestion}; use one of "
+            f"{', '.join(policy['families'])}"
         ]
     return [{"family": family, "pattern": policy["families"][family]["key"], "values": {}}], []
 
@@ -96,7 +96,8 @@ def _resolve_key_patterns_for_event(variables, policy):
         if value is None:
             errors.append(
                 f"[CACHE_EVENT_ARGUMENT_MISSING] {name}: is required; the event {event} takes the arguments "
-                f"{', '.join(events[event])}. Pass {name}=..., or {name}='' to skip the rules that use it"
+                f"{', '.join(events[event])}. Pass {name}=..., or {name}='' to skip the invalidation rules that use "
+                "this argument"
             )
         elif ":" in str(value):
             errors.append(f"[CACHE_EVENT_ARGUMENT_INVALID] {name}: {value} contains a colon, which is not allowed")

@@ -171,8 +171,8 @@ def validate_policy(host, policy):
                 host, ("cache_families", other_name), f"{other_name} in cache_families"
             )
             yield (
-                f"[CACHE_PATTERNS_OVERLAP] {label}: the key pattern {other.text} overlaps {one.text} of {name} (both "
-                f"match {key}); change one of them"
+                f"[CACHE_PATTERNS_OVERLAP] {label}: the key pattern {other.text} overlaps the pattern {one.text} of "
+                f"the key family {name} (both match {key}); change one of the patterns"
             )
 
 
@@ -190,8 +190,8 @@ def _validate_invalidation_events(host, policy):
         is_valid = isinstance(arguments, list) and all(re.fullmatch(NAME, str(each)) for each in arguments)
         if not is_valid or not arguments or not re.fullmatch(NAME, str(name)):
             yield (
-                f"[CACHE_EVENT_INVALID] {label}: must be a list of arguments such as [user_id], "
-                "with names of lowercase letters, digits and underscores"
+                f"[CACHE_EVENT_INVALID] {label}: must be a list of argument names, such as [user_id]; names may "
+                "contain only lowercase letters, digits and underscores"
             )
 
 
@@ -274,7 +274,7 @@ def _validate_invalidation_pattern(text, arguments, key):
             )
     if key and find_key_matching_both_patterns(pattern, key) is None:
         return (
-            "[CACHE_RULE_NEVER_MATCHES] this invalidation rule can never match a key of its family, whose key "
-            f"pattern is {key.text}"
+            "[CACHE_RULE_NEVER_MATCHES] this invalidation rule can never match a key, because the keys of its key "
+            f"family have the pattern {key.text}"
         )
     return None

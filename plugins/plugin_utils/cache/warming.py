@@ -138,8 +138,8 @@ def validate_rate_and_memory_limits(host):
         )
     if rate < 0:
         yield (
-            f"[VAR_OUT_OF_RANGE] {format_variable_with_location(host, 'cache_warm_rate')}: is {rate}; specify keys/s, "
-            "or 0 for no limit"
+            f"[VAR_OUT_OF_RANGE] {format_variable_with_location(host, 'cache_warm_rate')}: is {rate}; specify a "
+            "positive number of keys per second, or 0 for no limit"
         )
     rate, every = (
         parse_integer_or_default(host.values.get("cache_metrics_rate"), 1),

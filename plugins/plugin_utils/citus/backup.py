@@ -177,8 +177,8 @@ def _validate_repository(declared, data_dir):
         # Host names may be hashed.
         if isinstance(known, str) and known and host not in known and "|1|" not in known:
             yield (
-                f"[BACKUP_HOST_KEY_MISSING] known_hosts: has no entry for {host}, and patterns are not supported; add "
-                f"the output of ssh-keyscan {host}"
+                f"[BACKUP_HOST_KEY_MISSING] known_hosts: has no entry for {host}, and host name patterns are not "
+                f"supported; add the output of ssh-keyscan {host}"
             )
 
 

@@ -72,8 +72,9 @@ def _validate_extension(extension, node, _options):
     libraries = _list_preloaded_libraries(node)
     if name in PRELOADED and name not in libraries:
         yield (
-            "[CITUS_EXTENSION_NOT_PRELOADED] needs its library at server start; set shared_preload_libraries: "
-            f"[{', '.join([*libraries, name])}] in citus_config, which restarts the nodes"
+            "[CITUS_EXTENSION_NOT_PRELOADED] this extension must be loaded at server start; set "
+            f"shared_preload_libraries: [{', '.join([*libraries, name])}] in citus_config. Applying that setting "
+            "restarts the nodes"
         )
 
 

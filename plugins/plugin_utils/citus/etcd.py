@@ -58,17 +58,18 @@ def validate_members(members, machines):
         ):
             yield (
                 f"[ETCD_ADDRESS_INVALID] etcd_address: is {address} for {name}. Use an IP address or host name that "
-                "the other hosts can reach, and an inventory name of letters, digits, dots, dashes and underscores"
+                "the other hosts can reach. The host's inventory name may contain only letters, digits, dots, dashes "
+                "and underscores"
             )
         if len(ports) == 1 or not all(0 < port <= MAX_PORT for port in ports):
             yield (
-                f"[VAR_OUT_OF_RANGE] etcd_client_port: and etcd_peer_port must be different ports from 1 to {MAX_PORT} "
-                f"on {name}"
+                "[VAR_OUT_OF_RANGE] etcd_client_port: must differ from etcd_peer_port, and both must be from 1 to "
+                f"{MAX_PORT} on {name}"
             )
         for other in {seen.setdefault(key, name) for key in (machines[name], address)} - {name}:
             yield (
-                f"[ETCD_MEMBERS_SHARE_MACHINE] citus_etcd: {other} and {name} are on one machine, so its loss would "
-                "stop both. Put one host per machine in the group"
+                f"[ETCD_MEMBERS_SHARE_MACHINE] citus_etcd: {other} and {name} are on one machine, so a failure of "
+                "that machine would stop both etcd members. Put only one host per machine in the group"
             )
 
 
@@ -101,14 +102,14 @@ def _check_host(name, report):
     version = tuple(map(int, re.findall(r"\d+", report["version"].rpartition(":")[2])[:2]))
     if version < MINIMUM_VERSION and (version or report["release"] in RELEASES_WITH_OLD_ETCD):
         yield (
-            f"[ETCD_TOO_OLD] citus_etcd: {name} has or would install an etcd older than 3.4. Use Debian 12, "
-            "Ubuntu 24.04 or later for the members"
+            f"[ETCD_TOO_OLD] citus_etcd: {name} has, or would get from its package repository, an etcd older than "
+            "3.4. Run the etcd members on Debian 12 or later, or on Ubuntu 24.04 or later"
         )
     if report["listen_errors"]:
         yield (
             f"[ETCD_PORT_UNAVAILABLE] etcd cannot listen on {' and '.join(report['listen_errors'])} on {name}. Stop "
-            "the other service, or change etcd_address, etcd_client_port and etcd_peer_port. To use an existing etcd "
-            "cluster, set citus_etcd_endpoints"
+            "the service that uses the port, or change etcd_address, etcd_client_port and etcd_peer_port. To use an "
+            "existing etcd cluster, set citus_etcd_endpoints"
         )
 
 
@@ -118,8 +119,8 @@ def _check_identities(members, reports, listed):
         if urls and member["peer_url"] not in urls and reports.get(member["name"], {}).get("has_data"):
             yield (
                 f"[ETCD_MEMBER_MISMATCH] {member['name']} has etcd data, but the cluster has no member at "
-                f"{member['peer_url']}. Restore etcd_address and etcd_peer_port. To add it as a new member, stop "
-                f"{UNIT} there, delete {DATA_DIR} and rerun"
+                f"{member['peer_url']}. Set etcd_address and etcd_peer_port back to their previous values. To add the "
+                f"host as a new member instead, stop {UNIT} there, delete {DATA_DIR} and rerun"
             )
 
 
@@ -131,7 +132,7 @@ def _check_join(want, reports, listed, excluded):
         # A member that still has its certificate can query the cluster, but a reinstalled one cannot.
         if not listed:
             yield (
-                f"[ETCD_MEMBERS_EXCLUDED] No etcd member in this run has data ({names}), and the run excludes "
+                f"[ETCD_MEMBERS_EXCLUDED] The etcd members in this run ({names}) have no data, and the run excludes "
                 f"{', '.join(excluded)}. Include all hosts of citus_etcd, or at least one running member"
             )
     elif not listed and all(report["is_running"] and not report["why"] for report in holders):
@@ -145,5 +146,6 @@ def _check_join(want, reports, listed, excluded):
         if not each["is_healthy"] and each not in removed and each["peer_url"] not in repaired:
             yield (
                 f"[ETCD_JOIN_BLOCKED] {names} cannot join etcd while the member {each['name']} is down. Start that "
-                f"member, or take it out of citus_etcd and rerun with -e cistern_confirm={each['name']}"
+                "member, or remove it: delete it from the group citus_etcd and rerun with "
+                f"-e cistern_confirm={each['name']}"
             )

@@ -109,16 +109,17 @@ def find_member_errors(nodes, reports, may_restart):
         has_primary = any(member["role"] == "primary" for member in found.values())
         if primary["state"] == "absent" and is_in_use and excluded and not has_primary:
             errors.append(
-                f"[CITUS_PRIMARY_UNKNOWN] Cannot remove group {primary['group']}: {', '.join(excluded)} may run its "
-                "primary, which Patroni would register again. Do not exclude it with --limit"
+                f"[CITUS_PRIMARY_UNKNOWN] Cannot remove group {primary['group']}: {', '.join(excluded)} is not in "
+                "this run and may be the group's primary. Patroni would then register the group in Citus again. Do "
+                "not exclude any host of the group with --limit"
             )
         if found and primary["state"] == "present":
             errors += _check_group(primary["host"], members, found)
             is_managed = any(member["is_managed"] for member in found.values())
             if format_endpoint(primary) in registered and not is_managed and not may_restart:
                 errors.append(
-                    "[CITUS_HA_NEEDS_RESTART] citus_restart_policy: is report, but each server restarts once when "
-                    "Patroni takes it over. Rerun with -e citus_restart_policy=rolling"
+                    "[CITUS_HA_NEEDS_RESTART] citus_restart_policy: is `report`, which forbids restarts, but each "
+                    "server must restart once when Patroni takes it over. Rerun with -e citus_restart_policy=rolling"
                 )
     return errors
 
@@ -129,8 +130,9 @@ def _check_group(primary, members, found):
     missing = [host for host in present if host not in found]
     if missing and not is_known and not all(member["is_managed"] for member in found.values()):
         yield (
-            f"[CITUS_PRIMARY_UNKNOWN] None of {', '.join(found)} is a running primary, and {', '.join(missing)} may "
-            "hold the data of the group. Do not exclude the group's primary with --limit"
+            f"[CITUS_PRIMARY_UNKNOWN] None of {', '.join(found)} is a running primary. The data of their Citus node "
+            f"group may be on {', '.join(missing)}, which this run did not inspect. Do not exclude the group's "
+            "primary with --limit"
         )
         return
     if primary not in present:
@@ -141,8 +143,9 @@ def _check_group(primary, members, found):
     leaving = [host for host, member in found.items() if host not in present and member["is_managed"]]
     if leaving and primary in present and not is_known:
         yield (
-            f"[CITUS_PRIMARY_UNKNOWN] {', '.join(leaving)} may have the newest data, because none of "
-            f"{', '.join(found)} is a running primary. Start the group, and do not exclude its primary with --limit"
+            f"[CITUS_PRIMARY_UNKNOWN] {', '.join(leaving)} cannot be removed: it may have the newest data of its "
+            f"Citus node group, because none of {', '.join(found)} is a running primary. Start the group's servers, "
+            "and do not exclude its primary with --limit"
         )
     if primary not in found:
         return
@@ -159,7 +162,8 @@ def _check_group(primary, members, found):
         if not can_join:
             yield (
                 f"[CITUS_STANDBY_HAS_OTHER_DATA] {host} should be a standby of {primary}, but its data directory "
-                "contains other data. Correct citus_group, or stop that server and move the directory away"
+                "contains data that is not a replica of that primary. Correct citus_group, or stop that server and "
+                "move the directory away"
             )
 
 
@@ -169,7 +173,8 @@ def check_patroni_version(host, version):
         return ""
     return (
         f"[CITUS_PATRONI_TOO_OLD] citus_ha: needs Patroni {'.'.join(map(str, MINIMUM_PATRONI))} or later, but {host} "
-        f"has or would install {version}. Use postgresql_package_source: pgdg, or upgrade the patroni package"
+        f"has, or would get from its package repository, version {version}. Use postgresql_package_source: pgdg, or "
+        "upgrade the patroni package"
     )
 
 
@@ -197,7 +202,11 @@ def validate_high_availability(nodes, options, etcd_hosts):
                 )
     endpoints = nodes[0].get("citus_etcd_endpoints", options)
     if endpoints and etcd_hosts:
-        yield "[CITUS_ETCD_AMBIGUOUS] citus_etcd_endpoints: is set, and the group citus_etcd has hosts. Use one", []
+        yield (
+            "[CITUS_ETCD_AMBIGUOUS] citus_etcd_endpoints: is set, but the group citus_etcd also has hosts. Use only "
+            "one of the two",
+            [],
+        )
     elif len({*map(str, endpoints or etcd_hosts)}) < MINIMUM_ETCD_MEMBERS:
         yield (
             f"[CITUS_ETCD_TOO_FEW] citus_ha: needs at least {MINIMUM_ETCD_MEMBERS} etcd members. Put three hosts in "
@@ -225,14 +234,17 @@ def _validate_member(node, options):
     # Patroni would connect to localhost, which is not in the node's certificate.
     if bind[0] != node.get_address() or any(is_loopback(each) or each in ("*", "0.0.0.0") for each in bind):
         yield (
-            f"[CITUS_HA_BIND_INVALID] {label('citus_bind')}: with citus_ha, must start with citus_address and contain "
-            "no loopback or wildcard address"
+            f"[CITUS_HA_BIND_INVALID] {label('citus_bind')}: when citus_ha is true, the first address in this list "
+            "must be citus_address, and the list must contain no loopback or wildcard address"
         )
     for name, value in _merge_layers(node).items():
         if MANAGED_BY_PATRONI.fullmatch(str(name)):
             yield f"[CITUS_SETTING_MANAGED] {name}: Patroni manages this setting when citus_ha is true; remove it"
         elif name in PATRONI_PARAMETERS and (value is None or (name.startswith("max_") and not str(value).isdigit())):
-            yield f"[CITUS_SETTING_VALUE_INVALID] {name}: Patroni needs a value, and a whole number for a limit"
+            yield (
+                f"[CITUS_SETTING_VALUE_INVALID] {name}: Patroni requires a value for this setting; a max_* setting "
+                "must be an integer"
+            )
     for endpoint in node.get("citus_etcd_endpoints", options):
         if not re.fullmatch(r"([A-Za-z0-9._-]+|\[[0-9A-Fa-f:]+\]):\d{1,5}", str(endpoint)):
             yield f"[VAR_INVALID_FORMAT] {label('citus_etcd_endpoints')}: {endpoint} must have the form host:port"

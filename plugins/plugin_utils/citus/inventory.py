@@ -142,8 +142,8 @@ def _validate_certificate(node):
     name = external_certificates.parse_common_name(text) if text and not errors else None
     if name == "":
         yield (
-            f"[CITUS_CERT_NO_COMMON_NAME] citus_ca_dir: the certificate of {node.name} has no common name; have it "
-            "reissued with one"
+            f"[CITUS_CERT_NO_COMMON_NAME] citus_ca_dir: the certificate of {node.name} has no common name; reissue "
+            "the certificate with a common name"
         )
     elif name and name not in _list_certificate_names(node):
         yield (
@@ -289,14 +289,14 @@ def _find_conflicts_between_nodes(nodes, options):
             if normalize_host_name(one.get_address()) == normalize_host_name(other.get_address()):
                 yield (
                     f"[CITUS_ENDPOINT_DUPLICATE] citus_port: two nodes use {one.get_address()} port {port}; change "
-                    "the port of one",
+                    "the port of one node",
                     names,
                 )
             elif is_same_machine:
                 # They share the socket directory, even if they listen on different addresses.
                 yield (
                     f"[CITUS_PORT_DUPLICATE] citus_port: two nodes on one machine use port {port}; change the port of "
-                    "one",
+                    "one node",
                     names,
                 )
         api_ports = {str(node.get("citus_patroni_port", options)) for node in (one, other)}

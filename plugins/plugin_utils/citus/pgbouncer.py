@@ -15,7 +15,7 @@ def validate_variables(node, options):
     for name in ("citus_port", *(["citus_patroni_port"] if node.has_ha() else [])):
         if port == parse_integer_or_default(node.get(name, options), None):
             label = format_variable_with_location(node, "citus_pgbouncer_port")
-            yield f"[CITUS_PORT_DUPLICATE] {label}: {port} is also {name}; choose another port"
+            yield f"[CITUS_PORT_DUPLICATE] {label}: {port} is also the value of {name}; choose another port"
     if not node.values.get("citus_client_networks"):
         yield (
             f"[VAR_EMPTY] {format_variable_with_location(node, 'citus_client_networks')}: is empty, so PgBouncer "
@@ -31,8 +31,8 @@ def validate_variables(node, options):
         if isinstance(rule, dict) and roles & {*str(rule.get("user")).split(",")} and _is_not_password_only(rule):
             yield (
                 f"[CITUS_PGBOUNCER_HBA_CONFLICT] {format_variable_with_location(node, 'citus_hba')}: the rule for "
-                f"{rule['user']} would not apply to PgBouncer's clients; remove it and narrow citus_client_networks, "
-                "or disable citus_pgbouncer"
+                f"{rule['user']} would not apply to PgBouncer's clients; remove the rule and restrict clients with "
+                "citus_client_networks instead, or disable citus_pgbouncer"
             )
 
 

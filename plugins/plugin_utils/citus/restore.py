@@ -77,14 +77,15 @@ def plan_cluster_restore(to, found, nodes, journals, source="", database="", con
     if len(groups) != len(point["nodes"]) or len(groups) != len(nodes):
         stanzas = ", ".join(each[0] for each in point["nodes"].values())
         return _build_failed_restore_plan(
-            f"[RESTORE_NODE_COUNT_MISMATCH] citus_restore_to: {point['name']} has {len(point['nodes'])} nodes "
-            f"({stanzas}), but the inventory has {len(nodes)} ({', '.join(node['host'] for node in nodes)}); a "
+            f"[RESTORE_NODE_COUNT_MISMATCH] citus_restore_to: restore point {point['name']} has {len(point['nodes'])} "
+            f"nodes ({stanzas}), but the inventory has {len(nodes)} ({', '.join(node['host'] for node in nodes)}); a "
             "restore needs the same number of nodes"
         )
     if any(str(node.get("group", group)) != group for group, node in groups.items()):
         return _build_failed_restore_plan(
-            f"[RESTORE_GROUP_MISMATCH] citus_restore_to: {point['name']} has the groups "
-            f"{', '.join(sorted(groups, key=int))}. Restore it to a cluster with the same values of citus_group"
+            f"[RESTORE_GROUP_MISMATCH] citus_restore_to: {point['name']} has the Citus node groups "
+            f"{', '.join(sorted(groups, key=int))}, but the inventory has different ones. Restore it to a cluster "
+            "with the same values of citus_group"
         )
     addresses = {group: [node["address"], node["port"]] for group, node in groups.items()}
     plans, errors = {}, []
@@ -161,8 +162,8 @@ def _select_restore_points_of_cluster(points, nodes, source):
     own = [node["stanza"] for node in nodes if node["is_coordinator"] and node["stanza"] in known]
     if not source and not own and len(known) > 1:
         raise BackupFailed(
-            "[RESTORE_SOURCE_AMBIGUOUS] the repository contains several clusters; set citus_restore_source: "
-            f"{' or '.join(known)}"
+            "[RESTORE_SOURCE_AMBIGUOUS] the repository contains backups of several clusters; set "
+            f"citus_restore_source: {' or '.join(known)}"
         )
     wanted = source or (own or known or [""])[0]
     return [each for each in points if each["of"] == wanted]

@@ -58,23 +58,23 @@ def check_controller_has_ca(directory, variable, reports, host_copy, certificate
     if holders and certificate:
         return [
             f"[TLS_CA_LOST] {variable.replace('_dir', '_certificate')}: is not the CA that signed the certificates of "
-            f"{holders}, so clients and peers would be locked out. Set it to that CA ({host_copy} on a host). To "
-            f"replace the CA, keep the previous one in {directory}/trusted (docs/certificate-authority.md)"
+            f"{holders}, so clients and peers would be locked out. Set the variable to the certificate of the signing "
+            f"CA; these hosts have a copy in {host_copy}. To replace the CA, keep the previous one in "
+            f"{directory}/trusted (docs/certificate-authority.md)"
         ], []
     if holders:
         return [
-            f"[TLS_CA_LOST] {variable}: {directory} does not contain the CA that signed the certificates of {holders}. "
-            f"A different CA would lock out clients and peers. Restore the directory. If the key is lost, copy "
-            f"{host_copy} from a host into it and replace the CA (docs/certificate-authority.md)"
+            f"[TLS_CA_LOST] {variable}: {directory} does not contain the CA that signed the certificates of "
+            f"{holders}. A different CA would lock out clients and peers. Restore the directory. If the key is lost, "
+            f"copy {host_copy} from a host into the directory and replace the CA (docs/certificate-authority.md)"
         ], []
     if certificate or pathlib.Path(directory, "ca.crt").is_file() or all(reason is None for _host, reason in reports):
         return [], []
     if unchecked:
         return [
-            f"[TLS_CA_HOSTS_UNCHECKED] {variable}: {directory} contains no CA, and this run did not check "
-            f"{unchecked} for "
-            "existing certificates. Restore the directory, or run once on all hosts, without --limit or serial, to "
-            "create the CA"
+            f"[TLS_CA_HOSTS_UNCHECKED] {variable}: {directory} contains no CA, and this run did not check {unchecked} "
+            "for existing certificates. Restore the directory, or create a new CA by running the playbook once on all "
+            "hosts, without --limit or serial"
         ], []
     return [], [
         f"[TLS_CA_NEW] {variable}: provisioning creates a new CA in {directory}. Back up this directory: later "
@@ -117,8 +117,8 @@ def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
     own, key_file = pathlib.Path(directory, "ca.crt"), pathlib.Path(directory, "ca.key")
     if pathlib.Path(directory).is_file():
         yield (
-            f"[TLS_CA_DIR_IS_FILE] {variable}: {directory} is a file. Set the variable to the directory that "
-            "contains it"
+            f"[TLS_CA_DIR_IS_FILE] {variable}: {directory} is a file. Set the variable to the directory that contains "
+            "this file"
         )
     for path in find_certificates_with_wrong_extension(
         [*pathlib.Path(directory).glob("ca.*"), *pathlib.Path(directory).glob("trusted/*")]
@@ -231,9 +231,8 @@ def find_ca_warnings(directory, variable, is_default=False, certificate=""):
     expiry = authority and _parse_timestamp(authority["notAfter"])
     if expiry and 0 < expiry - time.time() < CA_EXPIRY_WARNING_DAYS * 24 * 3600:
         yield (
-            f"[TLS_CA_EXPIRING] {subject} expires on {_format_date(expiry)}, which invalidates all certificates "
-            "that it has "
-            "signed. Replace the CA before then"
+            f"[TLS_CA_EXPIRING] {subject} expires on {_format_date(expiry)}. All certificates that it has signed "
+            "become invalid on that date. Replace the CA before then"
         )
     if authority and not _has_key_usage_extension(text):
         reason = "has no keyUsage extension, so clients on Python 3.13 reject the certificates that it signs"
@@ -262,7 +261,7 @@ def check_ca_change_includes_all_hosts(variable, reasons, left_out):
     if OTHER_CA in reasons and left_out:
         yield (
             f"[TLS_CA_CHANGE_PARTIAL] {variable}: this run switches to a new CA, but --limit excludes "
-            f"{', '.join(left_out)}, which may not trust it. Include these hosts"
+            f"{', '.join(left_out)}, which may not trust the new CA. Include these hosts"
         )
 
 

@@ -125,8 +125,8 @@ def _check_certificate(authorities, source, pair, address, role, is_shown):
         )
     if not _is_certificate_valid_for_address(leaf, address):
         yield (
-            f"[TLS_CERT_NAME_MISMATCH] is not valid for {address}, where clients connect ({role}_address). "
-            "Reissue it with this subject alternative name"
+            f"[TLS_CERT_NAME_MISMATCH] is not valid for {address}, where clients connect ({role}_address). Reissue "
+            "the certificate with that address as a subject alternative name"
         )
     if not _has_extended_key_usage(leaf, "SERVER_AUTH"):
         yield (

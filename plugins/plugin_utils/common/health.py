@@ -92,7 +92,10 @@ def build_health_check_result(hosts, strict):
     if not failures:
         return result
     reason = "problems, and health_strict is set" if strict else "critical problems"
-    heading = f"[HEALTH_CHECK_FAILED] The health check found {reason}. Run playbooks/doctor.yml for remedies."
+    heading = (
+        f"[HEALTH_CHECK_FAILED] The health check found {reason}. Run playbooks/doctor.yml to see the causes and "
+        "suggested fixes."
+    )
     return {**result, "failed": True, "msg": "\n".join([heading, *(f"- {text}" for text in failures)])}
 
 

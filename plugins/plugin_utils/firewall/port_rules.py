@@ -69,7 +69,7 @@ def validate_firewall_variables(hosts, options):
     if any(_list_protected_ports(host) for host in hosts):
         found += _find_machines_with_two_ansible_hosts(machines)
     found += [
-        f"[FIREWALL_PEER_ADDRESS_MISSING] firewall_source_addresses: {caller[0].name} has only the host name "
+        f"[FIREWALL_PEER_ADDRESS_MISSING] firewall_source_addresses: {caller[0].name} is known only by the host name "
         f"{caller[0].addresses[0]}, but firewall rules need IP addresses. Set firewall_source_addresses for that host "
         "to the IP addresses that it connects from"
         for host in hosts
@@ -92,8 +92,9 @@ def _find_invalid_networks(host, options):
         for each in host.networks.get(port["variable"], []):
             if _parse_network(each) is None and each not in EVERYWHERE:
                 yield (
-                    f"[FIREWALL_CLIENT_NETWORK_REQUIRED] {port['variable']}: {each} is an allowed client, but firewall "
-                    "rules need IP addresses. Replace it with a network in CIDR notation"
+                    f"[FIREWALL_CLIENT_NETWORK_REQUIRED] {port['variable']}: {each} is listed as an allowed client, "
+                    "but is not an IP address or network, which firewall rules require. Replace it with a network in "
+                    "CIDR notation"
                 )
 
 

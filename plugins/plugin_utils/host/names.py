@@ -86,7 +86,8 @@ def _find_loopback_dns_answers(target, answers, observed):
             remedy = edit_hosts or "correct the DNS record"
             yield (
                 True,
-                f"[HOST_PEER_NAME_LOOPBACK] {target['label']}: {text}, so it would connect to itself; {remedy}",
+                f"[HOST_PEER_NAME_LOOPBACK] {target['label']}: {text}, so connections to that name would stay on the "
+                f"local machine; {remedy}",
                 [host],
             )
         elif target["shared"]:

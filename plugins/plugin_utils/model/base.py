@@ -77,8 +77,8 @@ class Model:
         if not result or result.get("skipped"):
             raise AnsibleError(
                 f"[ROLE_TASKS_SKIPPED] The role's first tasks, which validate and inspect {self.host}, did not run. "
-                "Do not use --start-at-task or --skip-tags always: select tasks with --tags. To apply the role to "
-                "some hosts of a play, use include_role with `when`."
+                "Do not use `--start-at-task` or `--skip-tags always`; select tasks with --tags instead. To apply the "
+                "role to some hosts of a play, use include_role with `when`."
             )
         return result
 

@@ -99,13 +99,14 @@ class RestoreModel(ClusterModel):
             )
         if absent := [node["host"] for node in self.nodes if node["state"] != "present"]:
             yield (
-                f"[RESTORE_MEMBER_ABSENT] citus_node_state: is absent for {', '.join(absent)}, where Patroni could "
-                "still promote the old data. Make sure that it is stopped there, and delete the host from the inventory"
+                f"[RESTORE_MEMBER_ABSENT] citus_node_state: is absent for {', '.join(absent)}, so the restore would "
+                "skip that host, and Patroni could promote it with its old data. Stop Patroni there, and delete the "
+                "host from the inventory"
             )
         if self["citus_restart_policy"] != "rolling":
             yield (
-                "[CITUS_HA_NEEDS_RESTART] citus_restart_policy: each restored server restarts when Patroni takes it "
-                "over. Rerun with -e citus_restart_policy=rolling"
+                "[CITUS_HA_NEEDS_RESTART] citus_restart_policy: must allow restarts, because each restored server "
+                "restarts when Patroni takes it over. Rerun with -e citus_restart_policy=rolling"
             )
 
     def build_citus_restore_args(self):
@@ -205,7 +206,10 @@ class RotationModel(ClusterModel):
         if self.is_limited:
             return "[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a password rotation must include all nodes. Remove --limit"
         if not roles:
-            return f"[CITUS_ROLE_MISSING] The role {self['citus_user']} does not exist yet. Run playbooks/citus.yml"
+            return (
+                f"[CITUS_ROLE_MISSING] The PostgreSQL role {self['citus_user']} does not exist yet. Run "
+                "playbooks/citus.yml"
+            )
         if all(role["whole"] for role in roles):
             return (
                 f"[CITUS_PASSWORD_UNCHANGED] citus_password: {self['citus_database']} already accepts only this "
@@ -213,8 +217,8 @@ class RotationModel(ClusterModel):
             )
         if not roles[0]["next"]:
             return (
-                "[CITUS_ROTATION_IN_PROGRESS] A rotation to a different citus_password has not finished. "
-                "Set citus_password to that password again and rerun"
+                "[CITUS_ROTATION_IN_PROGRESS] An earlier password rotation has not finished, and citus_password has "
+                "changed since. Set citus_password back to the new password of that rotation and rerun"
             )
         if hosts := [
             host for host in self.groups["redis"] if self._get_cache_warming_database_user(host) in self.check["roles"]

@@ -21,8 +21,8 @@ def check_groups_and_list_hosts_needing_facts(variables):
     for name in GROUPS_OF_PLAYBOOKS:
         if hidden := {*inventory.groups[name]} - {*actual.get(name, [])}:
             raise AnsibleError(
-                f"[INVENTORY_GROUP_MISSING] The playbooks run on the group {name}, which lacks the host "
-                f"{min(hidden)}. Make the group that you named in cistern_groups a child of {name}, or apply the role "
+                f"[INVENTORY_GROUP_MISSING] The playbooks run on the group {name}, but the host {min(hidden)} is only "
+                f"in the group that you named in cistern_groups. Make your group a child of {name}, or apply the role "
                 "in your own play."
             )
     if not any(map(actual.get, names)):

@@ -212,8 +212,8 @@ class Backup(RedisInstance):
         source, errors = self.variables.get("redis_restore_source"), self._select_key_families_to_restore()["errors"]
         if self["cistern_target"] not in choices:
             errors.append(
-                f"[BACKUP_NOT_CONFIGURED] cistern_target: {self['cistern_target']} has no redis_backup setting. Set it "
-                "and run playbooks/redis_backup.yml, because a restore needs the backup jobs"
+                f"[BACKUP_NOT_CONFIGURED] cistern_target: {self['cistern_target']} has no redis_backup setting. Set "
+                "it and run playbooks/redis_backup.yml, which installs the programs that a restore needs"
             )
         if external and (missing := [key for key in ("repository", "password") if key not in external]):
             errors.append(f"[VAR_MISSING] redis_restore_backup: has no `{'` and no `'.join(missing)}` key")
@@ -236,8 +236,8 @@ class Backup(RedisInstance):
         if others := [host for host in hosts if host not in self.groups["redis_restore_test"]]:
             return [
                 f"[RESTORE_TARGET_NOT_DISPOSABLE] cistern_target: {', '.join(others)} is not in the group "
-                "redis_restore_test, "
-                "and a restore test would replace its data"
+                "redis_restore_test. A restore test overwrites the data of its target, so it runs only on hosts in "
+                "that group"
             ]
         if source in ("", target):
             return [

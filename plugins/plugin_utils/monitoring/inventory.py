@@ -47,9 +47,9 @@ def validate_monitoring_variables(hosts, options, thresholds):
         addresses = dict.fromkeys(host.get_address() for host in members)
         if len(addresses) > 1:
             text = (
-                f"[MONITORING_ADDRESS_MISMATCH] monitoring_address: the inventory hosts on one machine "
-                f"have the addresses {' and '.join(addresses)}; "
-                "set it for all of them to the address that Prometheus should scrape"
+                "[MONITORING_ADDRESS_MISMATCH] monitoring_address: the inventory hosts on one machine have different "
+                f"addresses, {' and '.join(addresses)}; set this variable for all of these hosts to the one address "
+                "that Prometheus should scrape"
             )
             found.setdefault(text, []).extend(host.name for host in members)
         for text in _find_port_conflicts(members, options):

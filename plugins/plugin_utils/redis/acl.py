@@ -233,8 +233,8 @@ class _RuleValidator:
         if self.series < (7, 0):
             is_invalid = sign == "-" or not sub or (self.series < (6, 2) and self.granted)
             return (
-                f"[ACL_SUBCOMMAND_UNSUPPORTED] has {sign + name!r}, but before Redis 7.0 a subcommand can only be "
-                "allowed, not denied, and only if its parent command is not already allowed"
+                f"[ACL_SUBCOMMAND_UNSUPPORTED] has {sign + name!r}, but Redis before 7.0 cannot deny a subcommand. "
+                "Redis before 6.2 also cannot allow a subcommand of a command that is already allowed"
                 if is_invalid
                 else None
             )

@@ -63,6 +63,7 @@ def _check_members_would_elect_same_primary(deployment, observed) -> str:
     if len(candidates) > 1:
         remedies.append("A confirmed host becomes a replica and keeps a copy of its previous files.")
     return (
-        f"[REDIS_PRIMARY_HIDDEN] {name} would have more than one primary, because its members cannot all query each "
-        f"other with the inventory's addresses and password yet. Hosts with data: {members}. {' '.join(remedies)}"
+        f"[REDIS_PRIMARY_HIDDEN] {name} would have more than one primary, because its instances would choose a "
+        "primary independently. They cannot yet all query each other with the addresses and password in the "
+        f"inventory. Hosts with data: {members}. {' '.join(remedies)}"
     )

@@ -39,10 +39,9 @@ def validate_cluster(deployment, members, options):
         need = MIN_PRIMARIES * (replicas + 1)
         yield (
             True,
-            f"[CLUSTER_TOO_FEW_PRIMARIES] {where}: {len(nodes)} instances with "
-            f"{_format_replica_count(replicas)} per primary "
-            f"give {wanted} primaries, too few for a failover majority. "
-            f"Use at least {need} instances, or fewer replicas",
+            f"[CLUSTER_TOO_FEW_PRIMARIES] {where}: {len(nodes)} instances with {_format_replica_count(replicas)} per "
+            f"primary give {wanted} primaries. That is too few to keep a majority for a failover when one primary "
+            f"fails. Use at least {need} instances, or fewer replicas",
         )
         return
     yield from _validate_replica_placement(nodes, wanted, replicas)

@@ -67,15 +67,15 @@ def find_rendered_conf_errors(text: str, settings: dict, baseline) -> list[str]:
         if not _is_directive_value_equal(name, expected.get(name, []), actual.get(name, [])):
             errors.append(
                 f"[REDIS_TEMPLATE_MISMATCH] redis_conf_template: {name} is {_format_directive(name, actual)} in the "
-                f"rendered file, but must be {_format_directive(name, expected)}. Render it from the template "
-                "variable `settings` with the filter cistern.core.redis_lines."
+                f"rendered file, but must be {_format_directive(name, expected)}. Render this directive from the "
+                "template variable `settings` with the filter cistern.core.redis_lines."
             )
     for name in sorted(RESERVED & actual.keys() - names):
         default = directives.get_default(name, known, None) if name in known else None
         if default is None or any(row != [default] for row in actual[name]):
             errors.append(
-                f"[REDIS_TEMPLATE_RESERVED_DIRECTIVE] redis_conf_template: The template must not add {name}. "
-                "Remove the line, and set it with the role's variables."
+                f"[REDIS_TEMPLATE_RESERVED_DIRECTIVE] redis_conf_template: The template must not add {name}. Remove "
+                "the line, and set the directive with the role's variables."
             )
     return errors + _find_directive_order_errors(text, expected.keys() - {"include", "save"})
 

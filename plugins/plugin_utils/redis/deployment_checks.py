@@ -104,8 +104,8 @@ def _validate_members(deployment, members, options):
             )
         elif all(is_loopback(address.lstrip("-")) for address in each.list_bind_addresses()):
             yield (
-                f"[REDIS_BIND_LOOPBACK_ONLY] {format_variable_with_location(each, 'redis_bind')}: "
-                f"{each.name} listens only on loopback. Add {each.get_address()}"
+                f"[REDIS_BIND_LOOPBACK_ONLY] {format_variable_with_location(each, 'redis_bind')}: {each.name} listens "
+                f"only on loopback. Add {each.get_address()} to this list"
             )
         elif (
             "redis_bind" not in each.values
@@ -122,7 +122,7 @@ def _validate_members(deployment, members, options):
         if limit and (limits[biggest] == 0 or limit < limits[biggest]):
             yield (
                 f"[REDIS_MAXMEMORY_MISMATCH] maxmemory on {host} is {limit >> 20} MiB, but on {biggest} it is "
-                f"{limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold all data. "
+                f"{limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold a full copy of the data. "
                 "Use the same value for both"
             )
     min_replicas = max(
@@ -165,7 +165,7 @@ def _validate_sentinels(deployment, members, by_name):
         yield (
             True,
             f"[SENTINEL_QUORUM_INVALID] {where}: a quorum of {quorum} is not possible with {count} Sentinels. Use 1 "
-            f"to {count}, or remove it to use the majority",
+            f"to {count}, or remove the variable to use a majority of the Sentinels",
         )
     elif quorum == 1 < count:
         yield (
@@ -248,8 +248,8 @@ def _validate_sentinels(deployment, members, by_name):
         if key not in SENTINEL_SETTINGS:
             yield (
                 True,
-                f"[VAR_UNKNOWN_KEY] {origin}: {key} is not a supported monitor setting. "
-                f"Use {', '.join(SENTINEL_SETTINGS)}",
+                f"[VAR_UNKNOWN_KEY] {origin}: {key} is not a supported Sentinel setting for a monitored primary. Use "
+                f"{', '.join(SENTINEL_SETTINGS)}",
             )
         elif parse_integer_or_default(value, 0) < 1 or isinstance(value, bool):
             yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be an integer of at least 1, not {value!r}"
@@ -270,7 +270,7 @@ def _find_duplicate_sentinel_monitor_names(deployments):
             yield (
                 True,
                 f"[SENTINEL_MONITOR_NAME_DUPLICATE] redis_sentinel_master_name: {one['name']} ({one['monitor']}) and "
-                f"{other['name']} ({other['monitor']}) share a Sentinel, so their names must be distinct",
+                f"{other['name']} ({other['monitor']}) share a Sentinel, so they need different master names",
                 shared,
             )
 

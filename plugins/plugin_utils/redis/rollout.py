@@ -101,18 +101,18 @@ class _Rollout:
                 f"[SENTINEL_PRIMARY_NOT_IN_INVENTORY] the Sentinels report that the primary of {monitor} is "
                 f"{min(elected)}, which is not in the inventory. If you changed the primary's address or port, undo "
                 f"that change, run playbooks/redis_failover.yml -e cistern_target={self.name}, and repeat the change "
-                "once the host is a replica. If the Sentinels use this name for other servers, set another "
-                f"redis_sentinel_master_name. If those servers no longer exist, run `SENTINEL REMOVE {monitor}` on "
-                "every Sentinel."
+                "once the host is a replica. If the Sentinels use this master name for unrelated Redis servers, set "
+                "another redis_sentinel_master_name. If those servers no longer exist, run `SENTINEL REMOVE "
+                f"{monitor}` on every Sentinel."
             )
         for host, state in self.sentinels.items():
             ports = {endpoint.split()[1] for endpoint in _list_endpoints(self.peers[host])}
             # The run would remove the current port from the list of TLS endpoints (module_utils/redis/trust.py).
             if state["running"] and state["tls"] and state["tls_port"] not in ports:
                 yield (
-                    f"[SENTINEL_TLS_PORT_CHANGED] redis_sentinel_tls_port cannot change from {state['tls_port']} while "
-                    f"the Sentinel on {host} is running. Change it for one host at a time: run "
-                    "`systemctl stop redis-sentinel` there, then rerun the playbook."
+                    f"[SENTINEL_TLS_PORT_CHANGED] redis_sentinel_tls_port cannot change from {state['tls_port']} "
+                    f"while the Sentinel on {host} is running. Change the port for one host at a time: run `systemctl "
+                    "stop redis-sentinel` there, then rerun the playbook."
                 )
 
     def check_endpoint_changes_reach_all_members(self, left_out):
@@ -122,7 +122,8 @@ class _Rollout:
             if missing := sorted(affected.intersection(left_out)):
                 yield (
                     f"[REDIS_ADDRESS_CHANGE_PARTIAL] the address or port of {host} changes, but --limit excludes "
-                    f"{', '.join(missing)}, which would keep the previous one. Include these hosts."
+                    f"{', '.join(missing)}, which would keep connecting to the previous address and port. Include "
+                    "these hosts."
                 )
             others_restart = any(state["restarts"] for other, state in self.instances.items() if other != host)
             is_followed = host == self.primary and len(self.nodes) > 1

@@ -29,7 +29,8 @@ def _find_data_loss_risks_in_stopped_deployment(name, stopped):
     if len(primaries) > 1 and any(data[host].has_data for host in primaries):
         members = ", ".join(f"{host} ({data[host]})" for host in primaries)
         yield Risk(
-            f"[REDIS_STOPPED_PRIMARIES] More than one stopped member of {name} would start as primary: {members}.",
+            f"[REDIS_STOPPED_PRIMARIES] More than one stopped Redis instance of {name} would start as primary: "
+            f"{members}.",
             "Start the member with the current data by using systemctl, then rerun.",
         )
     for host, member in stopped.items():
@@ -40,7 +41,8 @@ def _find_data_loss_risks_in_stopped_deployment(name, stopped):
         if newest is Newest.UNCLEAR:
             yield Risk(
                 f"[REDIS_STOPPED_REPLICA_NEWER] The files on {host} contain {data[host]} and may be newer than those "
-                f"on {primary}, the stopped primary of {name} ({data[primary]}), which would overwrite them.",
+                f"on {primary}, the stopped primary of {name} ({data[primary]}). Starting that primary would "
+                "overwrite the replica's files.",
                 f"To keep the data of {host}, run `systemctl start {member['unit']}` there and rerun with "
                 f"`-e cistern_confirm={primary}`. {primary} then keeps a copy of its files. "
                 f"Confirming {host} instead replaces the data on {host}.",

@@ -228,8 +228,8 @@ def validate_tls(instance, options, version=None):
     if modes.get_mode_by_name(instance.get_redis_mode()).has_slots and series < CLUSTER_TLS_MIN_VERSION:
         where = format_variable_with_location(instance, "redis_tls")
         yield (
-            f"[TLS_CLUSTER_UNSUPPORTED] {where}: TLS in a cluster requires Redis 7.0 or later, which has cluster-port, "
-            f"but the server is {version}"
+            f"[TLS_CLUSTER_UNSUPPORTED] {where}: TLS in a cluster requires Redis 7.0 or later (for the directive "
+            f"cluster-port), but the server is {version}"
         )
 
 
@@ -269,16 +269,16 @@ def validate_tls_across_deployments(members_of, deployments):
             levels_text = ", ".join(f"{name} {level}" for name, level in declared.items())
             yield (
                 True,
-                f"[TLS_SENTINEL_MODE_MISMATCH] redis_tls: {' and '.join(names)} share a Sentinel, "
-                f"which uses TLS for all of its deployments or for none ({levels_text}). "
-                "Use the same value for them, or give each its own Sentinels",
+                f"[TLS_SENTINEL_MODE_MISMATCH] redis_tls: {' and '.join(names)} share a Sentinel, but have different "
+                f"TLS modes ({levels_text}). A Sentinel uses TLS for all of its deployments or for none. Use the same "
+                "value for these deployments, or give each its own Sentinels",
                 hosts,
             )
         elif len(authorities) > 1:
             yield (
                 True,
-                f"[TLS_SENTINEL_CA_MISMATCH] redis_ca_dir: {' and '.join(group_with_tls)} share a Sentinel, "
-                "whose certificate can come from only one CA. "
-                "Use the same redis_ca_dir for them, and the same redis_ca_certificate if it is set",
+                f"[TLS_SENTINEL_CA_MISMATCH] redis_ca_dir: {' and '.join(group_with_tls)} share a Sentinel, whose "
+                "certificate can come from only one CA. Use the same redis_ca_dir for these deployments. If you set "
+                "redis_ca_certificate, that must be the same too",
                 hosts,
             )

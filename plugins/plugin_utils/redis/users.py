@@ -133,9 +133,9 @@ def find_removed_application_users(members_of, applications):
             is_here = uses.get("app_env_deployment") in (None, "", deployment)
             if is_here and name and name not in stay and {name, redis_users.ALL} & {*gone}:
                 yield (
-                    f"[ACL_USER_NEEDED_BY_APP] {format_variable_with_location(members[0], VARIABLE)}: "
-                    f"{name!r} would be removed, but {host} connects as this user. "
-                    "Change its app_env_redis_user and run playbooks/app_env.yml first"
+                    f"[ACL_USER_NEEDED_BY_APP] {format_variable_with_location(members[0], VARIABLE)}: the user "
+                    f"{name!r} would be removed, but the application on {host} connects as this user. Change "
+                    "app_env_redis_user for that host and run playbooks/app_env.yml first"
                 )
 
 
@@ -145,7 +145,10 @@ def _validate_name(name, names):
     if names.count(name) > 1:
         return "[ACL_USER_DUPLICATE] is listed twice"
     if name == redis_users.DEFAULT:
-        return "[ACL_USER_NAME_RESERVED] is reserved for Cistern, replicas and Sentinels. Use redis_password for it"
+        return (
+            "[ACL_USER_NAME_RESERVED] is reserved for Cistern, replicas and Sentinels. Remove the entry; "
+            "redis_password sets the password of this user"
+        )
     if name.startswith(redis_users.PREFIX):
         return (
             f"[ACL_USER_PREFIX_RESERVED] starts with {redis_users.PREFIX}, which is reserved for Cistern's users. "
@@ -161,8 +164,8 @@ def _validate_user(instance, user):
     if not password and len(user["name"]) > LONGEST_COMMON_NAME:
         limit = f"at most {LONGEST_COMMON_NAME} characters"
         return (
-            "[ACL_USER_NAME_TOO_LONG] has no password, so its name must fit in a client certificate's common name "
-            f"({limit}). Use a shorter name"
+            "[ACL_USER_NAME_TOO_LONG] has no password and logs in with a client certificate, so the user name must "
+            f"fit in the certificate's common name ({limit}). Use a shorter name"
         )
     if password and not isinstance(password, str):
         return ""
@@ -226,6 +229,6 @@ def _find_removed_replication_or_sentinel_users(instance, users, where):
     ):
         if user and user != redis_users.DEFAULT and user not in [each["name"] for each in users]:
             yield (
-                f"[ACL_USER_NEEDED_BY_SERVER] {where}: does not list {user!r}, which the setting `{name}` refers to, "
-                "so `redis_users_policy: exact` would remove it. Add the user"
+                f"[ACL_USER_NEEDED_BY_SERVER] {where}: does not list the user {user!r}, but the setting `{name}` "
+                "needs that user. `redis_users_policy: exact` removes unlisted users, so add the user to the list"
             )

@@ -161,9 +161,8 @@ def reject_redis_downgrade(instance):
     parts = [int(part) for part in pinned.split(".")]
     if [int(part) for part in current.split(".")][: len(parts)] > parts:
         yield (
-            f"[REDIS_DOWNGRADE_REFUSED] {format_variable_with_location(instance, 'redis_version')}: "
-            f"{pinned} is older than the installed {current}, and may be unable to read its data files. "
-            f"Use {current} or later"
+            f"[REDIS_DOWNGRADE_REFUSED] {format_variable_with_location(instance, 'redis_version')}: {pinned} is older "
+            f"than the installed {current}, and may be unable to read the existing data files. Use {current} or later"
         )
 
 

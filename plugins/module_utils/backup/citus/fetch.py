@@ -20,7 +20,8 @@ def main(job):
         request = job.request()
         if not request:
             raise BackupFailed(
-                "[RESTORE_REQUEST_MISSING] the restore request is missing because another job consumed it; rerun"
+                "[RESTORE_REQUEST_MISSING] the file with the restore request is missing because another job consumed "
+                "it; rerun the restore"
             )
         with open_repository(job, request) as pgbackrest:
             found = restore_and_verify(job, pgbackrest, request)

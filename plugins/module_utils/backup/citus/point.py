@@ -116,8 +116,8 @@ def create_restore_point(job, connection, name, at):
     _wait_until_wal_archived(connection, nodes.query_all_nodes(connection, SWITCH_WAL_QUERY))
     if job.has_ha and _list_timelines(nodes.query_all_nodes(connection, POSITION_QUERY)) != _list_timelines(before):
         raise BackupFailed(
-            f"[BACKUP_POINT_INTERRUPTED] a group changed its primary while restore point {name} was created; create "
-            "another one with a new name"
+            f"[BACKUP_POINT_INTERRUPTED] the primary of a Citus node group changed while restore point {name} was "
+            "being created; create another restore point with a new name"
         )
     return {
         "at": round(at),

@@ -39,8 +39,8 @@ def format_size_drop_warning(job, name, drop):
     return (
         f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe_size_drop(drop)}. Data may have been lost, so "
         f"backups and WAL from restore point {drop['from']} onwards are kept beyond the retention period. If the data "
-        f"was deleted on purpose, run playbooks/citus_backup.yml -e cistern_target={job.deployment} -e "
-        f"cistern_confirm={job.deployment}"
+        "was deleted on purpose, let these backups expire: run playbooks/citus_backup.yml "
+        f"-e cistern_target={job.deployment} -e cistern_confirm={job.deployment}"
     )
 
 

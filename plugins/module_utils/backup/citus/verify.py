@@ -55,8 +55,9 @@ def _run_test_restore(job, directory, backup, target):
     free = shutil.disk_usage(parent).free
     if free < backup["bytes"] + SPARE_BYTES:
         raise BackupFailed(
-            f"[BACKUP_NO_SPACE] {parent} has {free >> 20} MiB free, but the test restore needs {backup['bytes'] >> 20} "
-            "MiB. Free disk space, or set `verify: ''` in citus_backup and run the test restores on another host"
+            f"[BACKUP_NO_SPACE] {parent} has {free >> 20} MiB free, but the test restore needs "
+            f"{backup['bytes'] >> 20} MiB. Free disk space, or disable scheduled test restores (`verify: ''` in "
+            "citus_backup) and test the backups on another host"
         )
     shutil.rmtree(directory, ignore_errors=True)
     for path in (directory, f"{directory}.tablespaces"):

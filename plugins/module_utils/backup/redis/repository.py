@@ -20,9 +20,9 @@ def main(job):
             text = f"[BACKUP_CREATE_REPOSITORY] created repository {job.shown}"
         elif not job.restic.repository_exists():
             raise BackupFailed(
-                f"[BACKUP_REPOSITORY_LOST] repository {job.shown} and its backups have disappeared. Recover it or, to "
-                f"start with an empty one, delete {job.path('facts.json')} on each host of the deployment and run "
-                "playbooks/redis_backup.yml"
+                f"[BACKUP_REPOSITORY_LOST] repository {job.shown} and its backups have disappeared. Recover the "
+                f"repository. To start with an empty repository instead, delete {job.path('facts.json')} on each host "
+                "of the deployment and run playbooks/redis_backup.yml"
             )
         job.update_state(repository=job.shown)
     return {"text": text}

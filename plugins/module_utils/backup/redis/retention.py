@@ -33,6 +33,7 @@ def format_size_drop_warning(deployment, backup):
         return ""
     return (
         f"[BACKUP_SHRUNK] Backup {backup['id']} has {shrink.describe_size_drop(drop)}. Data may have been lost, so "
-        f"backup {drop['from']} is kept beyond the retention period. If the data was deleted on purpose, run "
-        f"playbooks/redis_backup.yml -e cistern_target={deployment} -e cistern_confirm={deployment}"
+        f"the earlier backup {drop['from']} is kept beyond the retention period. If the data was deleted on purpose, "
+        f"let that backup expire: run playbooks/redis_backup.yml -e cistern_target={deployment} "
+        f"-e cistern_confirm={deployment}"
     )

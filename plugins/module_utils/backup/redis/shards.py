@@ -70,8 +70,8 @@ def query_slot_assignment(job):
             texts[node["host"]] = client.execute_command("CLUSTER", "NODES").decode()
         except (redis.AuthenticationError, redis.ResponseError) as error:
             raise BackupFailed(
-                f"[BACKUP_NODE_AUTH_FAILED] {node['host']} rejected the backup user; run playbooks/redis.yml, then "
-                f"playbooks/redis_backup.yml ({error})"
+                f"[BACKUP_NODE_AUTH_FAILED] {node['host']} rejected the backup user ({error}); to update that user "
+                "and its password, run playbooks/redis.yml, then playbooks/redis_backup.yml"
             ) from error
         except (redis.RedisError, OSError):
             continue

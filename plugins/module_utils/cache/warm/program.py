@@ -32,7 +32,9 @@ def read_job_config(names=()):
     job = json.loads("\n".join(line for line in text.splitlines() if not line.startswith("#")))
     unknown = [name for name in names if name not in job["families"]]
     if unknown:
-        raise SystemExit(f"[CACHE_FAMILY_NOT_WARMED] warming is not configured for {', '.join(unknown)}")
+        raise SystemExit(
+            f"[CACHE_FAMILY_NOT_WARMED] cache warming is not configured for the key families {', '.join(unknown)}"
+        )
     job["families"] = {name: job["families"][name] for name in names or job["families"]}
     job["password"] = _read_credential("redis.password")
     if job["database"]:

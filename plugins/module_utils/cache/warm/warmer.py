@@ -159,7 +159,8 @@ class FamilyWarmer:
             and self._connection.info("server")["run_id"] != checkpoints.server
         ):
             raise _FamilyStopped(
-                "interrupted", "[CACHE_WARM_SERVER_RESTARTED] the server restarted; the next run starts over"
+                "interrupted",
+                "[CACHE_WARM_SERVER_RESTARTED] the server restarted; the next run warms the cache from the beginning",
             )
 
     def _raise_if_stopped(self):

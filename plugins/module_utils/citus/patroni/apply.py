@@ -93,8 +93,8 @@ def hand_over_primary(want):
     if others:
         names = ", ".join(f"{each['Member']} ({each.get('Host')})" for each in others)
         raise Refused(
-            f"[CITUS_PATRONI_SCOPE_IN_USE] etcd already has running members in the scope {patroni['scope']}: {names}. "
-            "If they belong to another cluster, set another citus_patroni_scope"
+            f"[CITUS_PATRONI_SCOPE_IN_USE] etcd already has running Patroni members in the scope {patroni['scope']}: "
+            f"{names}. If they belong to another cluster, set another citus_patroni_scope"
         )
     # State from an earlier cluster would make Patroni reject this data directory, or start paused.
     answers = (patroni["scope"], "Yes I am aware")
@@ -110,7 +110,8 @@ def hand_over_primary(want):
             os.unlink(f"{want['data_dir']}/standby.signal")
         systemd.run_systemctl("start", format_unit_name(want))
         raise RuntimeError(
-            f"[CITUS_HA_ROLLED_BACK] Patroni failed, so the server runs without it again: {strip_error_code(error)}"
+            "[CITUS_HA_ROLLED_BACK] Patroni failed to take over the server, so PostgreSQL was started without Patroni "
+            f"again: {strip_error_code(error)}"
         ) from error
     wait_until_member_is_ready(want)
 

@@ -33,9 +33,10 @@ def find_refusals(want, have) -> list[str]:
     if not changed:
         return []
     return [
-        f"[CITUS_HA_IDENTITY_CHANGED] The inventory changes the name, address, port, group or scope of {want['host']}, "
-        f"which Patroni manages with {', '.join(line.strip() for line in changed)}. Restore the previous values. To "
-        "move a member, add a new standby and remove the old one"
+        "[CITUS_HA_IDENTITY_CHANGED] The inventory changes the name, address, port, group or scope of "
+        f"{want['host']}, but these cannot change once Patroni manages the node. Patroni currently uses "
+        f"{', '.join(line.strip() for line in changed)}. Restore these values in the inventory. To move a node, add a "
+        "new standby and then remove the old node"
     ]
 
 

@@ -90,8 +90,8 @@ def find_group_problems(want) -> list[str]:
         return evaluate_group_health(api.read_group(want), want["patroni"]["group"], want["patroni"]["members"])
     except api.ApiError as error:
         return [
-            f"[CITUS_FAILOVER_UNAVAILABLE] group {want['patroni']['group']} cannot fail over, because Patroni or etcd "
-            f"is down: {strip_error_code(error)}"
+            f"[CITUS_FAILOVER_UNAVAILABLE] Citus node group {want['patroni']['group']} cannot fail over, because "
+            f"Patroni or etcd is down: {strip_error_code(error)}"
         ]
 
 
@@ -104,11 +104,12 @@ def evaluate_group_health(group: Group, number, members) -> list[str]:
     ]
     if group.is_paused:
         found.append(
-            f"[CITUS_FAILOVER_UNAVAILABLE] group {number} cannot fail over, because Patroni is paused; "
-            f"run patronictl resume --group {number}"
+            f"[CITUS_FAILOVER_UNAVAILABLE] Citus node group {number} cannot fail over, because Patroni is paused; run "
+            f"patronictl resume --group {number}"
         )
     elif not group.candidates:
         found.append(
-            f"[CITUS_FAILOVER_UNAVAILABLE] group {number} cannot fail over, because it has no up-to-date standby"
+            f"[CITUS_FAILOVER_UNAVAILABLE] Citus node group {number} cannot fail over, because it has no up-to-date "
+            "standby"
         )
     return found

@@ -20,7 +20,7 @@ def describe_phase(phase, node, plan: Plan) -> str:
         "close": f"[RESTORE_BLOCK_CLIENTS] stop the PostgreSQL cluster {name} and block clients",
         "replace": (
             f"[RESTORE_REPLACE_DATA] switch to {'the previous' if is_former else 'the restored'} data directory, keep "
-            f"the replaced directory, and start the PostgreSQL cluster {name}"
+            f"the current one under another name, and start the PostgreSQL cluster {name}"
         ),
         "verify": "[RESTORE_VERIFY] test connections between nodes, resolve prepared transactions and query all tables",
         "finish": f"[RESTORE_ALLOW_CLIENTS] admit clients to {name}",

@@ -57,8 +57,8 @@ def _find_risks_of_creating_cluster(_step: Step, want: Want, have: Have):
     elif have["data"]["has_files"]:
         yield Risk(
             f"[CITUS_DATA_DIR_NOT_EMPTY] {want['data_dir']} on {want['host']} contains files, but the PostgreSQL "
-            f"cluster {want['version']}/{want['cluster']} has no configuration on that host. Continuing would put a "
-            "new, empty cluster in place of these files.",
+            f"cluster {want['version']}/{want['cluster']} has no configuration on that host. Continuing would move "
+            "these files aside and create a new, empty cluster there.",
             "Set another citus_data_dir, or reattach the data as described in docs/citus-recovery.md.",
             want["host"],
         )

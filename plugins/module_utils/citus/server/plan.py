@@ -54,16 +54,17 @@ def _refuse_unsupported_changes(want: Want, have: Have):
         raise Refused(*reasons)
     if have["running"] and have["running"]["standby"] and not patroni.is_managed(have):
         raise Refused(
-            f"[CITUS_SERVER_IS_STANDBY] {want['cluster']} on {want['host']} is a standby that Patroni does not manage; "
-            "promote it, or remove the host from the inventory. With citus_ha, stop it so that Patroni can take it over"
+            f"[CITUS_SERVER_IS_STANDBY] {want['cluster']} on {want['host']} is a standby that Patroni does not "
+            "manage; promote it, or remove the host from the inventory. If citus_ha is true, stop the standby and "
+            "rerun, so that Patroni can take it over"
         )
     configured = have["configured_data"]
     if have["exists"] and configured and configured["path"] != have["data"]["path"]:
         raise Refused(
             f"[CITUS_DATA_DIR_CHANGED] citus_data_dir is {want['data_dir']}, but {want['host']} uses "
-            f"{configured['path']}, and Cistern does not move data. Restore the previous value, or stop the server, "
-            f"move the directory and run: pg_conftool {want['version']} {want['cluster']} set data_directory "
-            f"{want['data_dir']}"
+            f"{configured['path']}, and Cistern does not move data. Set citus_data_dir back to the previous value, or "
+            f"stop the server, move the directory and run: pg_conftool {want['version']} {want['cluster']} set "
+            f"data_directory {want['data_dir']}"
         )
 
 
@@ -110,7 +111,7 @@ def describe_step(step: Step, want: Want) -> str:
         ),
         "create configuration": f"[CITUS_STANDBY_CREATE] create the configuration of the standby {name}",
         "start patroni": f"[UNIT_START] start Patroni for {name}",
-        "store settings": "[CITUS_PATRONI_CONFIGURE] store the settings of the group in etcd",
+        "store settings": "[CITUS_PATRONI_CONFIGURE] store the Patroni settings of this node group in etcd",
         "write": f"[FILE_WRITE] write {step.get('path')}",
         "remove": f"[FILE_REMOVE] remove {step.get('path')}",
         "certificate": f"[TLS_INSTALL_CERTIFICATE] install a certificate from the CA: {reason}",

@@ -23,9 +23,8 @@ def find_keys_blocking_distribution(
     cycle = _find_foreign_key_cycle(pending, have)
     if cycle and not found:
         found.append(
-            f"[CITUS_FK_CYCLE] the foreign keys of {', '.join(strip_public_schema(name) for name in cycle)} "
-            "form a cycle; drop one "
-            "of them, rerun, and add it back"
+            f"[CITUS_FK_CYCLE] the foreign keys of {', '.join(strip_public_schema(name) for name in cycle)} form a "
+            "cycle; drop one of the foreign keys, rerun the playbook, and add that key back"
         )
     return found
 
@@ -43,7 +42,7 @@ def _check_distribution_columns(name, table: Table, tables: dict[str, Table], gr
             kind = "primary key" if key["primary"] else "unique index"
             yield (
                 f"[CITUS_KEY_LACKS_DISTRIBUTION_COLUMN] the {kind} {key['name']} of {strip_public_schema(name)} "
-                f"({', '.join(key['columns'])}) lacks the distribution column; change it to "
+                f"({', '.join(key['columns'])}) lacks the distribution column; change its columns to "
                 f"({', '.join([table['column'], *key['columns']])})"
             )
     for other, group in groups.items():
@@ -57,8 +56,8 @@ def _check_distribution_columns(name, table: Table, tables: dict[str, Table], gr
         if kinds[1] and kinds[0] != kinds[1]:
             yield (
                 f"[CITUS_COLOCATION_TYPE_MISMATCH] {strip_public_schema(name)} cannot be colocated with "
-                f"{strip_public_schema(other)}: "
-                f"{table['column']} is {kinds[0]} and {column} is {kinds[1]}, but they must have the same type"
+                f"{strip_public_schema(other)}: {table['column']} is {kinds[0]} and {column} is {kinds[1]}, but the "
+                "distribution columns must have the same type"
             )
             return
 
@@ -90,12 +89,12 @@ def _check_foreign_key(
         elif not _foreign_key_joins_distribution_columns(key, tables, have):
             yield (
                 f"[CITUS_FK_LACKS_DISTRIBUTION_COLUMN] table {link}, but this foreign key does not link the "
-                "distribution columns of the two tables; add them to the foreign key"
+                "distribution columns of the two tables; add both columns to the foreign key"
             )
     elif kinds[0] == "distributed" and kinds[1] == "local":
         yield (
             f"[CITUS_FK_DISTRIBUTED_TO_LOCAL] table {link}, but a distributed table cannot reference a local table; "
-            "make the referenced table a reference table, or drop the foreign key"
+            "declare the local table with `type: reference` in citus_tables, or drop the foreign key"
         )
     elif kinds[1] == "distributed":
         yield (
@@ -104,8 +103,8 @@ def _check_foreign_key(
         )
     elif kinds == ("reference", "local"):
         yield (
-            f"[CITUS_FK_REFERENCE_TO_LOCAL] table {link}, but the first is a reference table and the second is local "
-            "(not distributed); make the referenced table a reference table too, or drop the foreign key"
+            f"[CITUS_FK_REFERENCE_TO_LOCAL] table {link}, but a reference table cannot have a foreign key to a local "
+            "table; declare the local table with `type: reference` in citus_tables, or drop the foreign key"
         )
     elif (
         kinds == ("local", "reference")
@@ -114,8 +113,8 @@ def _check_foreign_key(
         & {name for name, table in pending.items() if table["type"] == "distributed"}
     ):
         yield (
-            f"[CITUS_FK_LOCAL_TO_REFERENCE] the local table {link}. This foreign key prevents distributing the related "
-            "tables; drop it, rerun, and add it back"
+            f"[CITUS_FK_LOCAL_TO_REFERENCE] the local table {link}. This foreign key prevents distributing the "
+            "related tables; drop the foreign key, rerun the playbook, and add the key back"
         )
 
 
@@ -145,9 +144,9 @@ def _check_citus_managed_local_table(name, have: Have):
     """
     if have["tables"][name]["managed"] and _find_tables_linked_by_foreign_keys(name, have) != {name}:
         yield (
-            f"[CITUS_TABLE_IS_MANAGED_LOCAL] {strip_public_schema(name)} is a Citus-managed local table because "
-            "of a foreign key; "
-            f"run SELECT undistribute_table({quote_regclass(name, have)}, cascade_via_foreign_keys := true), then rerun"
+            f"[CITUS_TABLE_IS_MANAGED_LOCAL] {strip_public_schema(name)} is a local table that Citus added to its "
+            "metadata because of a foreign key; to undo that, run SELECT "
+            f"undistribute_table({quote_regclass(name, have)}, cascade_via_foreign_keys := true), then rerun"
         )
 
 

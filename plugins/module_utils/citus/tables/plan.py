@@ -67,7 +67,7 @@ def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, 
             found = ", ".join(strip_public_schema(each) for each in members)
             raise Refused(
                 f"[CITUS_SHARD_COUNT_CONFLICT] citus_tables: {found} are colocated and need the same shard_count, but "
-                f"have {counts}"
+                f"are declared with the shard counts {counts}"
             )
         default = head in distributed and (distributed[head]["colocate_with"] or DEFAULT) == DEFAULT
         groups[name] = {"head": head, "default": default, "shards": counts[0] if counts else None}
@@ -142,32 +142,33 @@ def _find_differences_from_inventory(name, table: Table, groups: dict[str, Group
         undo = f"SELECT undistribute_table({quote_regclass(name, have)})"
         yield (
             f"[CITUS_TABLE_TYPE_MISMATCH] table {strip_public_schema(name)} is {kind}, but is declared as "
-            f"{table['type']} in citus_tables; run {undo}{again}"
+            f"{table['type']} in citus_tables; to make it a local table, run {undo}{again}"
         )
         return
     if table["type"] != "distributed":
         return
     if current["column"] != table["column"]:
         yield (
-            f"[CITUS_DISTRIBUTION_COLUMN_MISMATCH] {strip_public_schema(name)} is distributed by "
-            f"{current['column']}, but declared "
-            f"with {table['column']}; run SELECT alter_distributed_table({quote_regclass(name, have)}, "
-            f"distribution_column := {quote_literal(table['column'])})"
+            f"[CITUS_DISTRIBUTION_COLUMN_MISMATCH] {strip_public_schema(name)} is distributed by {current['column']}, "
+            f"but citus_tables declares the column {table['column']}; to redistribute the table, run SELECT "
+            f"alter_distributed_table({quote_regclass(name, have)}, distribution_column := "
+            f"{quote_literal(table['column'])})"
         )
     group = groups[name]
     first = _find_distributed_table_in_colocation_group(group["head"], groups, have)
     if name == first and group["shards"] and current["shards"] != group["shards"]:
         yield (
-            f"[CITUS_SHARD_COUNT_MISMATCH] {strip_public_schema(name)} has {current['shards']} shards, but is "
-            "declared with "
-            f"{group['shards']}; run SELECT alter_distributed_table({quote_regclass(name, have)}, shard_count := "
-            f"{group['shards']}, cascade_to_colocated := true)"
+            f"[CITUS_SHARD_COUNT_MISMATCH] {strip_public_schema(name)} has {current['shards']} shards, but "
+            f"citus_tables declares {group['shards']}; to change the shard count, run SELECT "
+            f"alter_distributed_table({quote_regclass(name, have)}, shard_count := {group['shards']}, "
+            "cascade_to_colocated := true)"
         )
     if name != first and have["tables"][first]["colocation"] != current["colocation"]:
         yield (
             f"[CITUS_TABLE_NOT_COLOCATED] {strip_public_schema(name)} is not colocated with "
-            f"{strip_public_schema(first)}; run SELECT "
-            f"alter_distributed_table({quote_regclass(name, have)}, colocate_with := {quote_regclass(first, have)})"
+            f"{strip_public_schema(first)}, although citus_tables declares them as colocated; to colocate them, run "
+            f"SELECT alter_distributed_table({quote_regclass(name, have)}, colocate_with := "
+            f"{quote_regclass(first, have)})"
         )
     elif name == first and not group["default"]:
         yield from _find_unwanted_colocation(name, groups, have)
@@ -181,9 +182,8 @@ def _find_unwanted_colocation(name, groups: dict[str, Group], have: Have):
         if same and head != groups[name]["head"] and other > name:
             yield (
                 f"[CITUS_COLOCATION_UNWANTED] {strip_public_schema(other)} is colocated with "
-                f"{strip_public_schema(name)}, but is declared "
-                f"separately; run SELECT alter_distributed_table({quote_regclass(other, have)}, colocate_with "
-                ":= 'none')"
+                f"{strip_public_schema(name)}, but citus_tables puts them in different colocation groups; to separate "
+                f"them, run SELECT alter_distributed_table({quote_regclass(other, have)}, colocate_with := 'none')"
             )
 
 
@@ -261,8 +261,9 @@ def collect_table_warnings(want: Want, have: Have) -> list[str]:
         )
     if leftovers:
         found.append(
-            "[CITUS_LEFTOVER_LOCAL_ROWS] the coordinator still stores unused rows from before these tables were "
-            f"distributed: {', '.join(text for _name, text in leftovers)}; to delete them, run "
+            "[CITUS_LEFTOVER_LOCAL_ROWS] the coordinator still stores unused local copies of the rows that these "
+            f"tables had before they were distributed: {', '.join(text for _name, text in leftovers)}; to delete "
+            "them, run "
             + "; ".join(
                 f"SELECT truncate_local_data_after_distributing_table({quote_regclass(name, have)})"
                 for name, _text in leftovers

@@ -156,8 +156,8 @@ def _find_postgres_cluster_port_conflicts(claims, found):
             if wanted_versions:
                 yield (
                     f"[HOST_POSTGRESQL_VERSION_MISMATCH] postgresql_version: {text}; Cistern does not migrate a "
-                    f"cluster to PostgreSQL {wanted_versions[0]}. Set postgresql_version to '{version}', or change "
-                    f"citus_cluster and {claim['variable']}"
+                    f"cluster to PostgreSQL {wanted_versions[0]}. Set postgresql_version to '{version}' to keep using "
+                    f"that cluster, or change citus_cluster and {claim['variable']} to create a separate one"
                 )
                 continue
             yield (
@@ -217,8 +217,8 @@ def _find_unit_file_conflicts(claims, found):
         file = found["units"].get(claim["unit"])
         if file and file["program"] != claim["program"]:
             yield (
-                f"[UNIT_FILE_OVERRIDDEN] {claim['label']}: {claims['host']} has a custom unit file, {file['path']}, "
-                f"which runs {file['program'] or 'nothing'} and overrides {claim['unit']} from "
+                f"[UNIT_FILE_OVERRIDDEN] {claim['label']}: {claims['host']} has a custom unit file, {file['path']}. "
+                f"That file runs {file['program'] or 'nothing'} and overrides {claim['unit']} from "
                 f"{claim.get('of', 'the package')}; stop the service and remove the file"
             )
 

@@ -83,8 +83,8 @@ def warn_if_primaries_share_machine(have: Have, members: list[Member], replica: 
         return []
     return [
         f"[CLUSTER_PRIMARIES_COLOCATED] {machines[replica].split()[0]} now hosts {len(colocated)} of {len(primaries)} "
-        "primaries. If it fails, there is no majority for a failover. The next run of playbooks/redis.yml moves a "
-        "primary to another machine"
+        "primaries. If that machine fails, the remaining primaries have no majority to authorize a failover. The next "
+        "run of playbooks/redis.yml moves a primary to another machine"
     ]
 
 

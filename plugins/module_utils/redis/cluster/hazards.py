@@ -98,8 +98,8 @@ def _find_risks_of_moving_slots(step: Step, want: Want, have: Have) -> Risks:
     missing = sorted({*users} - {*have["nodes"][step["to"]].get("users", users)})
     if missing:
         yield Risk(
-            f"[CLUSTER_USERS_MISSING] {host} lacks the ACL users {', '.join(missing)}. Their clients would lose "
-            "access to the slots that it receives.",
+            f"[CLUSTER_USERS_MISSING] {host} lacks the ACL users {', '.join(missing)}. Clients that log in as these "
+            "users would lose access to the slots that move to this node.",
             f"Declare them in redis_users, or create them on {host} and its replicas.",
             want["name"],
         )
@@ -109,7 +109,7 @@ def _find_risks_of_copying_functions(step: Step, want: Want, _have: Have) -> Ris
     if step["conflicts"]:
         yield Risk(
             f"[CLUSTER_FUNCTION_CONFLICT] The function libraries {', '.join(step['conflicts'])} differ between the "
-            f"primaries. Slots that move from {_get_host_for_endpoint(want, step['at'])} to "
+            f"primaries. Function calls on the slots that move from {_get_host_for_endpoint(want, step['at'])} to "
             f"{_get_host_for_endpoint(want, step['to'])} would run different code.",
             "Load the same version on all primaries with FUNCTION LOAD REPLACE.",
         )
@@ -144,10 +144,10 @@ def _find_risks_of_attaching_replica(step: Step, want: Want, have: Have) -> Risk
 def _find_risks_of_forgetting_node(step: Step, want: Want, _have: Have) -> Risks:
     if step.get("slots"):
         yield Risk(
-            f"[CLUSTER_SHARD_LOST] Node {step['id'][:8]} ({_get_host_for_endpoint(want, step['at'])}), the primary for "
-            f"{redis_slots.format_ranges(step['slots'])} of {want['name']}, is gone or has lost its nodes.conf, "
-            "and has no "
-            "replica. Reassigning the slots abandons their keys, except those that a running node still holds.",
+            f"[CLUSTER_SHARD_LOST] Node {step['id'][:8]} ({_get_host_for_endpoint(want, step['at'])}), the primary "
+            f"for {redis_slots.format_ranges(step['slots'])} of {want['name']}, is gone or has lost its nodes.conf. "
+            "It has no replica. If its slots are reassigned, their keys are lost, except for keys that a running node "
+            "still holds.",
             "Bring the node back with its data directory, or reassign the slots and run playbooks/redis_restore.yml.",
             want["name"],
         )

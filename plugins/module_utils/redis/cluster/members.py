@@ -101,10 +101,9 @@ def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endp
         if contested:
             raise LosesData(
                 f"[CLUSTER_SLOT_OWNERSHIP_CONFLICT] {hosts[endpoint]} is not a member of {cluster}, but claims "
-                f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(contested))} with a newer epoch. If it "
-                "joined, the current "
-                "owners would delete their keys in these slots. Reset it (FLUSHALL, then CLUSTER RESET HARD), or "
-                "remove it from the inventory group"
+                f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(contested))} with a higher config epoch "
+                "than their current owners. If it joined, these owners would delete their keys in these slots. Reset "
+                "the node (FLUSHALL, then CLUSTER RESET HARD), or remove it from the inventory group"
             )
         was_member = any(views[each]["id"] in view["knows"] for each in member_endpoints)
         serves = bool(slots) and all(owner[slot] == view["id"] for slot in slots)
@@ -120,17 +119,17 @@ def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endp
         ]
         if foreign:
             raise Refused(
-                f"[CLUSTER_FOREIGN_NODE] {hosts[endpoint]} belongs to another cluster, with "
+                f"[CLUSTER_FOREIGN_NODE] {hosts[endpoint]} belongs to another cluster, which includes "
                 f"{', '.join(sorted(foreign)[:3])}. Joining would merge the two clusters. Run CLUSTER RESET HARD on "
-                "it, or remove it from the inventory group"
+                f"{hosts[endpoint]}, or remove it from the inventory group"
             )
 
 
 def format_joining_node_has_keys_error(host: str, keys: int, cluster: str) -> str:
     return (
         f"[CLUSTER_JOINING_NODE_HAS_KEYS] {host} holds {keys} keys and is not a member of {cluster}: joining would "
-        "drop them. Remove it from the group, or stop it and move its data files and nodes.conf to another "
-        "directory. If the keys are not needed, delete them with FLUSHALL"
+        "delete these keys. Remove the host from the inventory group, or stop its Redis server and move its data "
+        "files and nodes.conf to another directory. If the keys are not needed, delete them with FLUSHALL"
     )
 
 

@@ -197,8 +197,9 @@ def _run_acl_save(client, path):
         client.execute_command("ACL", "SAVE")
     except redis_server.RedisError as error:
         raise RuntimeError(
-            f"[ACL_FILE_UNWRITABLE] the server cannot write {path} ({error}). Its directory must be writable for "
-            f"{redis_server.USER} and listed in the unit's ReadWritePaths, as /etc/redis is"
+            f"[ACL_FILE_UNWRITABLE] the server cannot write {path} ({error}). The file's directory must be writable "
+            f"for {redis_server.USER} and listed in ReadWritePaths of the systemd unit; /etc/redis meets both "
+            "conditions"
         ) from error
 
 
@@ -320,7 +321,8 @@ def wait_for_replica_link(client, seconds=60):
         if time.monotonic() > sync_deadline:
             raise TimeoutError(
                 f"[REDIS_SYNC_TIMEOUT] Synchronization with {state['of']} did not finish within "
-                f"{FULL_SYNC_TIMEOUT_SECONDS} s. If it keeps restarting, raise client-output-buffer-limit for replicas."
+                f"{FULL_SYNC_TIMEOUT_SECONDS} s. If the synchronization keeps restarting, raise "
+                "client-output-buffer-limit for replicas."
             )
         if state["syncs"]:
             until = time.monotonic() + seconds

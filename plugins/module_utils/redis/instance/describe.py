@@ -67,7 +67,10 @@ def describe_step(step: Step) -> str:
     if do == "write" and step.get("replicaof"):
         return f"[FILE_WRITE] write {step['path']} with replicaof {step['replicaof']}"
     if do == "write" and "appendonly" in step:
-        return f"[FILE_WRITE] write {step['path']}, keeping appendonly {step['appendonly']} in the file for now"
+        return (
+            f"[FILE_WRITE] write {step['path']}, keeping appendonly {step['appendonly']} in the file until the "
+            "running server has switched that setting"
+        )
     return FILE_AND_UNIT_MESSAGES[do].format(**step)
 
 

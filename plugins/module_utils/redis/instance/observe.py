@@ -230,8 +230,8 @@ def _read_running_server_state(want: Want, have: Have, text, link: Link):
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
-            f"[REDIS_WRONG_PROCESS] port {want['port']} is served by process {info['process_id']}, which is "
-            f"not {want['unit']}"
+            f"[REDIS_WRONG_PROCESS] port {want['port']} is served by process {info['process_id']}, which does not "
+            f"belong to the unit {want['unit']}"
         )
     databases = {
         int(name[2:]): value["keys"] for name, value in info.items() if name.startswith("db") and name[2:].isdigit()

@@ -116,9 +116,8 @@ def save_data_before_restart(client, unit, old: Settings, new: Settings, carry):
     except RuntimeError as error:
         log = logs.extract_last_lines(logs.read_file_tail(old["logfile"]) or systemd.read_journal_tail(unit))
         raise RuntimeError(
-            f"[REDIS_RESTART_UNSAFE] The server was not restarted: {strip_error_code(error)}. "
-            "It may reject writes until a save "
-            "succeeds. Fix the cause and rerun. Server log:\n" + "\n".join(log)
+            f"[REDIS_RESTART_UNSAFE] The server was not restarted: {strip_error_code(error)}. The server may reject "
+            "writes until a save succeeds. Fix the cause and rerun. Server log:\n" + "\n".join(log)
         ) from error
 
 

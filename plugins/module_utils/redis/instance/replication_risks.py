@@ -64,7 +64,7 @@ def _find_risks_of_starting_primary(want: Want, have: Have):
     if source and data_sets.determine_which_has_newer_data(files, replicas[source]) is Newest.UNCLEAR:
         yield Risk(
             f"[REDIS_PRIMARY_MAY_BE_STALE] The data of the replica ({own} on {source}) would replace the data files "
-            f"of the primary ({files} on {me}), which may be newer.",
+            f"of the primary ({files} on {me}), although the primary's files may be newer.",
             f"To keep the data of {me}, stop {source} first.",
             me,
         )

@@ -37,7 +37,7 @@ def find_risks_of_new_settings(_step: Step, want: Want, have: Have):
     if have["destination_has_data"]:
         yield Risk(
             f"[REDIS_DATA_PATH_IN_USE] The new data location in {have['wanted']['dir']} on {want['host']} already "
-            "contains keys, which the running server could overwrite.",
+            "contains data files with keys, which the running server could overwrite.",
             f"To load them, run `systemctl stop {want['unit']}` and rerun. Otherwise move those files away.",
         )
     if not data or not (have["keys"] if have["running"] else data["has_data"]):
@@ -72,8 +72,8 @@ def _find_risks_of_keyspace_change(subject, old, new, want, have):
     is_known = have["running"] or (have["data"]["exact"] and old["appendonly"] == "no")
     if int(new["databases"]) <= highest:
         yield Risk(
-            f"[REDIS_DATABASE_HAS_KEYS] databases is {new['databases']}, but {subject} uses database {highest} and "
-            "could not load it.",
+            f"[REDIS_DATABASE_HAS_KEYS] the setting `databases` is {new['databases']}, but {subject} uses database "
+            f"{highest}. With this setting, Redis could not load that database.",
             f"Set databases to at least {highest + 1}, or empty that database first.",
         )
     elif int(new["databases"]) < int(old["databases"]) and not is_known:

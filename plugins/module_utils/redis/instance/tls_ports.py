@@ -43,6 +43,6 @@ def _is_port_not_firewalled(address, port):
 def _format_unreachable_port_error(node):
     return (
         f"[TLS_PORT_UNREACHABLE] redis_tls: {node['address']} port {node['port']} is unreachable from this host, "
-        "although its plaintext port is reachable. Open it in the firewall between the deployment's hosts, or change "
-        "redis_tls_port"
+        "although the plaintext port at that address is reachable. Open the TLS port in the firewall between the "
+        "deployment's hosts, or change redis_tls_port"
     )

@@ -45,7 +45,7 @@ def _find_risk_of_removing_last_data_copy(_step: Step, want: Want, have: Have) -
         others = f"its primary has only {primary['keys']} keys" if primary["answers"] else "no primary responds"
         yield Risk(
             f"[REDIS_REMOVAL_LAST_COPY] {want['host'] or want['unit']} may hold data that no other instance of the "
-            f"deployment {name} has: it has {amount}, and {others}.",
+            f"deployment {name} has. This instance has {amount}, and {others}.",
             "Repair the deployment with playbooks/redis.yml first. A confirmed removal keeps the data files.",
             want["host"] or name,
         )

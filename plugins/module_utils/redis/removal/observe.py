@@ -116,7 +116,7 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
     )
     if present and present != deployment.get("tls", present):
         raise Refused(
-            f"[TLS_MIGRATION_IN_PROGRESS] redis_tls: {deployment['name']} is migrating from {present} to "
+            f"[TLS_MIGRATION_IN_PROGRESS] redis_tls: {deployment['name']} is migrating from the TLS mode {present} to "
             f"{deployment['tls']}. Nothing was removed. Run playbooks/redis.yml until the migration is complete, then "
             "rerun the removal."
         )

@@ -108,7 +108,8 @@ def validate_backup_fits_server(have: Have, found) -> None:
     if found["databases"] > databases:
         raise Refused(
             f"[RESTORE_TOO_FEW_DATABASES] the backup has keys in database {found['databases'] - 1}, but the server "
-            f"has only {databases} databases and would exit while loading it; raise databases first"
+            f"has only {databases} databases and would exit while loading the backup; raise the setting `databases` "
+            "first"
         )
 
 

@@ -30,8 +30,8 @@ def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted,
             return
         if time.monotonic() > deadline:
             raise TimeoutError(
-                f"[SENTINEL_RESET_TIMEOUT] Timed out {seconds} s after SENTINEL RESET: the Sentinel "
-                f"{'; '.join(problems)}"
+                f"[SENTINEL_RESET_TIMEOUT] The Sentinel has not reached the expected state {seconds} s after SENTINEL "
+                f"RESET: it {'; '.join(problems)}"
             )
         time.sleep(0.5)
 

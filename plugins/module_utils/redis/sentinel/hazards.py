@@ -17,8 +17,8 @@ def _find_duplicate_monitor_risks(step: Step, want: Want, have: Have):
         servers = {conf.get_primary(have["monitors"][name]), *have["knows"].get(name, {}).get("replica", [])}
         if servers.intersection(have["expected"][step["name"]]["replica"]):
             yield Risk(
-                f"[SENTINEL_MONITOR_NAME_CONFLICT] Sentinel already monitors the servers of {step['name']} as {name}. "
-                "A second monitor would cause conflicting failovers.",
+                f"[SENTINEL_MONITOR_NAME_CONFLICT] Sentinel already monitors the servers of {step['name']} under the "
+                f"master name {name}. Monitoring them under a second name would cause conflicting failovers.",
                 f"Set redis_sentinel_master_name: {name}. If no client uses that name, you can instead run "
                 f"`SENTINEL REMOVE {name}` on every Sentinel.",
             )

@@ -169,8 +169,8 @@ def _read_running_sentinel_state(want: Want, have: Have, reported, link: Link):
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
-            f"[SENTINEL_WRONG_PROCESS] the Sentinel port is served by process {info['process_id']}, which is not "
-            f"{want['unit']}"
+            f"[SENTINEL_WRONG_PROCESS] the Sentinel port is served by process {info['process_id']}, which does not "
+            f"belong to the unit {want['unit']}"
         )
     link.client = client
     have["running_version"] = info["redis_version"]
@@ -270,18 +270,20 @@ def look_up_current_primaries(want: Want, have: Have, names, seconds=30):
         if any("failover_in_progress" in each for each in all_flags):
             have["blocked"][each["name"]] = (
                 f"[SENTINEL_FAILOVER_IN_PROGRESS] A failover of {each['name']} is still in progress after {seconds} "
-                "s, so its monitor was not changed. Rerun when the failover has finished."
+                "s, so the Sentinel's settings for that primary were not changed. Rerun when the failover has "
+                "finished."
             )
         else:
             have["blocked"].pop(each["name"], None)
         state = seen["nodes"].get(decision.primary or "", {"answers": True})
         if decision.primary is None:
             have["unknown"][each["name"]] = (
-                f"[REDIS_PRIMARY_UNKNOWN] Cannot add the monitor {each['name']}: {strip_error_code(decision.why)}."
+                f"[REDIS_PRIMARY_UNKNOWN] The Sentinel cannot start monitoring {each['name']}: "
+                f"{strip_error_code(decision.why)}."
             )
         elif not state["answers"] and not want["check"]:
             have["unknown"][each["name"]] = (
-                f"[SENTINEL_PRIMARY_UNREACHABLE] Cannot add the monitor {each['name']}: its primary "
+                f"[SENTINEL_PRIMARY_UNREACHABLE] The Sentinel cannot start monitoring {each['name']}: the primary "
                 f"{decision.primary} is unreachable ({state['why']})."
             )
         else:
@@ -289,9 +291,9 @@ def look_up_current_primaries(want: Want, have: Have, names, seconds=30):
         monitor = have["monitors"].get(each["name"], {})
         if "ip" in monitor and not want["check"] and not _primary_accepts_new_credentials(each, monitor):
             have["blocked"][each["name"]] = (
-                f"[SENTINEL_AUTH_PASS_REJECTED] The primary of {each['name']} rejects the new credentials for "
-                "Sentinel, so its monitor was not changed. Rerun without --limit, so that the instances are updated "
-                "first."
+                f"[SENTINEL_AUTH_PASS_REJECTED] The primary of {each['name']} rejects the new credentials that the "
+                "Sentinel would log in with, so the Sentinel's settings were not changed. Rerun without --limit, so "
+                "that the Redis instances are updated first."
             )
 
 

@@ -31,6 +31,6 @@ def validate_settings(want: Want, have: Have) -> None:
             if known != each["auth_pass"] and each["name"] not in have["blocked"]:
                 raise Refused(
                     f"[SENTINEL_LOG_FILE_REQUIRED] Sentinel {version} logs the redis_password of {each['name']} when "
-                    "Cistern configures it, and the password cannot be masked in the systemd journal. Set "
+                    "Cistern configures the Sentinel, and the password cannot be masked in the systemd journal. Set "
                     "redis_sentinel_log_file to a file path."
                 )

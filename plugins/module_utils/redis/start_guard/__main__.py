@@ -92,7 +92,10 @@ class Guard:
                 self.log(f"[REDIS_START_DELAYED] Waiting to start Redis. {decision.reason}")
             time.sleep(POLL_SECONDS)
             request = new if (new := state.consume_start_override_file(self.unit)) is not None else request
-        self.log(f"[REDIS_START_OVERRIDDEN] Starting {self.unit} without comparing its data with the other members.")
+        self.log(
+            f"[REDIS_START_OVERRIDDEN] Starting {self.unit} without comparing its data with that of the other Redis "
+            "instances in the deployment."
+        )
         self.make_safety_copy(is_confirmed=True)
         return True
 
@@ -168,8 +171,8 @@ class Guard:
         files = data_files.inspect_rdb_and_aof_files(self.settings)
         if files["free_bytes"] < 2 * sum(files["files"].values()):
             self.log(
-                "[REDIS_DATA_NOT_KEPT] The previous data files are not kept, because a copy would leave no disk "
-                "space for a snapshot."
+                "[REDIS_DATA_NOT_KEPT] No copy of the previous data files is kept, because it would leave Redis no "
+                "disk space to save an RDB snapshot."
             )
         elif message := data_files.make_safety_copy(self.settings, "confirmed" if is_confirmed else "automatic"):
             self.log(message)

@@ -35,7 +35,7 @@ def _find_risks_of_attaching_replica(step: Step, want: Want, have: Have):
         hosts = topology.map_endpoints_to_hosts(want["deployment"])
         yield Risk(
             f"[SWITCHOVER_INSTANCE_DIVERGED] {hosts[endpoint]} is not a replica of {hosts[primary]} and may hold "
-            "writes of its own.",
+            "writes that the primary lacks.",
             "Run playbooks/redis.yml first, which reports the data that this server would lose as a replica.",
         )
 

@@ -174,7 +174,7 @@ def _select_sentinel_to_run_failover(deployment: Deployment, have: Have, needed)
         elif unknown := [each for each, seen in state["knows"].items() if each not in hosts and _is_healthy(seen)]:
             problems.append(
                 f"[SENTINEL_UNKNOWN_REPLICA] {name} could promote {', '.join(unknown)}, which is not in the "
-                "inventory; stop that replica and run SENTINEL RESET, or add it to the inventory"
+                "inventory; stop that replica and run SENTINEL RESET, or add the replica to the inventory"
             )
         elif unseen:
             problems.append(

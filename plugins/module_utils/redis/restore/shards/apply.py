@@ -162,8 +162,9 @@ class Restore:
             self._expires += source.client.info("keyspace").get("db0", {}).get("expires", 0)
             if conflict := self._sender.copy_functions(source.client, "REPLACE" if step["part"] else "FLUSH"):
                 self.report(
-                    f"[RESTORE_FUNCTION_CONFLICT] The function libraries of {part.get('host')} conflict with those of "
-                    f"another shard and were not restored ({conflict}). Load them with FUNCTION LOAD."
+                    f"[RESTORE_FUNCTION_CONFLICT] The function libraries in the backup of {part.get('host')} conflict "
+                    f"with those in the backup of another shard and were not restored ({conflict}). Load them with "
+                    "FUNCTION LOAD."
                 )
             self._sent += self._sender.copy_keys_to_cluster(source.client, part["slots"])
             self._sender.compare_sampled_values_with_backup(source.client, part["slots"])

@@ -113,9 +113,9 @@ def validate_backup_fits_maxmemory(want: Want, have: Have, memory: list[int]) ->
         if limit and needed > limit:
             host = want["hosts"][endpoint]
             raise Refused(
-                f"[RESTORE_EXCEEDS_MAXMEMORY] the keys for {host} need about {int(needed) >> 20} MiB of memory, "
-                f"but maxmemory is {limit >> 20} MiB, so some would be evicted or rejected; raise maxmemory first, or "
-                "restore fewer keys"
+                f"[RESTORE_EXCEEDS_MAXMEMORY] the keys for {host} need about {int(needed) >> 20} MiB of memory, but "
+                f"maxmemory is {limit >> 20} MiB, so some keys would be evicted or rejected; raise maxmemory first, "
+                "or restore fewer keys"
             )
 
 
