@@ -176,7 +176,7 @@ def _select_sentinel_to_run_failover(deployment: Deployment, have: Have, needed)
         ]:
             problems.append(
                 f"[SENTINEL_UNKNOWN_REPLICA] {name} could promote {', '.join(unknown)}, which is not in the "
-                "inventory; stop that replica and run SENTINEL RESET, or add it to the inventory"
+                "inventory; stop that replica and run SENTINEL RESET, or add the replica to the inventory"
             )
         elif unseen:
             problems.append(
