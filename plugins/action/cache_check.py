@@ -72,7 +72,8 @@ class ActionModule(InventoryCheck):
     def _describe_citus_coordinator(self):
         """Return the Citus coordinator's connection options, {host, port, name, ca}, or {} without a coordinator.
 
-        With high availability, `host` and `port` are libpq's comma-separated lists of the members of group 0.
+        With high availability, `host` and `port` are libpq's comma-separated lists of the coordinator's primary and
+        standbys.
         """
         names = self.inventory.groups["citus_coordinator"]
         if not names:

@@ -62,7 +62,7 @@ class ActionModule(InventoryCheck):
             errors += self.find_hosts_that_skipped_role(names, self._get_observation_variable_name())
             if not errors:
                 endpoints = self._describe_cluster(nodes, options, removed, claims)["nodes"]
-                errors = self._check_groups(nodes, options, endpoints)
+                errors = self._check_ha_groups_and_patroni_versions(nodes, options, endpoints)
             if not errors:
                 errors, lost = self._check_nodes_for_lost_data(endpoints)
             # Operations do not change etcd, and their plays lack the hosts that are only etcd members.
@@ -114,7 +114,7 @@ class ActionModule(InventoryCheck):
         }
 
     def _plan_etcd(self, members, reports, nodes):
-        """Return (the plan for the etcd cluster, errors)."""
+        """Plan the etcd cluster's changes and check that a CA key can sign its certificates. Return (plan, errors)."""
         confirm = [str(name).strip() for name in check_type_list(self._task.args.get("confirm") or [])]
         # Patroni ignores a recreated cluster that has the previous ID and a lower Raft term.
         plan, errors = etcd.plan_cluster(members, reports, confirm, uuid.uuid4().hex)
@@ -162,8 +162,8 @@ class ActionModule(InventoryCheck):
     def _collect_node_reports(self, endpoints):
         return {host: each["node"] for host, each in self._collect_observations(endpoints).items() if each.get("node")}
 
-    def _check_groups(self, nodes, options, endpoints):
-        """Return the errors in the members and Patroni packages of a cluster with high availability."""
+    def _check_ha_groups_and_patroni_versions(self, nodes, options, endpoints):
+        """Return the errors in a high availability cluster's primaries, standbys and installed Patroni versions."""
         if not nodes[0].has_ha():
             return []
         reports = self._collect_node_reports(endpoints)
@@ -209,7 +209,8 @@ class ActionModule(InventoryCheck):
     def _select_health_check_host(self, nodes):
         """Return the host that runs the final health check of the Citus cluster, or "" to skip the check.
 
-        The check runs if this run applies the Citus tasks, or if a node has a problem that the role cannot repair.
+        The check runs if this run applies the Citus tasks, or if a node has a health problem that the Citus role cannot
+        repair.
         """
         hosts = self.vars["ansible_play_hosts_all"]
         observed = [self.inventory.get_registered_result(name, self._get_observation_variable_name()) for name in hosts]

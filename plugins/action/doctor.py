@@ -50,7 +50,8 @@ class ActionModule(ReportingAction):
 def _extract_host_diagnostics(result):
     """Return a host's diagnostic data from its doctor_probe result, or {state, why} if the probe failed.
 
-    Adds `clock`: the lower and upper bound of the host's clock offset from the controller, in seconds.
+    The data gains the key `clock`: the minimum and maximum seconds by which the host's clock may be ahead of the
+    controller's.
     """
     if "evidence" not in result:
         state = "unreachable" if result.get("unreachable") else "failed"

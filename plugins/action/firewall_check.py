@@ -61,7 +61,10 @@ class ActionModule(InventoryCheck):
         return firewall_ports.validate_firewall_variables(hosts, options), [], build_result
 
     def _read_etcd_members(self):
-        """Return {host: member} if Cistern provisions etcd. citus_check reports the errors in its variables."""
+        """Return {host: etcd member settings}, or {} if Cistern does not provision etcd.
+
+        Errors in the etcd variables are ignored here, because the citus_check action reports them.
+        """
         nodes = self._groups["citus"] if self._groups["citus_etcd"] else []
         has_ha = any(self.inventory[name].get_optional_boolean("citus_ha") for name in nodes)
         return {member["name"]: member for member in etcd.read_members(self.inventory)[0]} if has_ha else {}
@@ -168,7 +171,7 @@ def _list_deployment_hosts(deployments):
 
 
 def _list_pg_hba_client_networks(node):
-    """Return the client networks that pg_hba.conf allows in addition to the nodes."""
+    """Return the client networks that pg_hba.conf admits, apart from the addresses of the Citus nodes themselves."""
     rules = [rule for rule in node.values.get("citus_hba") or [] if isinstance(rule, dict)]
     allowed = [rule["address"] for rule in rules if rule.get("address") and rule.get("method") != "reject"]
     users = [user for user in node.values.get("citus_users") or [] if isinstance(user, dict)]

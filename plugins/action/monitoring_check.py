@@ -220,7 +220,7 @@ class ActionModule(InventoryCheck):
 
 
 def _select_tls_address(instance, bind):
-    """Return the address at which the exporter connects to Redis over TLS: one that the certificate covers."""
+    """Return the address at which the exporter connects to Redis over TLS. The server's certificate must list it."""
     return monitoring_host.format_url_host_from_bind_addresses(
         bind if all(map(is_loopback, bind)) else [str(instance.get_address())]
     )

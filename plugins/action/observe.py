@@ -59,7 +59,8 @@ CHANGE_PREDICATES = {
 def _select_health_checks(args, task_vars):
     """Return the observe module's health check options for this host.
 
-    Only one host in each deployment runs the health check. It checks all members, even those excluded by --limit.
+    Only one host in each deployment runs the health check. That host checks every server of the deployment, even those
+    excluded by --limit.
     """
     host, batch = task_vars["inventory_hostname"], task_vars["ansible_play_batch"]
     options: dict = {}

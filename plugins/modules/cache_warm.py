@@ -244,7 +244,7 @@ def _finish_timed_out_job(module, directory, name):
 def create_state_directory(directory):
     """Create the directory for an instance's cache warming state, with the same owner as its parent directory.
 
-    Both directories are private, because the saved progress contains key names.
+    Other users cannot read either directory, because the saved progress contains Redis key names.
     """
     if not os.path.isdir(directory):
         directories.make_directory(os.path.dirname(directory), 0o700)
@@ -256,7 +256,7 @@ def create_state_directory(directory):
 def _try_start_job(job, directory, until):
     """Start a cache warming job and return its ID.
 
-    If another job is running, retry until the time.monotonic() value `until`, and then return None.
+    While another job is running, keep retrying. Give up and return None when time.monotonic() reaches `until`.
     """
     while True:
         try:

@@ -84,7 +84,7 @@ def _hash_file(path):
 
 
 def plan_data_file_changes(files, gid, have):
-    """Return the steps that write, remove or fix the permissions of cache warming source files.
+    """Return the steps that write or remove cache warming source files, or fix their permissions.
 
     A step is (action, cache key family).
     """

@@ -161,7 +161,7 @@ def wait_for_metadata_sync(connection, seconds=60):
 
 
 def cancel_node_drain(connection, want: Want):
-    """Cancel the shard moves and allow shards on the draining nodes again, so that new tables use those nodes."""
+    """Cancel the shard moves off the nodes being drained, and let those nodes receive shards of new tables again."""
     citus_moves.cancel_rebalance(connection)
     found = citus_cluster.read_nodes(connection)
     for node in want["nodes"]:

@@ -73,7 +73,10 @@ QUIET_SECONDS = 10
 
 
 def report_active_login_role(module):
-    """Finish the module run, reporting which of the application's two alternating PostgreSQL logins is in use."""
+    """Exit the module, reporting which PostgreSQL login role the application currently uses.
+
+    The application has two login roles, and each password rotation switches to the other one.
+    """
     params = module.params
     connection = citus_sql.connect_to_local_server(params)
     have = citus_roles.read_role_login_state(connection, params["roles"], params["password"])

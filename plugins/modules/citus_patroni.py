@@ -51,7 +51,7 @@ steps: {description: "Actions that were taken, or would be taken in check mode."
 """
 
 
-def plan_start(want, have, _candidate):
+def plan_patroni_start(want, have, _candidate):
     if have["patroni"]["is_managed"]:
         return []
     if want["patroni"]["is_primary"]:
@@ -81,7 +81,7 @@ def plan_switchover(want, have, candidate):
     return [(text, lambda want: apply.switch_over(want, candidate))]
 
 
-def plan_rebuild(want, have, _candidate):
+def plan_standby_rebuild(want, have, _candidate):
     leader = _read_unpaused_group(want, have).leader
     if leader in ("", want["host"]):
         problem = "is the primary" if leader else "may have the newest data, because its group has no primary"
@@ -103,41 +103,44 @@ def _read_unpaused_group(want, have):
     return group
 
 
-def plan_pause(_want, have, _candidate):
+def plan_failover_pause(_want, have, _candidate):
     is_needed = have["patroni"]["is_running"] and not (have["patroni"]["settings"] or {}).get("pause")
     return [("[CITUS_PATRONI_PAUSE] disable automatic failover in the group", apply.pause_group)] if is_needed else []
 
 
-def plan_detach(_want, have, _candidate):
+def plan_stopping_only_patroni(_want, have, _candidate):
     step = ("[CITUS_PATRONI_DETACH] stop Patroni and leave PostgreSQL running", apply.detach_member)
     return [step] if have["patroni"]["is_managed"] else []
 
 
-def plan_stop(want, have, _candidate):
+def plan_stopping_patroni_and_postgresql(want, have, _candidate):
     is_needed = have["patroni"]["is_managed"] or apply.has_patroni_configuration(want)
     return [("[UNIT_STOP] stop Patroni and PostgreSQL", apply.stop_patroni_and_server)] if is_needed else []
 
 
-def plan_set_aside(want, have, candidate):
+def plan_renaming_standby_data_dir(want, have, candidate):
     step = (f"[RESTORE_STANDBY_DATA_KEPT] rename {want['data_dir']} to <data>.before-<time>", set_standby_data_aside)
-    return [*plan_stop(want, have, candidate), *([step] if have["data"]["has_files"] else [])]
+    return [
+        *plan_stopping_patroni_and_postgresql(want, have, candidate),
+        *([step] if have["data"]["has_files"] else []),
+    ]
 
 
-def plan_expire(_want, have, _candidate):
+def plan_wait_for_member_expiry_in_etcd(_want, have, _candidate):
     step = ("[CITUS_PATRONI_EXPIRE] wait until the stopped member has expired in etcd", apply.detach_member)
     return [] if have["patroni"]["is_managed"] else [step]
 
 
 # Each function returns a list of (description, function that applies the step), or raises Refused.
 PLANNERS = {
-    "start": plan_start,
+    "start": plan_patroni_start,
     "switchover": plan_switchover,
-    "rebuild": plan_rebuild,
-    "pause": plan_pause,
-    "detach": plan_detach,
-    "stop": plan_stop,
-    "set_aside": plan_set_aside,
-    "expire": plan_expire,
+    "rebuild": plan_standby_rebuild,
+    "pause": plan_failover_pause,
+    "detach": plan_stopping_only_patroni,
+    "stop": plan_stopping_patroni_and_postgresql,
+    "set_aside": plan_renaming_standby_data_dir,
+    "expire": plan_wait_for_member_expiry_in_etcd,
 }
 SPEC = {
     "node": {"type": "dict", "required": True, "options": NODE},

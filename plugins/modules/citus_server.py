@@ -130,8 +130,9 @@ SPEC = {
 def select_restart_steps(steps: list[Step], reports_only, has_patroni=False) -> list[Step]:
     """Return the planned steps to run when PostgreSQL restarts, or [] if no restart is planned.
 
-    Reload steps are omitted, except with Patroni, which keeps running and must reread its own file.
-    If `reports_only` is true (check mode), only the restart step is returned.
+    A restart makes reload steps unnecessary, so they are omitted. With Patroni they are kept, because Patroni itself is
+    not restarted and must reread its configuration. If `reports_only` is true (check mode), only the restart step is
+    returned.
     """
     if not any(step["do"] == "restart" for step in steps):
         return []
@@ -174,7 +175,7 @@ def revert_postgresql_settings(module):
 
 
 def finish_patroni_start(module, want):
-    """Wait for a member whose Patroni was stopped, then apply the changes that need a running Patroni."""
+    """Wait until a node is ready after Patroni has started on it, then apply the changes that need Patroni running."""
     patroni.wait_until_member_is_ready(want)
     want, have = inspect_node(module.params)
     steps = [step for step in plan_server_changes(want, have) if step["do"] in ("reload", "store settings")]

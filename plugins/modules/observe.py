@@ -196,7 +196,10 @@ PARTS = {
 
 
 def inspect_components(params, check):
-    """Return {component: report}. Only the primary among the Citus coordinators reports on the cluster."""
+    """Inspect the requested components of this host, such as Redis or Citus, and return {component: report}.
+
+    A Citus standby skips the reports on cluster membership, tables, users and extensions.
+    """
     reports: dict = {}
     for name, inspect in PARTS.items():
         is_standby = reports.get("node", {}).get("member", {}).get("role") == "standby"

@@ -97,7 +97,7 @@ class TaskVariableSource:
         return self.current["hostvars"].raw_get(name)
 
     def get_registered_variables(self, name):
-        """Return a host's registered results and the variables from set_fact."""
+        """Return a host's registered task results and its set_fact variables."""
         return self._manager._nonpersistent_fact_cache.get(name, {})
 
     def read_file(self, path):

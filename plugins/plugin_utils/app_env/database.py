@@ -18,7 +18,10 @@ FAILOVER_OPTIONS = (
 
 
 def list_coordinators(cluster):
-    """Return the nodes that can be the coordinator: with high availability, all members of group 0 that stay."""
+    """Return the nodes that an application may connect to as the Citus coordinator.
+
+    With high availability, these are the coordinator's primary and standbys, except those being removed.
+    """
     members = cluster["nodes"] if cluster.get("ha") else []
     present = [node for node in members if node["is_coordinator"] and node["state"] == "present"]
     return present or [cluster["coordinator"]]

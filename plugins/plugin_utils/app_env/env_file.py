@@ -67,7 +67,7 @@ def find_env_variable_errors(hosts, inventory, deployments, baseline, cluster=No
 
 
 def _group_hosts_by_env_file(hosts, inventory):
-    """Return {(machine, path): the application hosts that use this file}."""
+    """Return {(machine, .env file path): the application hosts that use that .env file}."""
     hosts_by_file: dict = {}
     for host in hosts:
         try:

@@ -51,7 +51,7 @@ def read_app_env_settings(inventory, host) -> tuple[dict, dict]:
 
 
 def find_unknown_variables(variables, role):
-    """Yield an error for each variable that starts with the role's name and is not one of its options."""
+    """Yield an error for each variable that has the role's name as its prefix but is not an option of the role."""
     known = role_files.load_role_argument_spec(role)
     for name in variables.select_user_defined_variables(role):
         if name not in known:

@@ -28,7 +28,7 @@ def select_deployment(name, policies):
 def resolve_cache_warming_request(policies, deployment, names):
     """Select the deployment and the cache key families to warm, and return {deployment, families, errors}.
 
-    `deployment` is cistern_target, and `names` is the comma-separated cache_warm_families.
+    `deployment` is the value of cistern_target. `names` is the value of cache_warm_families, a comma-separated list.
     """
     known = {name: select_key_families_with_warming(policy["families"]) for name, policy in policies.items()}
     known = {name: families for name, families in known.items() if families}

@@ -13,7 +13,7 @@ def format_size(number):
 
 
 def format_percentage(part, total):
-    """Format part/total as a percentage. A value that is only close to 0% or 100% is not rounded to it."""
+    """Format part/total as a percentage. Rounding never turns a value into exactly 0% or 100%."""
     if not total:
         return "-"
     percent = 100 * part / total
@@ -23,7 +23,7 @@ def format_percentage(part, total):
 
 
 def format_duration(number):
-    """Format a duration in its two largest units."""
+    """Format a number of seconds using its two largest units, such as hours and minutes."""
     number = int(number)
     parts = [(number // 86400, "d"), (number % 86400 // 3600, "h"), (number % 3600 // 60, "min"), (number % 60, "s")]
     words = [f"{value} {unit}" for value, unit in parts if value]

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 
 
 def select_scanned_hosts(reported):
-    """Return one host per Redis shard that scanned its keys, so that the cache report counts no key twice.
+    """From the hosts that ran a key scan, select one per Redis shard, so that the cache report counts no key twice.
 
     `reported` is {host: result of the cache_report module}. A deployment that is not a Redis Cluster is one shard.
     """

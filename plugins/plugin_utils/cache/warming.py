@@ -27,7 +27,10 @@ SPAN = rf"(?:\d+(?:\.\d+)?\s*{UNIT}?\s*)+"
 
 
 def validate_warming(family, pattern):
-    """Yield the errors in a cache key family's warming settings. `pattern` is its parsed key, or None if invalid."""
+    """Yield the errors in a cache key family's warming settings.
+
+    `pattern` is the family's parsed key pattern, or None if that pattern is invalid.
+    """
     warm = family["warm"]
     if warm is None:
         return
@@ -158,7 +161,10 @@ def validate_rate_and_memory_limits(host):
 
 
 def validate_source_database_settings(host, policy, cluster):
-    """Yield the errors in a host's cache_warm_database and password, if any key family is warmed by an SQL query."""
+    """Yield the errors in a host's settings for the cache warming database (cache_warm_database and its password).
+
+    The settings are checked only if a cache key family is warmed by an SQL query.
+    """
     families = policy["families"].items()
     queried = [name for name, each in families if isinstance(each["warm"], dict) and "sql" in each["warm"]]
     if not queried:

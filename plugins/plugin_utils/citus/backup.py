@@ -99,7 +99,7 @@ CALENDARS = {"full": False, "differential": False, "restore_point": False, "veri
 
 
 def validate_backup(node, data_dir):
-    """Yield the errors in a node's citus_backup that type validation does not catch."""
+    """Yield the errors in a node's citus_backup variable that the argument specification does not detect."""
     declared = node.values.get(NAME)
     if not isinstance(declared, dict) or not declared:
         return

@@ -29,7 +29,7 @@ PACKAGE = r"[a-z0-9]([a-z0-9.+-]|\{postgresql\})+"
 
 
 def apply_user_defaults(users, client_networks):
-    """Return the entries of citus_users, each with name, password, access, state and networks."""
+    """Return the entries of citus_users with defaults filled in, as [{name, password, access, state, networks}]."""
     defaults = {"password": "", "access": "read_only", "state": "present", "networks": client_networks or []}
     return [{**defaults, **user} for user in users or []]
 

@@ -92,7 +92,8 @@ def _describe_unverifiable_empty_node(host, peers):
 def _find_risks_blocking_provisioning(_step, want, reports):
     """Return the signs of lost Citus data that must stop a provisioning run.
 
-    Missing shards are left out, because the operator must still be able to change settings while shards are missing.
+    Missing shards do not stop the run, because the operator must still be able to change settings while shards are
+    missing.
     """
     return [
         risk
@@ -104,8 +105,8 @@ def _find_risks_blocking_provisioning(_step, want, reports):
 def _find_risks_blocking_maintenance(_step, want, reports):
     """Return the signs of lost Citus data that must stop a node removal, upgrade or password rotation.
 
-    cistern_confirm cannot override them. The operator must restore the data first, while the nodes and versions still
-    match the backup.
+    cistern_confirm cannot override these errors. The operator must restore the data first, while the nodes and versions
+    still match the backup.
     """
     return [risk._replace(target=None) for risk in _find_data_loss_risks(want["nodes"], reports)]
 

@@ -26,7 +26,7 @@ NO_CHANGES: dict = {"is_due": False}
 
 
 def read_members(inventory):
-    """Return (members, errors) for the group citus_etcd."""
+    """Read and validate the variables of the hosts in the inventory group citus_etcd. Return (etcd members, errors)."""
     options, members, errors = role_files.load_role_argument_spec("etcd"), [], []
     machines = {name: inventory.get_ssh_address_and_port(name) for name in inventory.groups["citus_etcd"]}
     for name, machine in machines.items():
@@ -37,7 +37,7 @@ def read_members(inventory):
 
 
 def describe_member(name, address, values):
-    """Return an entry of `members`. `values` has the host's etcd_* variables."""
+    """Return an etcd member's name, address, ports and URLs. `values` contains the host's etcd_* variables."""
     member: dict = {"name": name, "address": str(address)}
     host = f"[{address}]" if ":" in str(address) else address
     for kind, default in DEFAULT_PORTS.items():
@@ -47,7 +47,10 @@ def describe_member(name, address, values):
 
 
 def validate_members(members, machines):
-    """Yield the errors in the members' names, addresses and ports. `machines` is {name: machine}."""
+    """Yield the errors in the etcd members' names, addresses and ports.
+
+    `machines` is {member name: the machine that the member runs on}.
+    """
     seen: dict = {}
     for member in members:
         name, address, ports = member["name"], member["address"], {member["client_port"], member["peer_port"]}
@@ -73,16 +76,19 @@ def validate_members(members, machines):
 
 
 def plan_cluster(members, reports, confirm, new_cluster_id):
-    """Return (plan, errors). `new_cluster_id` is a unique string, which is used if the cluster must be created."""
+    """Plan the changes that make the etcd cluster match the inventory, and return (plan, errors).
+
+    `new_cluster_id` is a unique string that identifies the cluster if it must be created.
+    """
     excluded = [each["name"] for each in members if each["name"] not in reports]
     empty = [name for name, report in reports.items() if not report["has_data"]]
     is_new = len(empty) == len(members)
     want = {"members": members, "empty": empty, "confirm": confirm}
     listed: list = next((report["members"] for report in reports.values() if report["members"]), [])
-    errors = [text for name, report in reports.items() for text in _check_host(name, report)]
-    errors += _check_identities(members, reports, listed)
+    errors = [text for name, report in reports.items() for text in _check_etcd_version_and_ports(name, report)]
+    errors += _check_members_with_data_are_registered(members, reports, listed)
     if empty and not is_new:
-        errors += _check_join(want, reports, listed, excluded)
+        errors += _check_empty_members_can_join(want, reports, listed, excluded)
     if not any(report["differs"] for report in reports.values()):
         return NO_CHANGES, errors
     may_remove = bool(empty or confirm) and not is_new
@@ -97,7 +103,7 @@ def plan_cluster(members, reports, confirm, new_cluster_id):
     }, errors
 
 
-def _check_host(name, report):
+def _check_etcd_version_and_ports(name, report):
     version = tuple(map(int, re.findall(r"\d+", report["version"].rpartition(":")[2])[:2]))
     if version < MINIMUM_VERSION and (version or report["release"] in RELEASES_WITH_OLD_ETCD):
         yield (
@@ -112,7 +118,7 @@ def _check_host(name, report):
         )
 
 
-def _check_identities(members, reports, listed):
+def _check_members_with_data_are_registered(members, reports, listed):
     urls = {each["peer_url"] for each in listed}
     for member in members:
         if urls and member["peer_url"] not in urls and reports.get(member["name"], {}).get("has_data"):
@@ -123,8 +129,8 @@ def _check_identities(members, reports, listed):
             )
 
 
-def _check_join(want, reports, listed, excluded):
-    """Yield the reasons why the members without data cannot join an existing cluster."""
+def _check_empty_members_can_join(want, reports, listed, excluded):
+    """Yield the reasons why etcd members with an empty data directory cannot join the existing etcd cluster."""
     names = ", ".join(want["empty"])
     holders = [report for report in reports.values() if report["has_data"]]
     if not holders:

@@ -32,7 +32,7 @@ MANAGED_BY_PATRONI = re.compile(r"cluster_name|hot_standby|synchronous_standby_n
 
 
 def split_into_groups(nodes):
-    """Return the members of each group as a list of lists, with the coordinator's group first."""
+    """Split the nodes into Citus groups (a primary and its standbys). Return a list of lists, coordinator first."""
     groups: dict = {}
     for node in nodes:
         groups.setdefault(node["host"] if node.get("group") is None else node["group"], []).append(node)
@@ -40,19 +40,20 @@ def split_into_groups(nodes):
 
 
 def select_primaries(nodes, reports):
-    """Return the primary of each group, with the coordinator first. Its `state` is that of the whole group.
+    """Return the primary of each Citus group (a primary and its standbys), with the coordinator first.
 
-    If no inspected member runs as a primary, this is a member of a Patroni group that --limit excludes, or else the
-    member that holds the data or, in a new group, the first one.
+    Each result's `state` is "absent" only if the whole group is being removed. If no inspected node of a group runs as
+    a primary, the first of these is returned instead: a node of a Patroni-managed group that --limit excludes, the node
+    that holds the data, or the group's first node.
     """
 
-    def get_member(node):
+    def get_patroni_member_state(node):
         return reports.get(node["host"], {}).get("member") or {}
 
-    managed_groups = {node["group"] for node in nodes if get_member(node).get("is_managed")}
+    managed_groups = {node["group"] for node in nodes if get_patroni_member_state(node).get("is_managed")}
 
-    def rank(node):
-        member = get_member(node)
+    def rank_as_primary_candidate(node):
+        member = get_patroni_member_state(node)
         is_managed, has_data = bool(member.get("is_managed")), bool(member.get("has_databases"))
         return (
             is_managed and member["role"] == "primary",
@@ -64,17 +65,23 @@ def select_primaries(nodes, reports):
         )
 
     return [
-        {**max(members, key=rank), "state": "present" if _list_present(members) else "absent"}
+        {
+            **max(members, key=rank_as_primary_candidate),
+            "state": "present" if _list_nodes_not_being_removed(members) else "absent",
+        }
         for members in split_into_groups(nodes)
     ]
 
 
-def _list_present(members):
+def _list_nodes_not_being_removed(members):
     return [node for node in members if node["state"] == "present"]
 
 
 def select_registered_endpoints(nodes, reports):
-    """Return the primaries with the addresses that the coordinator has for their groups, which lag after a failover."""
+    """Return each Citus group's primary, with the address and port that pg_dist_node lists for the group.
+
+    Shortly after a failover, pg_dist_node may still list the previous primary's address.
+    """
     primaries = select_primaries(nodes, reports)
     registered = _read_registered_groups(primaries, reports)
     for primary, members in zip(primaries, split_into_groups(nodes)):
@@ -84,13 +91,13 @@ def select_registered_endpoints(nodes, reports):
 
 
 def _read_registered_groups(primaries, reports):
-    """Return {endpoint: group} from the coordinator's pg_dist_node."""
+    """Return {node endpoint: Citus group number} from the coordinator's pg_dist_node."""
     metadata = reports.get(primaries[0]["host"], {}).get("metadata") or {"nodes": []}
     return {format_endpoint(node): node["group"] for node in metadata["nodes"]}
 
 
 def find_member_errors(nodes, reports, may_restart):
-    """Return the reasons why the inspected hosts cannot form the groups of the inventory.
+    """Return the reasons why the inspected hosts cannot become the primaries and standbys that the inventory lists.
 
     `may_restart` is whether citus_restart_policy allows the restart that puts a running server under Patroni.
     """
@@ -124,7 +131,7 @@ def find_member_errors(nodes, reports, may_restart):
 
 
 def _check_group(primary, members, found):
-    present = [node["host"] for node in _list_present(members)]
+    present = [node["host"] for node in _list_nodes_not_being_removed(members)]
     is_known = found.get(primary, {}).get("role") == "primary"
     missing = [host for host in present if host not in found]
     if missing and not is_known and not all(member["is_managed"] for member in found.values()):
@@ -174,7 +181,10 @@ def check_patroni_version(host, version):
 
 
 def validate_high_availability(nodes, options, etcd_hosts):
-    """Yield (error, affected hosts) for the inventory of a cluster with citus_ha. `nodes` are node.Node objects."""
+    """Validate the inventory of a Citus cluster that sets citus_ha, and yield (error, affected hosts).
+
+    `nodes` are node.Node objects.
+    """
     groups: dict = {}
     for node in nodes:
         yield from ((text, [node.name]) for text in _validate_member(node, options))
@@ -189,7 +199,7 @@ def validate_high_availability(nodes, options, etcd_hosts):
                 names,
             )
         for name in PATRONI_PARAMETERS:
-            if len({str(_merge_layers(node).get(name)) for node in present}) > 1:
+            if len({str(_merge_postgresql_config_variables(node).get(name)) for node in present}) > 1:
                 yield (
                     f"[CITUS_SETTING_DIFFERS_IN_GROUP] {name}: must be the same on a primary and its standbys. "
                     "Set it in citus_config or citus_group_config",
@@ -206,7 +216,7 @@ def validate_high_availability(nodes, options, etcd_hosts):
         )
 
 
-def _merge_layers(node):
+def _merge_postgresql_config_variables(node):
     layers = (node.values.get(layer) for layer in LAYERS)
     return {name: value for layer in layers if isinstance(layer, dict) for name, value in layer.items()}
 
@@ -228,7 +238,7 @@ def _validate_member(node, options):
             f"[CITUS_HA_BIND_INVALID] {label('citus_bind')}: with citus_ha, must start with citus_address and contain "
             "no loopback or wildcard address"
         )
-    for name, value in _merge_layers(node).items():
+    for name, value in _merge_postgresql_config_variables(node).items():
         if MANAGED_BY_PATRONI.fullmatch(str(name)):
             yield f"[CITUS_SETTING_MANAGED] {name}: Patroni manages this setting when citus_ha is true; remove it"
         elif name in PATRONI_PARAMETERS and (value is None or (name.startswith("max_") and not str(value).isdigit())):

@@ -131,7 +131,7 @@ def _validate_tables(node):
 
 
 def _validate_certificate(node):
-    """Yield the errors in the CA or in the node's externally issued certificate."""
+    """Yield the errors in the Citus CA, and in the node's certificate if an external CA issued it."""
     errors = list(
         external_certificates.find_certificate_errors(
             node.authority, node.name, str(node.get_address()), "citus", node.values, is_shown=True
@@ -157,7 +157,7 @@ def _list_certificate_names(node):
 
 
 def list_external_certificate_common_names(nodes):
-    """Return the common names that Citus nodes must accept in each other's externally issued certificates, or []."""
+    """Return the common names of the nodes' externally issued certificates, or []. Every node must accept them."""
     directories = {node.authority for node in nodes}
     others = [external_certificates.read_certificate(node.authority, node.name) for node in nodes] + [
         *map(certificates.read_trusted_cas, directories)
@@ -218,7 +218,7 @@ def _validate_postgresql_setting(key, value, known, version):
 
 
 def _has_usable_cipher(text):
-    """Whether an OpenSSL cipher list matches any cipher. `postgres -C` does not check this."""
+    """Whether an OpenSSL cipher list matches at least one cipher. Validation with `postgres -C` does not check this."""
     import ssl
 
     try:

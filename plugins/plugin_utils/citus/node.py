@@ -47,7 +47,7 @@ class Node(typing.NamedTuple):
         return boolean(self.values.get("citus_ha") or False, strict=False)
 
     def get_group(self, options):
-        """Return citus_group, which defaults to 0 on a coordinator. Return None without citus_ha."""
+        """Return the node's Citus group number (by default 0 on a coordinator), or None without citus_ha."""
         default = 0 if self.coordinates else None
         return parse_integer_or_default(self.get("citus_group", options), default) if self.has_ha() else None
 

@@ -49,7 +49,7 @@ def needs_changes(observed, args):
             node["differs"]
             or node["tls"]["why"] != ""
             or has_package_drift(node["facts"]["packages"], args["apt"])
-            or (_owns_database(node) and has_database_drift(node["database"], args["role"], args["observers"]))
+            or (_is_writable_primary(node) and has_database_drift(node["database"], args["role"], args["observers"]))
         )
     return (
         differs
@@ -63,8 +63,8 @@ def needs_changes(observed, args):
     )
 
 
-def _owns_database(node):
-    """Whether the node's roles and database can be changed. A standby receives them by replication."""
+def _is_writable_primary(node):
+    """Whether the node is not a standby, so that Ansible can change its database and roles directly."""
     return "member" not in node or node["member"]["role"] == "primary"
 
 

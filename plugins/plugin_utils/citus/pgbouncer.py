@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 
 
 def validate_variables(node, options):
-    """Yield a message for each variable of the node that conflicts with its PgBouncer."""
+    """Yield an error for each Citus variable that is incompatible with running PgBouncer on the node."""
     port = node.get_pgbouncer_port(options)
     if port is None:
         return
@@ -28,7 +28,11 @@ def validate_variables(node, options):
         )
     roles, rules = {"all", *derive_role_names(str(node.get("citus_user", options)))}, node.values.get("citus_hba")
     for rule in rules if isinstance(rules, list) else ():
-        if isinstance(rule, dict) and roles & {*str(rule.get("user")).split(",")} and _is_not_password_only(rule):
+        if (
+            isinstance(rule, dict)
+            and roles & {*str(rule.get("user")).split(",")}
+            and _requires_other_than_plain_password_auth(rule)
+        ):
             yield (
                 f"[CITUS_PGBOUNCER_HBA_CONFLICT] {format_variable_with_location(node, 'citus_hba')}: the rule for "
                 f"{rule['user']} would not apply to PgBouncer's clients; remove it and narrow citus_client_networks, "
@@ -36,5 +40,5 @@ def validate_variables(node, options):
             )
 
 
-def _is_not_password_only(rule):
+def _requires_other_than_plain_password_auth(rule):
     return rule.get("method", "scram-sha-256") != "scram-sha-256" or bool(rule.get("options"))

@@ -4,7 +4,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.spelling import 
 
 
 def select_hosts(nodes, options, target):
-    """Return the hosts that `target` names, separated by commas, or all nodes if it is the database name.
+    """Return the hosts that `target` selects. It is a comma-separated list of hosts, or the database name for all.
 
     Return [] if any name is unknown.
     """
@@ -17,7 +17,7 @@ def select_hosts(nodes, options, target):
 
 
 def validate_target(nodes, options, target):
-    """Yield an error unless the removal `target` is the database name, or names hosts that the cluster can lose."""
+    """Yield an error unless the removal `target` names the database, or names hosts that can be removed safely."""
     if not nodes or target == (database := nodes[0].get("citus_database", options)):
         return
     leaving = select_hosts(nodes, options, target)

@@ -139,7 +139,7 @@ def _find_restore_points_with_size_drop(found, cluster):
 
 
 def _is_target_of_unfinished_restore(to, begun, points):
-    """Whether `to` is a timestamp that selects the same restore point as an earlier, unfinished restore."""
+    """Whether `to` is a timestamp that selects the restore point that an earlier, unfinished restore was using."""
     try:
         return parse_timestamp(to) is not None and select_restore_point(to, points)["name"] in begun
     except BackupFailed:
@@ -194,7 +194,11 @@ def map_citus_groups_to_nodes(point, nodes):
 
 
 def select_restore_point(to, points):
-    """Select a restore point: `latest`, a name, or the last one up to a timestamp. Raises BackupFailed."""
+    """Return the restore point that `to` selects, or raise BackupFailed.
+
+    `to` is "latest", a restore point's name, or a timestamp. A timestamp selects the last restore point up to that
+    time.
+    """
     if not points:
         raise BackupFailed("[RESTORE_NO_POINTS] the repository has no restore point")
     if to == LATEST:

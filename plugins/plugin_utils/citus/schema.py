@@ -24,12 +24,15 @@ def load_known_settings():
 
 
 def extract_major_minor_version(version):
-    """Return the series of a version, such as 13.2 for 13.2.1."""
+    """Return the major and minor part of a version, such as 13.2 for 13.2.1."""
     return ".".join(version.split(".")[:2])
 
 
 def format_package_name(pattern, postgresql, version):
-    """Return the Citus package name: `pattern` (citus_package) with {postgresql} and {citus} replaced by versions."""
+    """Return the Citus package name, by replacing {postgresql} and {citus} in `pattern` with the version numbers.
+
+    `pattern` is the value of citus_package.
+    """
     return pattern.replace("{postgresql}", postgresql).replace("{citus}", extract_major_minor_version(str(version)))
 
 

@@ -221,7 +221,7 @@ def _load_certificate(text):
 
 
 def find_ca_warnings(directory, variable, is_default=False, certificate=""):
-    """Yield a warning if the CA expires soon, lacks keyUsage, or is in the deprecated default directory."""
+    """Yield a warning if the CA expires soon, lacks keyUsage, or is stored in the former default directory, pki/."""
     if is_default:
         yield from _warn_of_deprecated_ca_dir(pathlib.Path(directory), variable)
     path = pathlib.Path(directory, "ca.crt")
@@ -278,7 +278,10 @@ def _has_key_usage_extension(text):
 
 
 def find_certificates_with_wrong_extension(paths):
-    """Return the certificate files that would be ignored: their extension is not .crt, and no .crt copy exists."""
+    """Return the certificate files that Cistern would ignore because their names do not end in .crt.
+
+    A file is not reported if a copy with the extension .crt exists.
+    """
     extensions = (".crt", ".pem", ".cer", ".cert")
     return [
         path
@@ -325,7 +328,7 @@ def _decode_ca_certificates(text):
 
 
 def _decode_signing_ca(text):
-    """Return the decoded first (signing) certificate in PEM content, or None if it is not a CA."""
+    """Decode the first certificate in PEM content, which is the signing CA. Return None if it is not a CA."""
     first, end, _others = text.partition("-----END CERTIFICATE-----")
     return next(iter(_decode_ca_certificates(first + end)), None)
 

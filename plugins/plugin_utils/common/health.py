@@ -53,7 +53,7 @@ UNITS = (
 
 
 def will_apply_tagged_tasks(task_vars, tags):
-    """Whether tasks with these `tags` will make changes in this run: they are selected, and check mode is off."""
+    """Whether tasks with these `tags` will make changes in this run: --tags selects them, and check mode is off."""
     selected = {"all", "tagged", *tags} & set(task_vars["ansible_run_tags"])
     return (
         bool(selected) and not task_vars["ansible_check_mode"] and not set(tags) & set(task_vars["ansible_skip_tags"])
@@ -97,7 +97,11 @@ def build_health_check_result(hosts, strict):
 
 
 def _collect_etcd_problems(hosts):
-    """Return etcd's problems as seen by the member with the best view, because a member may be cut off."""
+    """Return the etcd health problems that the best-connected etcd member reports.
+
+    A member that is cut off from the network reports healthy peers as down. So prefer a member that has quorum, and
+    then the one with the fewest problems.
+    """
     views = [view for each in hosts.values() if (view := _find_latest_health_result(each, ETCD)) is not None]
     best: list = min(views, key=lambda view: ("ETCD_NO_QUORUM" in map(extract_error_code, view), len(view)), default=[])
     return [add_context_to_message("Citus", text) for text in best]

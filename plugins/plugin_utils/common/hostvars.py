@@ -134,11 +134,11 @@ class Inventory(Mapping):
 
     @functools.cached_property
     def firewall_hosts(self):
-        """The servers and the etcd members, as dictionary keys."""
+        """The Redis, Sentinel, Citus, monitoring and etcd hosts, as dictionary keys."""
         return dict.fromkeys([*self.servers, *self.groups["citus_etcd"]])
 
     def get_registered_result(self, name, register):
-        """Return a host's registered result, or {}. This is much cheaper than reading the host's variables."""
+        """Return the result that a task registered for a host, or {}. This is much faster than using `hostvars`."""
         return self.source.get_registered_variables(name).get(register) or {}
 
     def get_ssh_address_and_port(self, name):
@@ -183,7 +183,7 @@ class Inventory(Mapping):
         return {"values": values, "origins": origins, "broken": {**wrong_types, **broken}}
 
     def find_global_variable_errors(self, includes_monitoring=True):
-        """Return the errors in the cistern_* variables of the hosts that this object has loaded.
+        """Return the errors in the cistern_* variables of the hosts whose variables have been read so far.
 
         If `includes_monitoring` is true, also report obsolete monitoring_* variable names.
         """

@@ -48,7 +48,7 @@ def describe_lock_holder(holder):
 
 
 def is_lock_holder_running(holder):
-    """Whether the ansible-playbook process of a lock holder on this controller is still running."""
+    """Whether the ansible-playbook process that holds a lock is still running. It must be on this controller."""
     return _read_process_start_time(holder["pid"]) == holder["started"]
 
 
@@ -88,7 +88,10 @@ def acquire_deployment_lock(request, holder, on_wait):
 
 
 def _read_pid_namespace():
-    """Return an identifier of this process's PID namespace, to tell whether a lock holder's PID can be checked."""
+    """Return an identifier of this process's PID namespace.
+
+    The PID of a lock holder can be checked only from the same namespace.
+    """
     parts = [socket.gethostname(), str(os.getuid())]
     with contextlib.suppress(OSError):
         parts += [Path("/proc/sys/kernel/random/boot_id").read_text("ascii").strip(), os.readlink("/proc/self/ns/pid")]

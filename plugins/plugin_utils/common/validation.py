@@ -42,7 +42,7 @@ def parse_integer_or_default(value, default):
 def validate_variables(host, options, home):
     """Yield an error for each variable that is misspelled, missing or of the wrong type.
 
-    `home` is the inventory location to suggest for a missing variable.
+    `home` is the inventory file or directory in which the error suggests defining a missing variable.
     """
     for name, error in host.broken.items():
         yield add_context_to_message(format_variable_with_location(host, name), error)
@@ -68,7 +68,7 @@ def validate_variables(host, options, home):
 def separate_values_from_type_errors(values, options):
     """Split variables into ({variable: value} with the correct type, {variable: type error} for the others).
 
-    null counts as correct, because a host may use it to unset a group's value.
+    A null value is valid for every type, because a host may use null to unset a value from group_vars.
     """
     given = {name: values[name] for name in options if values.get(name) is not None}
     # YAML reads an unquoted `off` as false.

@@ -111,7 +111,7 @@ FOREIGN_VARIABLES = {
 
 @functools.cache
 def describe_unknown_variable(name, known):
-    """Return the error for a variable that is not in the tuple `known`, or None if it belongs to another role."""
+    """Return the error for a variable name that is not in `known`, or None if the variable belongs to another role."""
     if name in REPLACED_VARIABLES:
         return f"[VAR_REPLACED] no longer exists; use {REPLACED_VARIABLES[name]}"
     remedy = "If another role uses it, add it to cistern_ignore_variables"

@@ -52,7 +52,10 @@ class Diagnosis:
         self.want, self.evidence, self.limits = want, evidence, want["limits"]
 
     def make_finding(self, name, host, message, evidence=None, fix="", severity=""):
-        """Return a Finding. `severity` overrides the default from findings.yml. Empty evidence is omitted."""
+        """Return a Finding, the doctor's record of one problem on a host.
+
+        `severity` overrides the default from findings.yml. Entries of `evidence` with an empty value are omitted.
+        """
         deployment = (self.want["hosts"].get(host, {}).get("redis") or {}).get("deployment", "")
         details = {key: value for key, value in (evidence or {}).items() if value not in ("", None, [], {})}
         default_severity = load_finding_definitions()[name]["severity"]
@@ -89,7 +92,7 @@ class Diagnosis:
         return bool((self.get_observed_state(host, part) or {}).get("answers"))
 
     def is_server_inspected(self, host, part):
-        """Whether the doctor tried to query a server. False for hosts excluded by --limit or without redis-py."""
+        """Whether the doctor tried to query a server. False if --limit excludes the host or the host lacks redis-py."""
         return host in self.evidence and part not in self.evidence[host].get("needs_redis_py", [])
 
     def format_playbook_command(self, name, *more, limit=""):
@@ -100,7 +103,7 @@ class Diagnosis:
     def format_reprovision_command(self, host, *more, part="redis"):
         """Return the ansible-playbook command that reprovisions a host and the other members of its deployment.
 
-        The data-safety checks must see all members.
+        The command includes all members because the checks against data loss must inspect them all.
         """
         if part == "citus":
             return self.format_playbook_command("citus", *more)

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.host import names as 
 
 
 def collect_observed_resource_usage(claims, hostvars, register, part=None):
-    """Return {host: current state of the ports, directories and units that it needs} for the reachable hosts."""
+    """Return {host: current state of the ports, directories and units that its services need} for reachable hosts."""
     found = {host: get_facts(hostvars, host, register, part).get("host") for host in claims}
     return {host: resources for host, resources in found.items() if resources}
 

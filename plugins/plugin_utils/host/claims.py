@@ -38,7 +38,7 @@ SENTINEL_OPTIONS = {
 
 
 def is_host_name(address):
-    """Whether an address is a host name that needs resolving. localhost does not count."""
+    """Whether an address is a host name that needs a DNS lookup. Returns False for localhost."""
     text = str(address).lstrip("-")
     return normalize_ip(text) is None and text not in ("*", "::*") and normalize_host_name(text) != "localhost"
 
@@ -196,7 +196,7 @@ def _list_host_names_in_bind_addresses(claims):
 
 
 def list_required_citus_resources(nodes, options):
-    """Return {host: required ports, directories, units and addresses} for the Citus nodes that are not absent."""
+    """Return {host: required ports, directories, units and addresses} for the Citus nodes not marked for removal."""
     present = [node for node in nodes if node.get("citus_node_state", options) != "absent"]
     names = sorted({node.get_address() for node in present if is_host_name(node.get_address())})
     found = {}

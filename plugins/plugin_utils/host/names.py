@@ -118,7 +118,8 @@ def _suggest_ip_address(target, answers, observed=None):
 def _find_inconsistent_dns_answers(target, answers, observed):
     """Yield a problem if machines resolve a server's host name to different addresses.
 
-    It is an error if one of the addresses belongs to another machine, and otherwise a warning (it may be NAT).
+    The problem is an error if one of the addresses belongs to another machine. Otherwise it is a warning, because NAT
+    may explain the difference.
     """
     by_address: dict = {}
     for host, answer in answers.items():
@@ -154,7 +155,7 @@ def _find_inconsistent_dns_answers(target, answers, observed):
 
 
 def _map_ip_addresses_to_machines(observed):
-    """Return {IP address: machine}, omitting addresses that several machines have, such as those of bridges."""
+    """Return {IP address: machine}. Addresses that occur on several machines, such as on a bridge, are omitted."""
     found: dict = {}
     for host in observed.values():
         for address in host["own"]:

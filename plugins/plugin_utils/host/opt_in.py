@@ -20,7 +20,7 @@ def find_installed_service_paths(inventory, host, registers):
 
 
 def find_services_installed_without_opt_in(inventory, hosts, registers):
-    """Return errors for hosts on which Cistern's firewall or exporters are installed without an inventory setting.
+    """Return errors for hosts on which Cistern's firewall or exporters are installed but not enabled or disabled.
 
     If the firewall is installed, cistern_firewall must be set to true or false. If the exporters are installed, the
     same applies to cistern_monitoring.

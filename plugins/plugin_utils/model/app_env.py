@@ -36,18 +36,21 @@ class Client(Model):
         return self.get_validation_result("citus", "__citus_check")
 
     def list_coordinators_to_query(self):
-        """Return the nodes that can be the coordinator, starting with those in --limit, since others may be down."""
+        """Return the coordinator's primary and standbys. Hosts within --limit come first, as others may be down."""
         nodes = database.list_coordinators(self.cluster) if self.cluster else []
         return sorted(nodes, key=lambda node: node["host"] not in self["ansible_play_hosts_all"])
 
     @property
     def database_login(self):
-        """The citus_password result of the primary coordinator, or else of a standby, or {} if none responded."""
+        """The citus_password module's report of the PostgreSQL login role that the application uses.
+
+        The report comes from the primary coordinator, or else from a standby. It is {} if no coordinator responded.
+        """
         results = self.get_registered_result("__app_env_login").get("results", [])
         return max((each for each in results if each.get("role")), key=lambda each: each["is_primary"], default={})
 
     def find_primary_coordinator(self):
-        """Return the node that responded as the primary coordinator, or else any member of its group."""
+        """Return the node that responded as the primary coordinator, or else one of the coordinator's other nodes."""
         return self.database_login.get("__app_env_coordinator") or self.list_coordinators_to_query()[0]
 
 
@@ -97,7 +100,7 @@ class Application(Client):
         return [f"{ca['dir']}/ca.crt" for ca in authorities if not read_signing_ca(ca["dir"], ca["certificate"])]
 
     def build_file_specs(self):
-        """Return the file specifications of the .env file (first), the CA certificates and the cache policy."""
+        """Return the file specifications for the .env file (listed first), the CA certificates and the cache policy."""
         env = self.env
         describe = functools.partial(build_file_spec, owner=env["owner"], group=env["group"])
         text = {"notes": env["notes"], "lines": dotenv.format_lines(env["values"])}

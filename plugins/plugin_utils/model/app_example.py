@@ -73,7 +73,10 @@ class Example(Application):
         }
 
     def build_migration_command(self):
-        """Return the command that creates the example application's tables, as its user and in its .env directory."""
+        """Return the command that creates the example application's tables.
+
+        The command runs as the application's system user, in the directory of its .env file.
+        """
         prefix = ["env", "--chdir", os.path.dirname(self["app_env_path"]), "runuser", "--user", self["app_env_owner"]]
         names = ("venv/bin/python", "migrate.py", "chat.sql")
         return [*prefix, "--", *(f"{self.release['path']}/{name}" for name in names)]

@@ -117,8 +117,11 @@ class Services(Cache):
     """The systemd services that warm the cache and export its metrics. Unwanted services are marked absent."""
 
     @functools.cached_property
-    def automatic_families(self):
-        """The cache key families that are warmed automatically (timer, restart or failover), with their data files."""
+    def automatically_warmed_families(self):
+        """The cache key families that are warmed on a timer or after a restart or failover, as {name: family}.
+
+        Each family's `warm.path` is set to the path of its warming data file on the host.
+        """
         return {
             name: {**family, "warm": {**family["warm"], "path": f"{self.data_directory}/{name}.jsonl"}}
             for name, family in select_key_families_with_warming(self.families).items()
@@ -134,7 +137,7 @@ class Services(Cache):
         warm_files, warm_units = self._describe_warming_services(ca_may_be_missing)
         metrics_files, metrics_units = self._describe_metrics_service()
         files = [*warm_files, *metrics_files]
-        users = ["cistern-warm"] if self.automatic_families else []
+        users = ["cistern-warm"] if self.automatically_warmed_families else []
         users += ["cistern-report"] if self.is_monitored else []
         sweep = [f"{UNIT_DIRECTORY}/cistern-cache-warm-{self.name}@*.timer"]
         if not find_warming_data_files(self.families):
@@ -156,7 +159,7 @@ class Services(Cache):
 
     def _describe_warming_services(self, ca_may_be_missing):
         """Return (file specifications, systemd units) for the cache warming services."""
-        families, conf = self.automatic_families, f"/etc/cistern/cache-warm-{self.name}"
+        families, conf = self.automatically_warmed_families, f"/etc/cistern/cache-warm-{self.name}"
         service, watcher = f"cistern-cache-warm-{self.name}@", f"cistern-cache-watch-{self.name}.service"
         is_watched = any(family["warm"].get("after") for family in families.values())
         options = {"conf": conf, "has_database": bool(self.database), "has_ca": bool(self.ca_path)}
@@ -210,7 +213,7 @@ class Services(Cache):
             "rate": parse_integer_or_default(self["cache_warm_rate"], 0),
             "memory": float(self["cache_warm_maxmemory_ratio"]),
             "seconds": parse_integer_or_default(self["cache_warm_timeout"], 0),
-            "families": self.automatic_families,
+            "families": self.automatically_warmed_families,
             "database": {**self.database, "ca": bool(self.ca_path)} if self.database else {},
         }
 
@@ -303,7 +306,7 @@ class Operations(Cache):
         return list_hosts_that_can_store_lock(self.check["members"], "redis", [target])
 
     def list_lock_hosts_for_cache_flush(self):
-        """Return the hosts on which to lock the deployment during a cache flush, or [] if this is not a flush."""
+        """Return the hosts that store the deployment lock for a full cache flush, or [] for any other invalidation."""
         deployment, _errors = deployments.select_deployment(
             self.variables.get("cistern_target"), self.check["policies"]
         )

@@ -54,7 +54,7 @@ class BackupModel(ClusterModel):
 
     @property
     def stanzas(self):
-        """Return {host, address, port, stanza} for each Citus node that stays in the cluster, coordinator first.
+        """Return {host, address, port, stanza} for each Citus node that is not being removed, coordinator first.
 
         With high availability, this includes the standbys, and each entry also has its `group`.
         """
@@ -72,13 +72,20 @@ class BackupModel(ClusterModel):
         return self._format_stanza_name(self.members[0] if self.has_ha else {"host": self.host})
 
     def _format_stanza_name(self, node):
-        """The members of a group share a stanza, whose name must outlast each of them."""
+        """Return a node's pgBackRest stanza name.
+
+        With high availability, a primary and its standbys share one stanza. It is named after their Citus group, so
+        that the name stays valid when a host is replaced.
+        """
         name = f"{self['citus_patroni_scope']}-group{node['group']}" if self.has_ha else node["host"]
         return format_pgbackrest_stanza_name(name)
 
     @property
     def may_coordinate(self):
-        """Whether this node is the coordinator or one of its standbys. Files must not change with a failover."""
+        """Whether this node is the coordinator or one of its standbys.
+
+        The current primary is ignored on purpose, so that a failover does not change the backup configuration files.
+        """
         return any(node["host"] == self.host for node in self.node_groups[0])
 
     @property
@@ -209,7 +216,10 @@ class BackupModel(ClusterModel):
         ]
 
     def _describe_coordinator_endpoints(self):
-        """Return {address, port}. With high availability, both are libpq's comma-separated lists of all members."""
+        """Return the coordinator's {address, port}.
+
+        With high availability, both values are comma-separated lists for libpq that cover the primary and its standbys.
+        """
         if not self.has_ha:
             return {"address": self.coordinator["address"], "port": int(self.coordinator["port"])}
         members = [node for node in self.node_groups[0] if node["state"] == "present"]

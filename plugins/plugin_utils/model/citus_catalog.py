@@ -14,7 +14,7 @@ class CatalogModel(ClusterModel):
 
     @property
     def present_users(self):
-        """The users that may log in, as {name, networks}."""
+        """The entries of citus_users that are not marked absent, as [{name, networks}]."""
         return [{key: user[key] for key in ("name", "networks")} for user in self.users if user["state"] == "present"]
 
     @property
@@ -27,7 +27,10 @@ class CatalogModel(ClusterModel):
         ]
 
     def build_inspection_args(self):
-        """Return the `catalog` option of the observe module, which includes passwords, or {} if nothing is declared."""
+        """Return the observe module's `catalog` option, which lists the PostgreSQL users and extensions to inspect.
+
+        The result includes passwords. It is {} if the inventory declares no users or extensions.
+        """
         if not (self.is_present and (self.users or self.extensions)):
             return {}
         return {
@@ -39,7 +42,10 @@ class CatalogModel(ClusterModel):
         }
 
     def plan_changes(self):
-        """Return the changes that the last inspection found, and the arguments for them. A standby has none."""
+        """Return the pending changes to PostgreSQL users, privileges and extensions, with the task arguments for them.
+
+        The changes come from the last inspection of this node. A standby has none.
+        """
         is_writable = self.is_present and self.is_primary
         report = self.get_registered_result(OBSERVED).get("catalog") if is_writable else None
         changes = report["changes"] if report else {}
@@ -53,5 +59,8 @@ class CatalogModel(ClusterModel):
         }
 
     def hash_passwords(self):
-        """Return {user: SCRAM hash}. Plain text would appear in pg_stat_activity and pg_stat_statements."""
+        """Return {user: SCRAM hash of the password}.
+
+        Tasks send hashes because a plaintext password would appear in pg_stat_activity and pg_stat_statements.
+        """
         return {user["name"]: compute_scram_hash(user["password"]) for user in self.users if user["state"] == "present"}

@@ -66,17 +66,20 @@ class ClusterModel(Model):
 
     @cached_property
     def node_groups(self):
-        """The members of each group, as lists of nodes. Without high availability, each node is a group."""
+        """The nodes of each Citus group (a primary and its standbys). Without citus_ha, a group is one node."""
         return citus_groups.split_into_groups(self.nodes)
 
     @property
     def members(self):
-        """The nodes of this host's group."""
+        """The nodes of this host's Citus group: the primary and its standbys."""
         return next((group for group in self.node_groups if any(node["host"] == self.host for node in group)), [])
 
     @cached_property
     def primaries(self):
-        """The primary of each group at the last inspection, coordinator first. `state` is that of the group."""
+        """The primary of each Citus group at the last inspection, coordinator first.
+
+        Each entry's `state` is "absent" only if the whole group is being removed.
+        """
         hosts = self.play_hosts if self.has_ha else []
         return citus_groups.select_primaries(self.nodes, {host: self.get_observed_node_state(host) for host in hosts})
 
@@ -85,7 +88,7 @@ class ClusterModel(Model):
         return any(node["host"] == self.host for node in self.primaries)
 
     @property
-    def is_limited(self):
+    def has_nodes_excluded_by_limit(self):
         return not {*self.present_hosts} <= {*self.play_hosts}
 
     @property
@@ -159,7 +162,10 @@ class ClusterModel(Model):
         return self.host in self.play_hosts and self.is_any_node_changing()
 
     def is_any_node_changing(self):
-        """Whether the provisioning tasks run on the nodes. The result is the same on hosts that are not nodes."""
+        """Whether this run applies the provisioning tasks to the Citus nodes.
+
+        Every host of the play gets the same result, even a host that is not a Citus node.
+        """
         hosts = self.play_hosts
         if not hosts or find_failed_hosts(hosts, self.variables):
             return False
@@ -197,7 +203,10 @@ class ClusterModel(Model):
         )
 
     def select_health_check_host(self):
-        """Return the host that citus_check chose for the final health check, or the primary that has replaced it."""
+        """Return the host that runs the final health check.
+
+        The citus_check action chose a host earlier. If that host is now a standby, its current primary is returned.
+        """
         chosen = self.require_registered_result("__citus_validated")["verifier"]
         for primary, members in zip(self.primaries, self.node_groups):
             if primary["host"] in self.play_hosts and any(node["host"] == chosen for node in members):
@@ -211,9 +220,10 @@ class ClusterModel(Model):
         return [host for host in self.rolling_order if host in names and host in self.present_hosts]
 
     def build_cluster_args(self, keeps_patroni_groups=False):
-        """Return the desired topology, for this host as the coordinator.
+        """Return the cluster's desired coordinator and workers. This host must be the coordinator.
 
-        With `keeps_patroni_groups`, a group that is leaving is only drained if Patroni still manages it.
+        If `keeps_patroni_groups` is true, a worker group that is being removed stays registered while Patroni manages
+        it. Its shards are still moved away.
         """
         workers = []
         for primary, members in zip(self.primaries[1:], self.node_groups[1:]):
@@ -234,7 +244,7 @@ class ClusterModel(Model):
         }
 
     def _is_waiting_for_standbys(self):
-        """Whether this run will still start standbys. Shards must not move to a group that has none."""
+        """Whether this run has yet to start some standbys. Shards must not move to a worker that has no standby."""
         if not self.has_ha or self["ansible_check_mode"]:
             return False
         return not all(map(self._is_under_patroni, self.present_nodes))

@@ -42,9 +42,9 @@ class RestoreModel(ClusterModel):
 
     @cached_property
     def targets(self):
-        """The hosts that restore the data, one for each group, coordinator first.
+        """The hosts that restore the backup, one for each Citus group, coordinator first.
 
-        This is the primary, unless another member has an unfinished restore.
+        Each is the group's primary, unless another node of the group has an unfinished restore.
         """
         unfinished = [
             host
@@ -82,7 +82,7 @@ class RestoreModel(ClusterModel):
             errors.append(f"[RESTORE_TARGET_INVALID] cistern_target: must be the cluster's database, {database}")
         if not self["citus_backup"]:
             errors.append("[BACKUP_NOT_CONFIGURED] citus_backup: must be set, because it installs the restore programs")
-        if self.is_limited:
+        if self.has_nodes_excluded_by_limit:
             errors.append("[RESTORE_LIMIT_NOT_ALLOWED] --limit: a restore must include all nodes. Remove --limit")
         if self.source and (missing := [key for key in ("repository", "password") if key not in self.source]):
             errors.append(f"[VAR_MISSING] citus_restore_backup: has no `{'` and no `'.join(missing)}` key")
@@ -134,9 +134,12 @@ class RestoreModel(ClusterModel):
     def describe_restore_status(self):
         """Return the status of the Citus restore, as {errors, has_previous_data, problems, is_target, verifies}.
 
-        `is_target` is whether this host restores its group's data, and `verifies` whether it does so for group 0.
-        `errors` prevent the restore from starting. `problems` are failures during the restore, and cause a rollback. If
-        citus_restore_to is unset, return {points: the available restore points} instead.
+        * errors: the reasons why the restore cannot start.
+        * problems: the failures during the restore, which cause a rollback.
+        * is_target: whether this host restores the data of its Citus group.
+        * verifies: whether this host restores the coordinator's data, and therefore verifies the restored cluster.
+
+        If citus_restore_to is unset, return {points: the available restore points} instead.
         """
         if not self.variables.get("citus_restore_to"):
             return {"points": restore.format_restore_points(self.repository)}
@@ -150,12 +153,12 @@ class RestoreModel(ClusterModel):
         return {
             "errors": self._plan_restore()["errors"],
             "has_previous_data": is_target and are_client_connections_allowed(self.journals[self.host]),
-            "problems": [*problems, *self._find_failovers_during_fetch()],
+            "problems": [*problems, *self._find_failovers_during_backup_download()],
             "is_target": is_target,
             "verifies": self.host == self.targets[0],
         }
 
-    def _find_failovers_during_fetch(self):
+    def _find_failovers_during_backup_download(self):
         hosts = self.present_hosts if self.has_ha else []
         fetched = [host for host in hosts if "problem" in self.get_registered_result(RESTORE_PHASES[0], host)]
         return [
@@ -202,7 +205,7 @@ class RotationModel(ClusterModel):
     def check_password_rotation_prerequisites(self):
         """Return the reason why the password cannot be rotated now, or ""."""
         roles = self.list_application_database_role_states()
-        if self.is_limited:
+        if self.has_nodes_excluded_by_limit:
             return "[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a password rotation must include all nodes. Remove --limit"
         if not roles:
             return f"[CITUS_ROLE_MISSING] The role {self['citus_user']} does not exist yet. Run playbooks/citus.yml"

@@ -18,7 +18,7 @@ class PgBouncerModel(ClusterModel):
 
     @property
     def needs_tasks(self):
-        """Whether there is a service to configure or to remove."""
+        """Whether this node has a PgBouncer service to configure or to remove."""
         return self.is_wanted or pending_changes.has_unit_installed(self.report, self.service)
 
     def build_systemd_units_args(self, tls):

@@ -69,7 +69,7 @@ class ServerModel(ClusterModel):
 
     @property
     def mapped_roles(self):
-        """The database roles that a node may log in as on other nodes with its certificate (pg_ident.conf)."""
+        """The database roles as which a node may log in to other nodes with its certificate (pg_ident.conf)."""
         rules = sorted(self["citus_hba"] or [], key=lambda rule: "method" in rule)
         users = [rule["user"] for rule in rules if rule.get("method") != "reject"]
         users += [user["name"] for user in self.catalog.present_users]

@@ -28,12 +28,12 @@ class EtcdModel(Model):
 
     @cached_property
     def first_node(self):
-        """The variables of the first Citus node, which has the CA settings."""
+        """The variables of the first Citus node. etcd takes its CA settings from them."""
         return self.inventory[self.check["nodes"][0]["host"]]
 
     @property
     def plan(self):
-        """The result of citus.etcd.plan_cluster()."""
+        """The planned changes to the etcd cluster, as returned by citus.etcd.plan_cluster()."""
         return self.require_registered_result("__citus_validated")["etcd"]
 
     @property
@@ -56,7 +56,10 @@ class EtcdModel(Model):
         }
 
     def describe_member(self):
-        """Return the options of module_utils.etcd.options.MEMBER that do not depend on the inspection."""
+        """Return this etcd member's desired settings that follow from the inventory alone, without inspecting the host.
+
+        module_utils.etcd.options.MEMBER defines the keys.
+        """
         # etcd can listen only on an IP address.
         bind = self.own["address"] if normalize_ip(self.own["address"]) else "0.0.0.0"
         values = {
@@ -90,14 +93,14 @@ class EtcdModel(Model):
         return {**self.describe_member(), **shared, "tls": tls}
 
     def extend_inspection_options(self, request):
-        """Return the observe action's options `request`, with the etcd member of this host if it has one."""
+        """Add this host's etcd member, if it has one, to the observe action's options `request`, and return them."""
         if not self.own:
             return request
         needs_changes = {**request.get("needs_changes", {}), "etcd": {}}
         return {**request, "etcd": self.describe_member(), "needs_changes": needs_changes}
 
     def compute_task_conditions(self):
-        """Return which tasks of the role run on this member."""
+        """Return the flags that decide which tasks of the etcd role run on this host."""
         report, plan, applies = self.report, self.plan, not self["ansible_check_mode"]
         return {
             "needs_package": not report["version"],
@@ -113,7 +116,7 @@ class EtcdModel(Model):
         }
 
     def describe_certificate(self):
-        """Return the variables of the certificates role. They include the CA's key."""
+        """Return the variables with which the certificates role issues etcd's certificate. They include the CA key."""
         return {
             "authority": {**certificates.read_ca_settings(self.first_node, "citus"), "name": "CA of the Citus nodes"},
             "server": {
@@ -126,7 +129,7 @@ class EtcdModel(Model):
         }
 
     def must_node_trust_new_ca(self):
-        """Whether this host is a running Citus node that would reject etcd's next certificate."""
+        """Whether this host is a running Citus node that does not yet trust the CA of etcd's new certificate."""
         tls = self.get_registered_result(OBSERVED).get("node", {}).get("tls", {})
         return not self["ansible_check_mode"] and tls.get("why") == OTHER_CA and not tls["trusts"]
 

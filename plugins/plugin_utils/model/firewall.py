@@ -34,7 +34,7 @@ class Firewall(Model):
         }
 
     def find_missing_opt_in_error(self):
-        """Return an error if Cistern's firewall or exporters are installed without an inventory setting, or else "".
+        """Return an error if Cistern's firewall or exporters are installed but not enabled or disabled, or "".
 
         The firewall's setting is cistern_firewall, and the exporters' setting is cistern_monitoring.
         """

@@ -70,7 +70,8 @@ def _bracket_ipv6(address):
 def _build_unit_removal_options(units, *paths):
     """Return the systemd_units module's options for removing `units` and then deleting `paths` in order.
 
-    The module removes nothing unless the last path exists. That path shows that this role installed the units.
+    The module removes nothing unless the last entry of `paths` exists, because only the monitoring role creates that
+    file.
     """
     return {
         "units": [{"name": name, "absent": True} for name in units],

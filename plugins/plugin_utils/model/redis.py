@@ -24,7 +24,7 @@ def build_host_inspection_options(variables):
     if not instance.has_instance and not instance.has_sentinel:
         return {}
     request = {
-        "files": instance.observed_files,
+        "files": instance.files_to_inspect,
         "claims": instance.check["claims"].get(instance.host, {}),
         "needs_changes": {},
     }
@@ -50,14 +50,15 @@ def build_firewall_inspection_options(variables):
 
 def build_sentinel_inspection_options(variables):
     sentinel = Sentinel(variables)
-    options = {"packages": sentinel.package_names, "files": sentinel.observed_files}
+    options = {"packages": sentinel.package_names, "files": sentinel.files_to_inspect}
     return {**options, "sentinel": sentinel.describe_desired_sentinel_state()}
 
 
 def list_required_deployment_locks(variables):
-    """Return the locks that keep other runs off the Redis deployments that this run changes, as [{name, host}].
+    """Return the locks to acquire for the Redis deployments that this run changes, as [{name, host}].
 
-    If __redis_lock_targets is set, it selects the deployments, by name or by host.
+    The locks prevent concurrent playbook runs. If __redis_lock_targets is set, it selects the deployments, by
+    deployment name or by host name.
     """
     host = RedisHost(variables)
     targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.selected["active"]

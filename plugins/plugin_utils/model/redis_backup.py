@@ -53,7 +53,7 @@ class Backup(RedisInstance):
         return f"/var/lib/cistern/redis-backup/{self.name}"
 
     @property
-    def is_local(self):
+    def has_local_repository(self):
         return self.options["repository"].startswith("/")
 
     @property
@@ -98,7 +98,7 @@ class Backup(RedisInstance):
             "name": self.name,
             "unit": self.job_unit,
             "server_unit": self.unit,
-            "local_repository": self.options["repository"] if self.is_local else "",
+            "local_repository": self.options["repository"] if self.has_local_repository else "",
             "metrics_directory": METRICS_DIRECTORY if self.is_monitored else "",
             "client_key": self.client_key,
             "has_ssh_key": self.options["ssh_key"] != "",
@@ -142,7 +142,7 @@ class Backup(RedisInstance):
             build_template_file_spec(
                 f"/etc/tmpfiles.d/{self.job_unit}.conf",
                 "tmpfiles.d/cistern-redis-backup.conf",
-                absent=absent or not self.is_local,
+                absent=absent or not self.has_local_repository,
             ),
             build_template_file_spec(f"{units}@.service", "systemd/system/cistern-redis-backup@.service"),
             build_template_file_spec(
@@ -272,7 +272,7 @@ class Backup(RedisInstance):
         results = {host: self.get_registered_result("__redis_restored", host) for host in members}
         source, families = self.restore_source, self._select_key_families_to_restore()
         # A local directory contains only the backups that its own host took.
-        is_per_member = self.is_local and self.mode.replicated and len(self.nodes) > 1 and source is None
+        is_per_member = self.has_local_repository and self.mode.replicated and len(self.nodes) > 1 and source is None
         listings = {host: result["snapshots"] for host, result in results.items() if "snapshots" in result}
         # A member that has failed has already reported the real cause.
         has_failed = not {*members} <= {*self["ansible_play_hosts"]}

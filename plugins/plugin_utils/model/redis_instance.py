@@ -114,7 +114,7 @@ class RedisHost(Model):
         return [host for host, result in self.collect_registered_results(register).items() if result.get("pending")]
 
     @property
-    def is_rolling(self):
+    def has_rolling_restart_policy(self):
         return self["redis_restart_policy"] == "rolling"
 
     @property
@@ -122,7 +122,9 @@ class RedisHost(Model):
         """The deployments in which this run has changed an instance or will restart one."""
         results = self.collect_registered_results("__redis_configured").items()
         return self.select_deployments(
-            host for host, result in results if result.get("changed") or (self.is_rolling and result.get("pending"))
+            host
+            for host, result in results
+            if result.get("changed") or (self.has_rolling_restart_policy and result.get("pending"))
         )
 
     def list_certificate_names(self, bind):
@@ -208,11 +210,11 @@ class RedisHost(Model):
         return files + ([build_file_spec(APT_KEY, source=self.repository["key"])] if has_local_key else [])
 
     @property
-    def observed_files(self):
+    def files_to_inspect(self):
         return self.apt_files + ([build_file_spec(APT_KEY)] if self.key_url else [])
 
     @property
-    def upgrade_files(self):
+    def upgrade_exclusion_files(self):
         """The file specifications that exclude Redis from unattended upgrades and from restarts by needrestart."""
         absent = self.is_enabled("redis_unattended_upgrades")
         return [
@@ -438,13 +440,16 @@ class RedisInstance(RedisHost):
 
     @property
     def backup_cluster_password(self):
-        """The password with which backup jobs log in to other Redis Cluster nodes, derived from the backup password."""
+        """The password with which backup jobs log in to other Redis Cluster nodes.
+
+        It is derived from the password of the backup repository.
+        """
         return compute_sha256(
             f"cistern-backup {self.deployment_name} {(self['redis_backup'] or {}).get('password', '')}"
         )
 
     @property
-    def reports_on_keys(self):
+    def exports_cache_key_metrics(self):
         return self.is_monitored and self["cache_families"] is not None
 
     @property
@@ -460,7 +465,7 @@ class RedisInstance(RedisHost):
             rules["cistern-exporter"] = (
                 "+ping +info +client|setname +slowlog|len +slowlog|get +latency|latest +latency|histogram"
             ) + (" +cluster|info" if is_cluster else "")
-        if self.reports_on_keys:
+        if self.exports_cache_key_metrics:
             rules["cistern-report"] = "+ping +info +select +scan +pttl +type +memory|usage ~*" + (
                 " +cluster|nodes +readonly +asking" if is_cluster else ""
             )
@@ -553,7 +558,7 @@ class RedisInstance(RedisHost):
                 build_file_spec(
                     "/etc/tmpfiles.d/redis-hugepages.conf", template="etc/tmpfiles.d/redis.conf.j2", **kernel
                 ),
-                *self.upgrade_files,
+                *self.upgrade_exclusion_files,
             ]
         return files
 
@@ -613,13 +618,13 @@ class RedisInstance(RedisHost):
 
     @property
     def is_leader(self):
-        """Whether this is the deployment's first host still in the play, which runs the once-per-deployment tasks."""
+        """Whether this host runs the once-per-deployment tasks. The deployment's first host still in the play does."""
         hosts = [node["host"] for node in self.deployment["nodes"] if node["host"] in self["ansible_play_hosts"]]
         return hosts[:1] == [self.host]
 
     @property
     def is_halted(self):
-        """Whether a host of this deployment has failed in this run, so that its other hosts must not be changed."""
+        """Whether a host of this deployment has failed in this run. The remaining hosts must then stay unchanged."""
         return self.deployment_name in self.select_deployments(self.failed_hosts)
 
     @property
@@ -648,7 +653,7 @@ class RedisInstance(RedisHost):
             self.list_hosts_pending_restart("__redis_configured"),
         )
         has_changes = self.deployment_name in {*self.changed_deployments, *self.selected["clusters"]}
-        has_restarts = (self.is_rolling or self.has_failed_start) and bool(pending)
+        has_restarts = (self.has_rolling_restart_policy or self.has_failed_start) and bool(pending)
         return {
             "configures": is_active and bool(differs),
             "settles": (has_restarts or has_changes) if self.mode.linked else has_restarts and self.host in pending,
@@ -659,7 +664,7 @@ class RedisInstance(RedisHost):
             "verified_hosts": [
                 host
                 for host in self["ansible_play_hosts"]
-                if host in self.selected["instances"] and (self.is_rolling or host not in pending)
+                if host in self.selected["instances"] and (self.has_rolling_restart_policy or host not in pending)
             ],
         }
 
@@ -678,7 +683,7 @@ class RedisInstance(RedisHost):
             hosts = pending = [node["host"] for node in nodes if node["host"] in self["ansible_play_hosts_all"]]
         else:
             pending = self.list_hosts_pending_restart("__redis_configured")
-            hosts = pending if self.is_rolling else []
+            hosts = pending if self.has_rolling_restart_policy else []
         queues = {
             name: sorted({*members["instances"]} & {*hosts}, key=lambda host: (self._is_primary(host), host))
             for name, members in self.check["members"].items()

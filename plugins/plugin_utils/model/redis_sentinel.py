@@ -28,12 +28,12 @@ EXPORTER_RULES = "+ping +info +client|setname +sentinel|masters +sentinel|sentin
 
 class Sentinel(RedisHost):
     @property
-    def monitored_names(self):
+    def monitored_deployment_names(self):
         return self.check["sentinels"][self.host]["deployments"]
 
     @functools.cached_property
     def monitored(self):
-        return [self.deployments[name] for name in self.monitored_names]
+        return [self.deployments[name] for name in self.monitored_deployment_names]
 
     @property
     def report(self):
@@ -77,7 +77,7 @@ class Sentinel(RedisHost):
             self["redis_sentinel_bind"],
             self.report.get("sentinel", {}).get("certificate", ""),
             self.client_authentication,
-            self.variables.get(tls.ROTATE) in self.monitored_names,
+            self.variables.get(tls.ROTATE) in self.monitored_deployment_names,
         )
 
     def plan_sentinel_certificates(self):
@@ -180,7 +180,7 @@ class Sentinel(RedisHost):
             build_file_spec(f"/{drop_ins}/cistern.conf", template=f"{drop_ins}/cistern.conf.j2", unit=True),
             build_file_spec(f"/{drop_ins}/cistern-sandbox.conf", template=sandbox, manager=True),
             build_file_spec("/etc/logrotate.d/redis-sentinel-cistern", **logrotate),
-            *([] if self.has_instance else self.upgrade_files),
+            *([] if self.has_instance else self.upgrade_exclusion_files),
         ]
 
     @property
@@ -236,11 +236,11 @@ class Sentinel(RedisHost):
             self.package_names, self.report["facts"]["packages"], self["redis_version"]
         )
         results = self.collect_registered_results("__redis_sentinel_changed")
-        pending = [] if self.is_rolling else self.list_hosts_pending_restart("__redis_sentinel_changed")
+        pending = [] if self.has_rolling_restart_policy else self.list_hosts_pending_restart("__redis_sentinel_changed")
         return {
-            "is_halted": {*self.monitored_names} <= self.select_deployments(self.failed_hosts),
+            "is_halted": {*self.monitored_deployment_names} <= self.select_deployments(self.failed_hosts),
             "differs": self.report["sentinel"]["differs"] or bool(missing),
-            "has_changed_instances": not self.changed_deployments.isdisjoint(self.monitored_names),
+            "has_changed_instances": not self.changed_deployments.isdisjoint(self.monitored_deployment_names),
             "is_first": any(deployment["sentinels"][0]["host"] == self.host for deployment in self.monitored),
             # [phase, host] for the phases that one Sentinel runs at a time
             "serial_phases": [

@@ -166,7 +166,10 @@ def _validate_alertmanager_receivers(host, options):
 
 
 def list_warnings(hosts, playing):
-    """Return warnings about unmonitored servers and skipped machines. `playing` lists the hosts in the play."""
+    """Return warnings about servers that are not monitored and about machines that this run does not configure.
+
+    `playing` lists the hosts in the play.
+    """
     found = []
     for members in group_hosts_by_machine(hosts).values():
         prometheus_hosts = [host.name for host in members if host.watches]
@@ -250,7 +253,7 @@ def build_scrape_targets(hosts, options):
 
 
 def _build_group_labels(node):
-    """Return the target labels of a Citus node with high availability, or {} for any other node."""
+    """Return the Prometheus labels for a Citus node's group and replication mode, or {} without high availability."""
     if node.get("group") is None:
         return {}
     return {"citus_group": str(node["group"]), "citus_replication": "sync" if node["is_synchronous"] else "async"}

@@ -72,7 +72,7 @@ def find_vulnerabilities(host, buses=()):
 def needs_vulnerability_check_after_install(host):
     """Whether the check for Redis TLS vulnerabilities must wait until the package is installed.
 
-    This is the case if TLS is enabled and the version or changelog of APT's candidate package is unknown.
+    The check must wait if TLS is enabled and the version or changelog of APT's candidate package is unknown.
     """
     facts = host.facts
     if facts is None or host.get_tls_setting() == "off" or get_installed_package(facts)[1]:

@@ -140,7 +140,8 @@ def _validate_retention(declared):
 def check_repositories(instances):
     """Yield (is_error, message, hosts) for backup repositories that are misconfigured or risky.
 
-    It reports repositories that differ within a deployment, are shared between deployments, or are local.
+    Three cases are reported: instances of one deployment use different repositories, several deployments share a
+    repository, or a repository is a local directory.
     """
     declared: dict = {}
     spread_clusters = set()

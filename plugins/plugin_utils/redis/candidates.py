@@ -20,7 +20,7 @@ def find_split_brain_errors(deployments, observed) -> list[str]:
 def select_primary_to_start_first(deployment, observed) -> str:
     """Return the Redis host to configure before its peers, so that they replicate its data, or "" if there is none.
 
-    This applies to a deployment that has data but no established primary yet.
+    A host is returned only if the deployment has data but no established primary yet.
     """
     candidates = _list_primary_candidates(deployment, observed)
     if len(candidates) > 1:

@@ -119,7 +119,7 @@ def find_client_certificate(host, declared):
 
 
 def list_ca_bundle_and_tls_endpoint_files(deployment, authority, at_start=False):
-    """Return the file specifications of a deployment's CA bundle and TLS endpoint list, both world-readable.
+    """Return the specifications of two world-readable files: a deployment's CA bundle and its list of TLS endpoints.
 
     `at_start` is true if the service reads the CAs only at startup, so that a change requires a restart.
     """

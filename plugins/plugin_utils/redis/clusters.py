@@ -58,7 +58,7 @@ def describe_cluster(members, nodes, options):
 
 
 def find_replaced_hosts(instances):
-    """Return the names of the hosts that another host of their cluster replaces (redis_cluster_replaces)."""
+    """Return the hosts that another Redis Cluster host names in redis_cluster_replaces, in order to replace them."""
     known = {each.name: each for each in instances}
     pairs = [(each, known.get(str(each.values.get("redis_cluster_replaces") or ""))) for each in instances]
     return {
@@ -126,7 +126,7 @@ def compare_clusters_with_inventory(deployments, observed):
 
 
 def check_node_removal_includes_remaining_node(deployments, playing):
-    """Return an error for each cluster from which nodes are removed while --limit excludes all remaining nodes."""
+    """Return an error for each Redis Cluster that is losing nodes while --limit excludes all nodes that remain."""
     return [
         f"[CLUSTER_REMOVAL_PARTIAL] deployment {name}: the remaining cluster nodes must run CLUSTER FORGET for the "
         "removed nodes, but none of them is in this run. Run without --limit"

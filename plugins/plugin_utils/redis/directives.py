@@ -129,17 +129,17 @@ def is_secret(name: str, schema: dict) -> bool:
 
 
 def get_default(name: str, schema: dict, version: str | None) -> str | None:
-    """Return the server's default as CONFIG GET reports it, or None if there is none."""
+    """Return a directive's default value in a Redis version, as CONFIG GET reports it, or None if there is none."""
     return get_schema_entry(name, schema, version).get("default")
 
 
 def is_supported_by_version(name: str, schema: dict, version: str | None) -> bool:
-    """Whether this version supports the directive."""
+    """Whether the Redis version `version` supports the directive `name`."""
     return name in schema and _check_version_support(name, schema, _parse_version_or_use_newest(version)) is None
 
 
 def _check_version_support(name: str, schema: dict, version: Version) -> str | None:
-    """Return an error if this version does not support the directive, or None."""
+    """Return an error if the Redis version `version` does not support the directive `name`, or None."""
     line = schema[name]
     if line.get("valkey") == "only":
         return None if version.valkey else "[REDIS_DIRECTIVE_VALKEY_ONLY] requires Valkey, but the host has Redis"
@@ -161,7 +161,7 @@ def _check_version_support(name: str, schema: dict, version: Version) -> str | N
 
 
 def _check_unknown_directive(name: str, config: dict, schema: dict) -> str | None:
-    """Return the error for a directive that is not in the schema, or None if it may belong to a module."""
+    """Return the error for a directive that is not in the schema, or None if it may belong to a Redis module."""
     if name == "sentinel":
         return "[REDIS_DIRECTIVE_SENTINEL_ONLY] is valid only in sentinel.conf"
     if "." in name and config.get("loadmodule") and re.fullmatch(r"[A-Za-z0-9_.-]+", name):

@@ -48,7 +48,7 @@ def select_hosts_to_change(instances, deployments, observed, clusters=()):
 def select_health_check_hosts(deployments, observed, changing, applies):
     """Choose the hosts that run the final Redis health check, and return {host: timeout in seconds}.
 
-    Two kinds of deployment are checked: those that this run changes, and unavailable ones that provisioning cannot
+    Two kinds of deployment are checked: those that this run changes, and those with an outage that provisioning cannot
     repair. `changing` is the result of select_hosts_to_change(). Pass `applies=False` if --check or tags prevent this
     run from making changes.
     """

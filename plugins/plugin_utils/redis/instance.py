@@ -20,7 +20,7 @@ SENTINEL_UNIT, SENTINEL_CONF = "redis-sentinel.service", "/etc/redis/sentinel.co
 
 
 def format_service_name(instance):
-    """Return the name that the package uses for an instance's configuration file and runtime directory."""
+    """Return the name that Debian's Redis package uses for an instance's configuration file and runtime directory."""
     return f"redis-{instance}" if instance else "redis"
 
 
@@ -150,7 +150,7 @@ class Instance(typing.NamedTuple):
         return str(self.values.get("redis_tls_clients") or "password")
 
     def has_certificate_authentication(self):
-        """Whether a client certificate authenticates the ACL user in its common name."""
+        """Whether Redis logs a TLS client in as the ACL user that the client certificate's common name specifies."""
         return self.get_client_authentication() == "certificate" and self.get_tls_setting() != "off"
 
     def get_tls_port(self, options):
@@ -207,7 +207,7 @@ class Instance(typing.NamedTuple):
         return name, False
 
     def get_merged_directives(self):
-        """Return the default directives merged with the inventory's, excluding those that the role computes."""
+        """Return the default redis.conf directives merged with the inventory's. Computed directives are omitted."""
         merged = {**self.baseline, **self.mode_baseline.get(self.get_redis_mode(), {}), **self.baseline_overrides}
         for values in self.get_directives_by_config_variable().values():
             merged.update(values)

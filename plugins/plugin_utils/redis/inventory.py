@@ -141,7 +141,7 @@ def _group_instances_by_machine(instances):
 
 
 def _find_name_path_and_port_conflicts(instances, sentinel_hosts, sentinels, options):
-    """Yield (error, hosts) for instances of one machine that share a name, a path or a port."""
+    """Yield (error, hosts) if Redis instances on the same machine have the same name, path or port."""
     for (machine, _port), group in _group_instances_by_machine(instances).items():
         for one, other in itertools.combinations(group, 2):
             name = one.get("redis_instance", options)

@@ -17,7 +17,7 @@ YES = ("yes", "true")
 
 
 def check_renamed_commands(value, mode):
-    """Return an error if rename-command renames a command that this mode requires, or ""."""
+    """Return an error if rename-command renames a command that the Redis mode `mode` requires, or ""."""
     senders = redis_commands.list_required_commands(mode)
     for line in redis_text.convert_value_to_conf_lines(value, {"type": "rename", "many": True}):
         name = line[0].lower() if line else ""

@@ -116,7 +116,7 @@ class _Rollout:
                 )
 
     def check_endpoint_changes_reach_all_members(self, left_out):
-        """Yield an error for each instance whose new address or port this run cannot configure on all other members."""
+        """Yield an error if an instance's address or port changes but this run cannot reconfigure all of its peers."""
         for host in self.moved:
             affected = {*self.peers, *(self.nodes if host == self.primary else ())}
             if missing := sorted(affected.intersection(left_out)):

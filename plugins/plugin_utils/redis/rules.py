@@ -7,7 +7,7 @@ Rows = dict[str, list[list[str]]]
 def find_conflicting_directives(config: Rows, series: Series) -> list[tuple[str, str]]:
     """Return (directive, error) for each combination of directives that the server would reject.
 
-    `config` contains only individually valid directives.
+    Each directive in `config` must already have passed validation on its own.
     """
     return [
         *_check_aclfile_and_user_conflict(config),
@@ -19,7 +19,7 @@ def find_conflicting_directives(config: Rows, series: Series) -> list[tuple[str,
 
 
 def _get_directive_value(config: Rows, name: str, default: str = "") -> str:
-    """Return a directive's effective value: that of its last line."""
+    """Return a directive's effective value. If the directive has several lines, the last one applies."""
     rows = config.get(name)
     return rows[-1][0] if rows and rows[-1] else default
 

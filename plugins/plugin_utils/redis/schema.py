@@ -49,7 +49,7 @@ def list_immutable_directives():
 def get_min_versions_of_default_settings():
     """Return {directive: first Redis release series that supports it} for the role's default settings.
 
-    Older servers omit these directives.
+    The role leaves these directives out of redis.conf on older Redis versions.
     """
     found = load_default_redis_settings()
     names = {*found["baseline"], *(name for each in found["mode_baseline"].values() for name in each)}

@@ -68,7 +68,7 @@ def plan_tls_migration_steps(members_of, sentinel_hosts):
 def _plan_tls_step_for_shared_sentinel_group(names, members_of, sentinel_hosts):
     """Return the stage of the TLS migration to apply in this run to deployments that share a Sentinel.
 
-    They advance together, and only once all of them have completed the previous stage.
+    These deployments advance together, and only once all of them have completed the previous stage.
     """
     members = [each for name in names for each in members_of[name]]
     target = max((each.get_tls_setting() for each in members), key=_get_tls_migration_step_index)
@@ -234,7 +234,10 @@ def validate_tls(instance, options, version=None):
 
 
 def _check_default_tls_ports(instance, options):
-    """Yield an error if a default TLS port exceeds 65535. Explicit ports are validated with the other variables."""
+    """Yield an error if a default TLS port, which is the plaintext port plus an offset, exceeds 65535.
+
+    TLS ports that the inventory sets explicitly are validated elsewhere.
+    """
     ports = {"redis_tls_port": instance.get_tls_port(options)}
     if instance.get_tls_setting() == REQUIRED and modes.get_mode_by_name(instance.get_redis_mode()).has_sentinels:
         ports["redis_sentinel_tls_port"] = instance.get_sentinel_tls_port(options)

@@ -39,7 +39,7 @@ def derive_replication_or_sentinel_password(password, user):
 
 
 def build_internal_users(password, mode):
-    """Return the admin, replication and Sentinel ACL users that this mode needs when `default` is disabled."""
+    """Return the admin, replication and Sentinel ACL users that a Redis mode needs if the default user is disabled."""
     kind = modes.get_mode_by_name(mode)
     needed = [*([REPLICA] if kind.linked else []), *([SENTINEL] if kind.has_sentinels else [])]
     found = [(redis_users.ADMIN, "~* &* +@all", password)]

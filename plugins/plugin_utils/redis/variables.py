@@ -101,7 +101,10 @@ def _validate_variable_formats_and_ranges(instance, options):
 
 
 def validate_redis_conf_settings(instance, schema):
-    """Yield the errors in an instance's directives: first in each redis_*config variable, then in the merged result."""
+    """Yield the errors in an instance's redis.conf directives.
+
+    Each of redis_config, redis_group_config and redis_host_config is checked on its own, and then the merged result.
+    """
     version = get_redis_version(instance)
     # Builds from packages.redis.io support more features than those of the distributions.
     vendor = instance.values.get("redis_package_source", "distribution") != "distribution"
@@ -153,7 +156,7 @@ def validate_redis_conf_settings(instance, schema):
 
 
 def reject_redis_downgrade(instance):
-    """Yield an error for a downgrade, because an older server may be unable to read the data files."""
+    """Yield an error if redis_version is older than the installed Redis, which may have written newer data files."""
     pinned, installed = _get_pinned_version(instance), instance.facts and instance.facts["packages"].get("redis-server")
     if not pinned or not installed:
         return

@@ -53,7 +53,8 @@ def _select_differing_env_values(state):
 def _check_sentinel_connections(case, host, state):
     """Report problems with the Sentinels in an application's .env file.
 
-    They may be unreachable, reject the password, not monitor the primary, or disagree about which server it is.
+    A Sentinel may be unreachable, reject the password, or not monitor the primary. The Sentinels may also disagree
+    about which server is the primary.
     """
     sentinels, fix = state["sentinels"], case.format_playbook_command("app_env", limit=host)
     if state.get("kind") != "sentinel":
@@ -134,7 +135,7 @@ def _check_redis_connections(case, host, state):
 
 
 def _find_primary_host_for_endpoint(case, address):
-    """Return the primary host of the deployment that contains an endpoint, or "" if unknown."""
+    """Return the current primary's host in the Redis deployment to which `address` belongs, or "" if unknown."""
     for deployment in case.want["deployments"].values():
         if address in [node["endpoint"] for node in deployment["nodes"]]:
             return next(iter(find_primaries(case, deployment)), "")

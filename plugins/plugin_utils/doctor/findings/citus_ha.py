@@ -6,30 +6,33 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
 
 def collect_findings(case):
     for number, hosts in _list_groups(case).items():
-        inspected = [host for host in hosts if _get_member(case, host)]
+        inspected = [host for host in hosts if _get_patroni_member_state(case, host)]
         for host in inspected:
             yield from _check_patroni(case, host)
         if inspected:
-            yield from _check_group(case, number, hosts, inspected)
+            yield from _check_primary_and_standbys_of_group(case, number, hosts, inspected)
 
 
 def find_standby_hosts(case):
-    """Return the hosts that run as standbys, or whose group has its primary on another host."""
+    """Return the Citus hosts that run as standbys, or that should do so because another host is their primary."""
     found = set()
     for hosts in _list_groups(case).values():
         primaries = _find_primaries(case, hosts)
         found |= {host for host in hosts if primaries and host not in primaries}
-        found |= {host for host in hosts if _get_member(case, host).get("role") == "standby"}
+        found |= {host for host in hosts if _get_patroni_member_state(case, host).get("role") == "standby"}
     return found
 
 
 def find_hosts_without_single_primary(case):
-    """Return the members of the groups that have no known primary, or several."""
+    """Return the hosts of each Citus group (a primary and its standbys) that has no known primary or has several."""
     return {host for hosts in _list_groups(case).values() if len(_find_primaries(case, hosts)) != 1 for host in hosts}
 
 
 def find_coordinator_host(case):
-    """Return the coordinator's inventory name. With high availability, that is group 0's primary, or None."""
+    """Return the coordinator's inventory name.
+
+    With high availability, return the current primary of the coordinator group, or None if that group has none.
+    """
     if not case.want["cluster"].get("ha"):
         return (case.want["cluster"].get("coordinator") or {}).get("host")
     return next(iter(_find_primaries(case, _list_groups(case).get(0, []))), None)
@@ -43,26 +46,29 @@ def format_log_command(want):
 
 
 def _list_groups(case):
-    """Return {group number: hosts}, which is empty without high availability."""
+    """Return {Citus group number: the hosts of its primary and standbys}, or {} without high availability."""
     cluster = case.want["cluster"]
     nodes = [node for node in cluster["nodes"] if node["state"] == "present"] if cluster.get("ha") else []
     return {members[0]["group"]: [node["host"] for node in members] for members in split_into_groups(nodes)}
 
 
-def _get_member(case, host):
+def _get_patroni_member_state(case, host):
     return (case.get_observed_state(host, "citus") or {}).get("member", {})
 
 
 def _get_patroni_view(case, hosts):
-    """Return the group's state in etcd, from the first member that could read it, or None."""
-    return next(filter(None, (_get_member(case, host).get("group") for host in hosts)), None)
+    """Return Patroni's state of a Citus group, from the first of `hosts` that could read it from etcd, or None."""
+    return next(filter(None, (_get_patroni_member_state(case, host).get("group") for host in hosts)), None)
 
 
 def _find_primaries(case, hosts):
-    """Return the members that run as primaries, or else Patroni's leader if the doctor has not inspected it."""
-    running = [host for host in hosts if _get_member(case, host).get("role") == "primary"]
+    """Return the `hosts` that run as PostgreSQL primaries.
+
+    If there are none, return the leader that Patroni reports, provided that the doctor has not inspected that host.
+    """
+    running = [host for host in hosts if _get_patroni_member_state(case, host).get("role") == "primary"]
     leader = (_get_patroni_view(case, hosts) or {}).get("leader")
-    return running or [host for host in hosts if host == leader and not _get_member(case, host)]
+    return running or [host for host in hosts if host == leader and not _get_patroni_member_state(case, host)]
 
 
 def _format_patronictl(case, host, *words):
@@ -71,7 +77,7 @@ def _format_patronictl(case, host, *words):
 
 
 def _check_patroni(case, host):
-    member, log = _get_member(case, host), format_log_command(case.want["hosts"][host]["citus"])
+    member, log = _get_patroni_member_state(case, host), format_log_command(case.want["hosts"][host]["citus"])
     # A stopped unit has a finding of its own.
     if member["api_error"] and case.get_observed_state(host, "citus")["unit"]["active"] == "active":
         text = f"Patroni on {host} does not respond."
@@ -81,7 +87,7 @@ def _check_patroni(case, host):
         yield case.make_finding("citus-etcd-unavailable", host, text, {"error": member["etcd_error"]}, log)
 
 
-def _check_group(case, number, hosts, inspected):
+def _check_primary_and_standbys_of_group(case, number, hosts, inspected):
     primaries, view = _find_primaries(case, hosts), _get_patroni_view(case, hosts)
     # Findings must belong to a host of the play.
     host = next((each for each in primaries if each in inspected), inspected[0])

@@ -160,7 +160,7 @@ def _check_application_database_connection(case, host, database):
 
 
 def _is_coordinator_down(case):
-    """Whether the Citus coordinator's service is known to be down, which a separate finding reports."""
+    """Whether the Citus coordinator's service is known to be down. A separate doctor finding reports that outage."""
     coordinator = citus_ha.find_coordinator_host(case)
     return (case.get_observed_state(coordinator, "citus") or {"unit": {"active": "active"}})["unit"][
         "active"

@@ -157,7 +157,7 @@ def _check_clock_synchronization(case, host, machine):
 
 
 def _check_clock_skew(case):
-    """Report clock skew between hosts, using the lower and upper bound of each host's offset from the controller."""
+    """Report clock skew between hosts, based on how far each host's clock can be from the controller's."""
     bounds = {
         host: case.evidence[host]["clock"] for host, _machine in case.iter_machines() if "clock" in case.evidence[host]
     }

@@ -163,7 +163,7 @@ def _get_expected_sentinel(case, host):
 
 
 def _check_discovered_replicas_and_sentinels(case, host, state, deployment, hosts):
-    """Report replicas and other Sentinels that a Sentinel lists wrongly, has not discovered, or cannot reach."""
+    """Report the replicas and peer Sentinels that a Sentinel has not discovered, cannot reach, or should not list."""
     server = _get_expected_sentinel(case, host)
     sentinels = {each["endpoint"]: each["host"] for each in deployment["sentinels"]}
     stale = [f"replica {endpoint}" for endpoint in state["replicas"] if endpoint not in hosts]

@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings impor
 
 
 def describe_failed_pre_start_check(case, host, blocked):
-    """Return the finding for a server that the pre-start data check (start guard) prevents from starting.
+    """Return the doctor finding for a Redis server that its pre-start data check (start guard) keeps from starting.
 
     No suggested command overrides the check, because that can overwrite the newest copy of the data.
     """
@@ -30,7 +30,7 @@ def describe_failed_pre_start_check(case, host, blocked):
 def describe_corrupt_data_file(case, host, want, corruption):
     """Return the finding for a corrupt RDB or AOF file, with a recovery command.
 
-    Each command that changes the files first keeps the originals.
+    Any suggested command that changes the data files preserves the original files first.
     """
     unit, entries = quote_shell_argument(want["unit"]), " ".join(map(quote_shell_argument, corruption["entries"]))
     template = quote_shell_argument(f"{want['directory']}/{data_files.COPY_PREFIX}corrupt-XXXXXX")
