@@ -85,7 +85,7 @@ def test_no_pending_restart_or_configuration_errors(node):
     assert node.rows("SELECT line_number, error FROM pg_hba_file_rules WHERE error IS NOT NULL") == []
 
 
-def test_max_connections_is_large_enough_for_clients_and_connections_from_all_citus_nodes(node, primaries):
+def test_max_connections_covers_clients_plus_the_connections_from_all_citus_nodes(node, primaries):
     settings = {
         name: int(node.value(f"SELECT current_setting('{name}') AS v"))
         for name in ("max_connections", "citus.max_shared_pool_size", "max_prepared_transactions", "max_wal_senders")
@@ -95,7 +95,7 @@ def test_max_connections_is_large_enough_for_clients_and_connections_from_all_ci
     assert settings["max_prepared_transactions"] >= settings["max_connections"]
 
 
-def test_packages_have_the_declared_version_and_holds(node):
+def test_packages_have_the_declared_version_and_apt_hold_state(node):
     series = ".".join(node.vars["citus_version"].split(".")[:2])
     package = node.vars["citus_package"].format(postgresql=node.vars["postgresql_version"], citus=series)
     installed = node.host.package(package)

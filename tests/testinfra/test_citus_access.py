@@ -159,7 +159,9 @@ def find_custom_rules(node, attempt):
 
 
 @pytest.mark.parametrize("case", NODE_LOGINS)
-def test_login_from_node_address_requires_node_certificate(node, case, machines, client_certificate, tunnels):
+def test_login_from_the_address_of_a_citus_node_requires_a_node_certificate(
+    node, case, machines, client_certificate, tunnels
+):
     attempt = NODE_LOGINS[case]
     if node.has_ha and case in HA_ERRORS:
         attempt = (*attempt[:3], HA_ERRORS[case])

@@ -43,7 +43,7 @@ def assert_requires_certificate(member, url):
     assert [each.stdout.strip() for each in results] == ["200", "rejected"], (url, [each.stderr for each in results])
 
 
-def test_group_has_exactly_one_primary(member, primaries):
+def test_each_citus_group_has_exactly_one_primary(member, primaries):
     assert len([each for each in primaries if each.group == member.group]) == 1
 
 

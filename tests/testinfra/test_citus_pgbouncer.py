@@ -33,18 +33,18 @@ def connect(node, **overrides):
     return node.connect(**{"port": node.vars["citus_pgbouncer_port"], "user": user, **overrides})
 
 
-def test_only_the_managed_instance_is_enabled(pooled):
+def test_cistern_pgbouncer_unit_is_enabled_and_the_packaged_unit_is_disabled(pooled):
     own, default = f"cistern-pgbouncer-{pooled.vars['citus_cluster']}.service", "pgbouncer.service"
     assert pooled.host.run(f"systemctl is-active {own} {default}").stdout.split() == ["active", "inactive"]
     assert pooled.host.run(f"systemctl is-enabled {own}").succeeded
     assert pooled.host.run(f"systemctl is-enabled {default}").failed
 
 
-def test_port_is_open_only_on_the_primary(pooled):
+def test_pgbouncer_listens_only_on_the_primary_coordinator(pooled):
     assert bool(pooled.run(f"ss -Hltn 'sport = {pooled.vars['citus_pgbouncer_port']}'")) == is_primary(pooled)
 
 
-def test_application_reaches_the_local_server(serving):
+def test_pgbouncer_connects_the_application_to_postgresql_on_the_same_host(serving):
     with connect(serving, target_session_attrs="read-write") as connection:
         row = connection.execute("SELECT current_user::text, inet_client_addr()").fetchone()
     assert row == (serving.vars["citus_user"], None)
@@ -55,6 +55,6 @@ def test_application_reaches_the_local_server(serving):
     [{"password": "wrong"}, {"sslmode": "disable"}, {"user": "postgres"}, {"dbname": "pgbouncer", "user": "pgbouncer"}],
     ids=["wrong password", "no TLS", "superuser", "admin console"],
 )
-def test_rejects_other_logins(serving, overrides):
+def test_pgbouncer_rejects_logins_other_than_the_valid_application_login(serving, overrides):
     with pytest.raises(psycopg.OperationalError, match=r"FATAL|ERROR"):
         connect(serving, **overrides)

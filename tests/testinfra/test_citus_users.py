@@ -42,7 +42,7 @@ def split_users_by_network(node):
     return allowed, rejected
 
 
-def test_only_present_users_exist(node):
+def test_declared_database_users_exist_unless_marked_absent(node):
     roles = {row["rolname"] for row in node.rows("SELECT rolname FROM pg_roles WHERE rolcanlogin")}
     declared = {user["name"] for user in node.vars["citus_users"]}
     assert roles & declared == {user["name"] for user in list_users(node)}
@@ -53,7 +53,7 @@ def test_extensions_are_installed(node):
     assert {extension["name"] for extension in node.vars["citus_extensions"]} <= installed
 
 
-def test_users_need_their_network_their_password_and_tls(node):
+def test_database_user_login_requires_an_allowed_network_and_the_password_and_tls(node):
     allowed, rejected = split_users_by_network(node)
     for user in rejected:
         with pytest.raises(psycopg.OperationalError, match=NO_ENTRY):
@@ -74,7 +74,7 @@ def assert_denied(connection, statement):
         connection.execute(statement)
 
 
-def test_users_reach_the_workers_and_have_only_their_access_level(coordinator):
+def test_database_users_can_query_workers_and_cannot_exceed_their_declared_privileges(coordinator):
     allowed, _rejected = split_users_by_network(coordinator)
     tables = [row["name"] for row in coordinator.rows(TABLES.format(**coordinator.vars))]
     for user in allowed:

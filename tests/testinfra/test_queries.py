@@ -158,7 +158,7 @@ def test_every_promql_selector_matches_a_time_series(selector, series_counts):
     assert_has_data(selector, series_counts)
 
 
-def test_allowlist_of_empty_promql_queries_is_short_and_has_no_unused_entries():
+def test_list_of_promql_queries_allowed_to_return_no_data_is_short_and_has_no_unused_entries():
     expressions = [*QUERIES.values(), *queries.index_selectors()]
     patterns = [pattern for each in EXPECTED_EMPTY.values() for pattern in each]
     assert [pattern for pattern in patterns if not any(re.search(pattern, expr) for expr in expressions)] == []

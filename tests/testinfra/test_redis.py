@@ -168,7 +168,7 @@ def parse_time_span(text):
     return sum(float(number) * units[unit] for number, unit in parts)
 
 
-def test_logrotate_keeps_twelve_redis_logs(instance):
+def test_logrotate_keeps_twelve_rotated_redis_log_files(instance):
     if instance.vars["redis_log_file"]:
         assert count_log_rotations(instance.run, instance.vars["redis_log_file"]) == 12
 

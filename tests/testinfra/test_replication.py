@@ -31,7 +31,7 @@ def test_primary_lists_replicas_at_their_announced_addresses(members):
     assert seen == wanted
 
 
-def test_replicas_reach_the_primary_offset(members):
+def test_replicas_catch_up_with_the_replication_offset_of_the_primary(members):
     replies = read_roles(members)
     [primary] = [member for member in members if replies[member.name][0] == "master"]
     written = primary.redis().info("replication")["master_repl_offset"]

@@ -117,7 +117,7 @@ def test_sentinel_unit_always_restarts_without_a_start_limit(sentinel):
     assert properties == {"StartLimitIntervalUSec": "0", "Restart": "always", "RestartUSec": "1s"}
 
 
-def test_logrotate_keeps_twelve_sentinel_logs(sentinel):
+def test_logrotate_keeps_twelve_rotated_sentinel_log_files(sentinel):
     if sentinel.vars["redis_sentinel_log_file"]:
         assert count_log_rotations(sentinel.run, sentinel.vars["redis_sentinel_log_file"]) == 12
 

@@ -165,7 +165,7 @@ def test_boolean_and_integer_variables_are_cast_before_use(kind):
     assert {path: lines for path, lines in found.items() if lines} == {}
 
 
-def test_cast_check_detects_a_variable_used_without_bool_or_int_filter():
+def test_consistency_check_detects_a_variable_used_without_the_bool_or_int_filter():
     assert raw_uses('absent: "{{ not redis_tune_kernel }}"', "bool") and raw_uses("{{ redis_port or 1 }}", "int")
     assert not raw_uses("{{ redis_tune_kernel | bool and x }} {{ redis_port }}", "bool")
 
@@ -381,7 +381,7 @@ def test_molecule_scenarios_use_distinct_networks():
         assert len(set(values)) == len(values)
 
 
-def test_socket_timeouts_in_tests_are_longer_than_their_redis_wait_command_timeouts():
+def test_tests_that_use_the_redis_wait_command_have_a_socket_timeout_longer_than_the_wait():
     """WAIT has its own timeout in milliseconds. A client that times out first makes a test flaky."""
     found = []
     for path in [*ROOT.glob("tests/**/*.py"), *ROOT.glob("bench/*.py")]:

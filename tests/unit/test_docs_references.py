@@ -82,7 +82,7 @@ def count_elements(html):
 
 
 @pytest.mark.parametrize("path", PAGES, ids=relative_path)
-def test_pages_render_the_same_in_mkdocs_and_commonmark(path):
+def test_documentation_pages_render_the_same_in_mkdocs_and_commonmark(path):
     text = path.read_text(encoding="utf-8")
     site = markdown.markdown(text, extensions=["tables", "fenced_code"])
     assert count_elements(site) == count_elements(MarkdownIt("commonmark").enable("table").render(text))

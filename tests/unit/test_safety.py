@@ -106,7 +106,7 @@ def test_source_scan_finds_plan_step_types_in_every_syntax(source, types):
     assert find_step_types(source) == types
 
 
-def test_every_plan_step_type_has_a_data_loss_classification():
+def test_every_plan_step_type_is_classified_by_its_risk_of_data_loss():
     unclassified, count = {}, 0
     for path in SOURCES:
         name, types = str(path.relative_to(ROOT)), set()

@@ -61,7 +61,9 @@ def start_cluster(directory):
 
 
 @pytest.mark.parametrize("start_servers", [start_tls_server, start_cluster])
-def test_app_caches_and_invalidates_over_tls_and_in_a_cluster(start_servers, env, directory, tmp_path, monkeypatch):
+def test_app_caches_and_invalidates_keys_with_tls_and_with_redis_cluster(
+    start_servers, env, directory, tmp_path, monkeypatch
+):
     servers, redis_env = start_servers(tmp_path)
     values = {"DATABASE_URL": "x", "SESSION_KEY": PASSWORD, "REDIS_PASSWORD": PASSWORD, **redis_env}
     values["CACHE_POLICY"] = f"{directory}/srv/cache-policy.json"

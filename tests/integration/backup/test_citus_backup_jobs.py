@@ -97,7 +97,7 @@ def cluster():
         yield created
 
 
-def test_backup_verification_replays_wal_exactly_to_restore_point(cluster):
+def test_backup_verification_replays_wal_exactly_up_to_the_restore_point(cluster):
     coordinator = cluster.coordinator
     coordinator.sql("CREATE TABLE events AS SELECT generate_series(1, 1234) AS id")
     name = run_job(cluster, coordinator, "point")["name"]

@@ -71,7 +71,7 @@ def test_refuses_to_back_up_primary_under_sentinel(jobs, primary, replicas):
     assert job.snapshots() == snapshots
 
 
-def test_backup_user_is_read_only(jobs, primary, replicas):
+def test_backup_acl_user_cannot_run_write_or_admin_commands(jobs, primary, replicas):
     forbidden = ("SET a 1", "DEL a", "CONFIG GET *", "FLUSHALL", "REPLICAOF NO ONE", "ACL LIST", "KEYS *", "SAVE")
     for instance in (primary, replicas[0]):
         password = (jobs[instance.name].credentials / "redis.password").read_text().strip()

@@ -119,7 +119,7 @@ def test_restore_fetches_the_backup_from_the_replica_that_stores_it(network, mod
 
 
 @pytest.mark.parametrize("config", [{"repl-diskless-load": "swapdb"}, {"appendonly": True}], ids=["rdb", "aof"])
-def test_power_failure_does_not_undo_a_restore(network, config):
+def test_restored_data_survives_a_power_failure_right_after_the_restore(network, config):
     deployment, jobs = create(network, 2, redis_mode="replication", redis_config=config)
     primary, replica = deployment.instances
     write_keys(primary, 200)

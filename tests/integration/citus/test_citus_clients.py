@@ -23,21 +23,21 @@ def probe(*servers, password=PASSWORD):
     return application._probe_database(f"postgresql://app:{password}@{hosts}/postgres?target_session_attrs=read-write")
 
 
-def test_doctor_reports_the_primary(servers):
+def test_doctor_finds_the_primary_among_the_hosts_of_a_database_url(servers):
     primary, standby = servers
     result = probe(UNREACHABLE, "[::1]:1", standby, primary)
     assert (result["endpoint"], result["login"]) == (f"{primary.address} {primary.port}", "accepted")
 
 
-def test_doctor_reports_a_wrong_password_despite_an_unreachable_member(servers):
+def test_doctor_reports_a_wrong_database_password_even_if_another_coordinator_host_is_unreachable(servers):
     assert probe(UNREACHABLE, servers[0], password="wrong")["login"] == "refused"
 
 
-def test_doctor_reports_the_unreachable_member_if_only_a_standby_responds(servers):
+def test_doctor_reports_a_failed_database_connection_if_only_a_standby_responds(servers):
     assert probe(servers[1], UNREACHABLE)["connects"] is False
 
 
-def test_cache_warming_skips_the_standby_with_a_read_only_role(servers):
+def test_cache_warming_connects_to_the_primary_even_if_a_standby_is_listed_first(servers):
     host, port = (",".join(str(getattr(each, key)) for each in reversed(servers)) for key in ("address", "port"))
     database = {"host": host, "port": port, "name": "postgres", "user": "reader", "password": PASSWORD}
     family = {"key": "a:{id}", "warm": {"sql": "SELECT 1 AS id, 1 AS value"}}

@@ -127,7 +127,7 @@ def is_accepted(pooler, **overrides):
         return False
 
 
-def test_clients_follow_a_switchover_and_back(poolers):
+def test_pgbouncer_clients_reach_the_new_primary_after_each_switchover(poolers):
     for old, new in (poolers, poolers[::-1]):
         assert not new.is_listening()
         with connect(new, old) as connection:
@@ -143,7 +143,7 @@ def test_clients_follow_a_switchover_and_back(poolers):
             assert query(connection) == new.server.port
 
 
-def test_admits_only_the_application_and_applies_changes_live(poolers):
+def test_pgbouncer_admits_only_the_application_and_applies_changes_without_a_restart(poolers):
     pooler, server = poolers[0], poolers[0].server
     assert is_accepted(pooler)
     for overrides in (

@@ -53,7 +53,7 @@ def assert_access(nodes, tables):
                 node.sql(statement, user=user)
 
 
-def test_users_have_access_to_existing_and_future_tables_and_on_later_workers(cluster):
+def test_database_users_can_access_existing_tables_and_tables_and_workers_added_later(cluster):
     is_real = citus_packages.get_source().is_real
     # Citus records a role that was created with propagation. A stale record would break the addition of a worker.
     cluster.sql("CREATE ROLE former LOGIN")
@@ -99,7 +99,7 @@ def test_users_have_access_to_existing_and_future_tables_and_on_later_workers(cl
     assert changes["users"] == ["writer"] and changes["grants"]
 
 
-def test_worker_can_join_after_all_users_left_the_inventory(cluster):
+def test_worker_can_join_after_all_database_users_were_removed_from_the_inventory(cluster):
     """The new worker lacks the roles that still have privileges on the other nodes."""
     for node in cluster.nodes:
         create_users(node)

@@ -36,7 +36,7 @@ def test_colocated_join_runs_as_a_single_citus_task(cluster):
     assert "Task Count: 1" in [line.strip() for (line,) in plan]
 
 
-def test_isolated_tenant_shard_is_not_reported_as_drift(cluster):
+def test_isolating_a_tenant_in_its_own_shard_is_not_reported_as_drift(cluster):
     """The shard split needs the Citus output plugin, which the role's settings must allow."""
     shard_count = "SELECT count(*) FROM pg_dist_shard WHERE logicalrelid = 'messages'::regclass"
     before, messages = cluster.value(shard_count), cluster.coordinator.read_messages()

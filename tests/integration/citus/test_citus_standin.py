@@ -67,7 +67,7 @@ def test_citus_add_node_is_idempotent_and_connects_all_nodes(cluster):
 
 
 @pytest.mark.parametrize("index", [0, 1], ids=["coordinator", "worker"])
-def test_node_can_be_renamed_to_an_unreachable_host_within_a_transaction(cluster, index):
+def test_citus_update_node_accepts_a_temporarily_unreachable_address_within_a_transaction(cluster, index):
     """Patroni does this during a switchover. Afterwards, Citus syncs the metadata of all workers."""
     node = [cluster.coordinator, *cluster.workers][index]
     node_id = cluster.sql(f"SELECT nodeid FROM pg_dist_node WHERE (nodename, nodeport) = ({node.at})")
@@ -77,14 +77,14 @@ def test_node_can_be_renamed_to_an_unreachable_host_within_a_transaction(cluster
     wait_for(lambda: {each.sql(outdated) for each in (cluster, *cluster.workers)} == {"0"}, 60)
 
 
-def test_citus_rejects_removing_a_node_from_a_worker_session_and_rejects_nonexistent_nodes(cluster):
+def test_citus_rejects_node_removal_if_run_on_a_worker_or_if_the_node_does_not_exist(cluster):
     worker = cluster.workers[0]
     assert "operation is not allowed on this node" in worker.refused(f"SELECT citus_remove_node({worker.at})")
     assert "does not exist" in cluster.refused("SELECT citus_remove_node('192.0.2.1', 5432)")
     assert "Connection refused" in cluster.refused(f"SELECT citus_add_node('{worker.address}', 1)")
 
 
-def test_citus_rejects_node_without_the_extension(cluster):
+def test_citus_refuses_to_add_a_node_that_lacks_the_citus_extension(cluster):
     worker = cluster.workers[-1]
     cluster.sql(f"SELECT citus_remove_node({worker.at})")
     assert int(worker.sql("SELECT count(*) FROM pg_dist_node")) == len(cluster.workers) + 1, (

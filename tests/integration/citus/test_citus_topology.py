@@ -8,7 +8,7 @@ from messages import Message, raises
 from waiting import wait_for
 
 
-def test_new_worker_receives_shards_under_load(cluster):
+def test_new_worker_receives_shards_while_the_cluster_is_under_load(cluster):
     new = cluster.start_worker()
     planned = cluster.run("citus_node", check=True, rebalance=True)["steps"]
     assert planned == [

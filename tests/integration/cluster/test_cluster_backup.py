@@ -77,7 +77,7 @@ def test_backup_can_be_restored_into_a_cluster_with_more_shards(cluster, jobs, d
     cluster.assert_data(data)
 
 
-def test_backup_is_complete_if_a_primary_crashes(cluster, jobs):
+def test_cluster_backup_includes_every_shard_even_if_a_primary_crashes(cluster, jobs):
     data = cluster.populate(600)
     crashed = cluster.primaries()[0]
     replica = cluster.replica_of(crashed)

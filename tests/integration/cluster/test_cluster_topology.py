@@ -22,7 +22,7 @@ def test_switchover_loses_no_writes(cluster):
     assert not cluster.configure()["changed"]
 
 
-def test_next_run_finishes_a_killed_resharding(cluster):
+def test_next_run_finishes_a_resharding_whose_process_was_killed(cluster):
     data = cluster.populate(1200)
     added = cluster.start_shard()
     context = multiprocessing.get_context("fork")

@@ -98,7 +98,7 @@ def test_corrupt_aof_is_truncated_only_after_confirmation(network):
     assert diagnose_deployment(deployment).critical == {("redis-stopped", server.name)}
 
 
-def test_only_copy_of_a_corrupt_snapshot_is_left_in_place(network):
+def test_doctor_fix_leaves_a_corrupt_snapshot_in_place_if_it_is_the_only_copy_of_the_data(network):
     deployment, server = create(network)
     original = corrupt(server, "dump.rdb")
     result = run_suggested_command(

@@ -123,7 +123,7 @@ def test_primary_at_maxmemory_that_cannot_evict_keys_is_a_critical_problem(deplo
         assert_critical(deployment, "REDIS_OUT_OF_MEMORY")
 
 
-def test_unmet_min_replicas_to_write_is_critical_unless_max_lag_is_zero(deployment):
+def test_too_few_replicas_for_min_replicas_to_write_is_critical_unless_min_replicas_max_lag_is_zero(deployment):
     primary = deployment.instances[0]
     with configured(primary, {"min-replicas-to-write": 3}):
         assert_writes_fail(primary, "NOREPLICAS")

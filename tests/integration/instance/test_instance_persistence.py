@@ -41,7 +41,7 @@ def test_restart_without_persistence_keeps_the_keys_and_leaves_no_snapshot(insta
     assert not (instance.data_directory / "dump.rdb").exists()
 
 
-def test_data_directory_moves_only_while_the_server_is_empty(instance, reconfigure):
+def test_data_directory_can_be_changed_only_while_redis_has_no_keys(instance, reconfigure):
     target, link = instance.host.make_directory("/srv"), instance.host.path("/link")
     link.symlink_to(target)
     instance.variables["redis_data_dir"] = f"{link}/data/"

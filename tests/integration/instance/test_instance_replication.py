@@ -29,7 +29,7 @@ def promote_manually(deployment):
     return primary
 
 
-def test_keeps_a_manually_promoted_primary(deployment):
+def test_provisioning_keeps_a_manually_promoted_replica_as_the_primary(deployment):
     primary = promote_manually(deployment)
     primary.call("SET", "written", "after")
     assert not has_drift(deployment)
@@ -39,7 +39,7 @@ def test_keeps_a_manually_promoted_primary(deployment):
     wait_for_keys(deployment.instances, KEYS + 1)
 
 
-def test_reattaches_a_detached_replica(deployment):
+def test_provisioning_reattaches_a_replica_detached_with_replicaof_no_one(deployment):
     primary, replica, _ = deployment.instances
     replica.call("REPLICAOF", "NO", "ONE")
     assert replica.configure(check=True)["steps"] == [Message("REDIS_ATTACH_REPLICA", primary.endpoint)]
@@ -121,7 +121,9 @@ def test_replicas_reconnect_after_a_password_change(deployment):
     assert not has_drift(deployment)
 
 
-def test_detects_a_broken_replication_login_while_the_link_is_still_up(deployment, short_timeouts):
+def test_detects_wrong_replication_credentials_while_the_existing_replication_link_is_still_up(
+    deployment, short_timeouts
+):
     primary, replica, other = deployment.instances
     deployment.variables["redis_config"] = {"masteruser": "nobody"}
     deployment.configure()

@@ -94,7 +94,7 @@ def fail_to_start(instance, phase, **options):
 
 
 @pytest.mark.parametrize(("mode", "size"), [("replication", 2), ("sentinel", 3), ("cluster", 3)])
-def test_failed_restart_of_one_instance_leaves_the_others_with_a_startable_config(network, mode, size):
+def test_failed_restart_of_one_instance_leaves_the_others_with_a_config_that_can_start(network, mode, size):
     deployment = Deployment(network, size, redis_mode=mode, redis_cluster_replicas=0).converge()
     *others, failing = deployment.instances
     drop_ins = [read_drop_ins(each) for each in others]
@@ -150,7 +150,7 @@ def test_reports_the_rename_command_line_that_disables_a_required_command(instan
     assert instance.call("INFO") and instance.get_config("hz") and instance.call("BGSAVE")
 
 
-def test_restores_write_access_to_the_configuration_directory(instance, reconfigure):
+def test_provisioning_makes_the_configuration_directory_writable_again(instance, reconfigure):
     instance.config_file.parent.chmod(0o555)
     assert reconfigure({}) == [Message("FILE_WRITE", instance.config_file.parent)]
     assert instance.call("CONFIG REWRITE")

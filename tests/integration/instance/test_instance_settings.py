@@ -37,7 +37,7 @@ def test_restarts_only_for_immutable_directives(instance, reconfigure):
     assert reconfigure(change) == []
 
 
-def test_pending_restart_is_reported_by_every_run(instance):
+def test_every_run_reports_a_pending_restart_until_redis_is_restarted(instance):
     instance.variables["redis_config"] = {"databases": 32}
     for changed in (True, False):
         result = instance.configure()
@@ -67,7 +67,7 @@ def test_removed_directive_returns_to_the_server_default(instance, reconfigure):
     assert (instance.get_config("hz"), instance.get_config("slowlog-max-len")) == ("10", "128")
 
 
-def test_new_password_replaces_the_hash_left_by_config_rewrite(instance):
+def test_new_password_replaces_the_password_hash_that_config_rewrite_wrote_to_redis_conf(instance):
     instance.call("CONFIG REWRITE")
     instance.variables["redis_password"] = "new \"password\" with 'all' of \\ # it, äöü"
     result = str(instance.configure())

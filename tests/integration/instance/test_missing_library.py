@@ -67,7 +67,7 @@ def test_check_mode_plans_a_new_sentinel_without_redis_py(network):
     assert result["steps"] == steps and Message("REDIS_NOT_INSPECTED", "cache") in result["notes"]
 
 
-def test_cluster_check_mode_without_redis_py_reports_uninspected_nodes(network):
+def test_check_mode_without_redis_py_reports_that_cluster_nodes_were_not_inspected(network):
     deployment = Deployment(network, 3, redis_mode="cluster")
     deployment.instances[1].configure()
     deployment.instances[0].host.overrides["module_utils.redis.client.BINARY"] = "/missing"

@@ -72,7 +72,7 @@ def test_primary_killed_before_its_first_snapshot_restarts_with_all_keys(network
 
 
 @both_formats
-def test_stopped_replica_is_not_overwritten_by_an_emptied_primary(network, config):
+def test_stopped_replica_keeps_its_data_if_the_primary_has_lost_its_data_files(network, config):
     deployment, primary, replica = create(network, config, redis_start_guard_timeout=0)
     fill(deployment, 500)
     replica.service.stop()
@@ -230,7 +230,7 @@ def test_stopped_server_with_diverged_writes_is_not_made_a_replica(network):
         deployment.converge()
 
 
-def test_former_primary_starts_as_a_replica_after_another_took_over(network):
+def test_former_primary_starts_as_a_replica_after_its_replica_was_promoted(network):
     deployment, primary, replica = create(network)
     fill(deployment, 500)
     primary.service.kill()
@@ -273,7 +273,9 @@ def test_no_new_primary_is_started_while_an_existing_redis_server_cannot_be_quer
 @pytest.mark.parametrize(
     ("chosen", "obstacles"), [(0, ["bind", "bind"]), (1, ["requirepass", "bind"]), (0, ["bind", None])]
 )
-def test_two_isolated_primaries_with_data_are_merged_after_the_operator_picks_one(network, chosen, obstacles):
+def test_one_of_two_primaries_with_data_becomes_a_replica_after_the_operator_picks_the_one_to_keep(
+    network, chosen, obstacles
+):
     deployment = Deployment(network, 3, redis_mode="replication")
     servers, counts = deployment.instances[:2], (30, 20)
     for server, count, obstacle in zip(servers, counts, obstacles, strict=True):

@@ -113,7 +113,7 @@ def test_apt_mirror_password_is_hidden_in_notices_and_errors(unreachable):
     assert "secret" not in source.notice() + str(caught.value)
 
 
-def test_missing_citus_package_is_an_error_instead_of_a_fallback(vendor):
+def test_missing_citus_package_is_an_error_instead_of_a_fallback_to_the_citus_stub(vendor):
     with raises(SourceError, "CITUS_PACKAGE_MISSING", "postgresql-16-citus-13.2"):
         fetch_releases(select_source({}, vendor), TARGET._replace(postgresql="16"))
 

@@ -96,7 +96,7 @@ def test_error_for_a_renamed_variable_shows_its_new_name(run, playbook, variable
         ("citus_restore", "RESTORE_TARGET_INVALID"),
     ],
 )
-def test_operation_playbook_rejects_an_unknown_cistern_target(run, playbook, code):
+def test_maintenance_playbook_rejects_an_unknown_cistern_target(run, playbook, code):
     output = run(playbook, REDIS | CITUS, cistern_target="other", cache_family="message")
     assert_refused(output, code)
     assert "VAR_TARGET_UNSUPPORTED" not in output
@@ -132,7 +132,7 @@ def test_cache_flush_contacts_only_the_hosts_of_the_target_deployment(run):
     assert "127.0.10.1" in output and "127.0.9.1" not in output, output
 
 
-def test_restore_drill_takes_its_backup_from_the_configured_source_deployment(run):
+def test_redis_restore_test_playbook_takes_its_backup_from_the_configured_source_deployment(run):
     task = import_role("redis", "drill", cistern_target="feed", redis_restore_test_source="cache")
     scratch = {"redis_restore_test": {"hosts": {"feed1": {}}}}
     output = run([{"hosts": "redis", "gather_facts": False, "tasks": [task]}], REDIS | scratch)

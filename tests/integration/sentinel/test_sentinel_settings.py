@@ -61,7 +61,7 @@ def test_reverts_manual_sentinel_changes_without_a_restart(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_sentinel_stops_monitoring_an_undeclared_master_only_on_explicit_request(cache):
+def test_sentinel_stops_monitoring_a_master_that_is_not_in_the_inventory_only_on_explicit_request(cache):
     pids, sentinel = read_pids(cache), cache.sentinels[0]
     sentinel.call("SENTINEL", "MONITOR", "old", sentinel.address, 6400, 2)
     result = sentinel.configure()
@@ -129,7 +129,7 @@ def test_sentinel_port_change_takes_effect_only_when_sentinel_is_restarted(cache
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_rerun_completes_a_sentinel_restart_interrupted_after_the_stop(cache):
+def test_rerun_completes_a_sentinel_restart_that_was_interrupted_while_sentinel_was_stopped(cache):
     ids, stopped = read_ids(cache), cache.sentinels[0]
     stopped.service.stop()
     cache.variables["redis_sentinel_port"] += 1

@@ -109,7 +109,7 @@ def test_switchover_rolls_back_when_the_target_replica_hangs(cache):
 @pytest.mark.parametrize(
     "method", ["_wait_for_failover", "replicate_from_new_primary"], ids=["before_promotion", "after_promotion"]
 )
-def test_next_run_completes_killed_switchover(cache, method):
+def test_next_run_completes_a_switchover_whose_process_was_killed(cache, method):
     target, settings = cache.replicas[0], read_settings(cache)
     with cache.create_load() as load:
         load.wait_steady()

@@ -15,7 +15,7 @@ def refill(units):
     return client
 
 
-def test_point_in_time_recovery_survives_crash(sessions, playbook):
+def test_data_from_a_point_in_time_recovery_survives_a_crash(sessions, playbook):
     client = refill(sessions)
     client.bgrewriteaof()
     wait_for(lambda: not client.info("persistence")["aof_rewrite_in_progress"])
@@ -59,7 +59,9 @@ def test_restore_refuses_an_unknown_key_family(playbook):
     assert run.changed == 0
 
 
-def test_restore_drill_refuses_to_overwrite_a_deployment_that_is_not_marked_as_disposable(cache, sessions, playbook):
+def test_redis_restore_test_playbook_refuses_to_overwrite_a_deployment_not_marked_as_disposable(
+    cache, sessions, playbook
+):
     client = refill(cache)
     expected = dump_keys(client)
     backup = cache.run("take")["snapshot"]["id"]

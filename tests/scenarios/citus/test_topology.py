@@ -64,7 +64,7 @@ def test_read_only_user_can_query_but_not_write_on_the_new_worker(coordinator, s
                 connection.execute("DELETE FROM conversations WHERE conversation_id = -1")
 
 
-def test_settings_rejected_by_postgresql_change_no_node(playbook, joined):
+def test_no_node_is_changed_if_postgresql_rejects_the_new_settings(playbook, joined):
     before = states.fingerprint(joined.values())
     settings = {
         "coordinator": {"work_mem": "5001kB"},
@@ -138,7 +138,9 @@ def test_rebalance_playbook_moves_shards(playbook, coordinator, spare):
     assert states.shard_counts(coordinator)[spare.address] >= 4
 
 
-def test_rerun_removes_worker_after_a_killed_drain(playbook, coordinator, cluster, workers, spare, tables, tmp_path):
+def test_rerun_removes_a_worker_after_the_run_that_was_draining_it_was_killed(
+    playbook, coordinator, cluster, workers, spare, tables, tmp_path
+):
     """citus_node_state starts the removal, and the removal playbook completes it."""
     absent = tmp_path / "absent.yml"
     absent.write_text("all: {hosts: {worker2: {citus_node_state: absent}}}", encoding="utf-8")

@@ -157,7 +157,9 @@ def test_cluster_restored_in_another_environment_never_contacts_the_source(backe
     assert scratch_playbook.run(name="citus").changed == 0
 
 
-def test_missing_wal_aborts_restore_before_downtime(backed_up, playbook, cluster, coordinator, worker, backups, store):
+def test_missing_wal_aborts_the_restore_before_any_downtime_begins(
+    backed_up, playbook, cluster, coordinator, worker, backups, store
+):
     store.remove(max(name for name in store.objects(f"archive/{worker.name}/") if re.search(r"/[0-9A-F]{24}-", name)))
     start_times = read_start_times(cluster)
     run = restore(playbook, fails=True)

@@ -56,7 +56,7 @@ def test_secret_leak_scanner_finds_the_exporter_password_in_its_password_file(ma
 
 
 @pytest.mark.parametrize("place", LEAK_SOURCES)
-def test_secrets_are_absent_from_processes_journal_and_units(machines, secrets, place):
+def test_secrets_are_absent_from_the_process_list_the_journal_and_systemd_units(machines, secrets, place):
     for name, machine in machines.items():
         for kind, secret in secrets[name].items():
             assert count_occurrences(machine, secret, LEAK_SOURCES[place]) == 0, (name, kind, place)

@@ -132,7 +132,7 @@ def test_primary_that_restarts_empty_does_not_wipe_its_replica(cluster):
     cluster.assert_data(data)
 
 
-def test_cluster_returns_unattended_with_its_newest_data_after_a_power_failure(cluster):
+def test_cluster_recovers_automatically_with_its_newest_data_after_a_power_failure(cluster):
     cluster.populate(300)
     stale = cluster.primaries()[0]
     cluster.call(stale, "SAVE")

@@ -81,7 +81,7 @@ def test_run_restores_manually_modified_firewall_rules(playbook, all_instances, 
     assert playbook.run(name="firewall").changed == 0
 
 
-def test_blocking_a_connected_client_requires_confirmation(playbook, node):
+def test_firewall_change_that_would_block_a_connected_client_requires_confirmation(playbook, node):
     client = node.direct(seconds=30)
     assert client.ping()
     run = playbook.run({"firewall_allow": []}, name="firewall", fails=True)

@@ -282,7 +282,9 @@ def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook
         sentinel.execute_command("SENTINEL", "SET", MONITORS[1], "parallel-syncs", 1)
 
 
-def test_run_after_reboot_changes_nothing_and_reports_isolated_sentinel(playbook, cache, sentinels, wait_until_healthy):
+def test_run_after_a_reboot_changes_nothing_and_reports_a_sentinel_that_cannot_reach_its_peers(
+    playbook, cache, sentinels, wait_until_healthy
+):
     for instance in cache.values():
         faults.reboot_host(instance)
         wait_for(instance.role, 60)

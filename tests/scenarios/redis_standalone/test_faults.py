@@ -28,7 +28,9 @@ def occupied_port(instance):
 
 
 @pytest.mark.parametrize("options", [["--check"], []], ids=["check", "run"])
-def test_rejects_busy_port_bad_bind_address_and_disabled_saving(instance, occupied_port, playbook, options, tmp_path):
+def test_rejects_a_port_in_use_and_an_invalid_bind_address_and_turning_off_rdb_snapshots(
+    instance, occupied_port, playbook, options, tmp_path
+):
     before = instance.run(f"cat {instance.conf}"), instance.pid()
     change = {
         "redis_port": occupied_port,

@@ -78,7 +78,7 @@ def test_report_only_restart_policy_applies_runtime_settings_without_restarting_
     assert read_config_values(selected, "hz") == {"20"} and read_config_values(selected, "databases") == {"16"}
 
 
-def test_run_restarts_redis_as_check_mode_predicted(selected, playbook):
+def test_real_run_restarts_redis_when_check_mode_predicted_a_restart(selected, playbook):
     write_test_keys(selected)
     pids = {name: instance.pid() for name, instance in selected.items()}
     change = {"redis_host_config": {"databases": 20, "hz": 30}}

@@ -62,7 +62,9 @@ def link_statuses(all_instances, password, ca):
     return {client.info("replication").get("master_link_status") for client in clients}
 
 
-def test_certificates_are_renewed_on_expiry_or_request_without_a_restart(all_instances, playbook, authority, tmp_path):
+def test_certificates_are_renewed_without_a_restart_when_expiring_or_on_request(
+    all_instances, playbook, authority, tmp_path
+):
     server, other = all_instances["feed1"], all_instances["feed2"]
     clients = [server.direct(seconds=30), other.direct(seconds=30)]
     client_ids, previous, pid = [client.client_id() for client in clients], fetch_certificate(other), server.pid()
@@ -85,7 +87,9 @@ def test_certificates_are_renewed_on_expiry_or_request_without_a_restart(all_ins
     assert server.pid() == pid and playbook.run().changed == 0
 
 
-def test_rejects_ca_change_with_limit_and_certificate_login_on_old_redis(all_instances, primary, playbook, new_ca_dir):
+def test_rejects_a_ca_change_under_limit_and_rejects_certificate_login_before_redis_8_6(
+    all_instances, primary, playbook, new_ca_dir
+):
     [replica] = {*all_instances.values()} - {primary}
     previous, version = fetch_certificate(primary), primary.redis().info("server")["redis_version"]
     variables = {"redis_ca_dir": str(new_ca_dir), "redis_tls_clients": "certificate"}

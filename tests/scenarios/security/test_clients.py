@@ -6,7 +6,7 @@ import doctor_run
 import instances
 
 
-def test_client_key_is_readable_only_by_root_and_its_certificate_is_not_valid_for_a_server(primary):
+def test_client_key_is_readable_only_by_root_and_the_client_certificate_cannot_act_as_a_server_certificate(primary):
     directory = "/etc/ssl/cistern-redis/feed"
     assert primary.run(f"stat --format '%U %a' {directory}/client.key").strip() == "root 600"
     purposes = primary.run(f"openssl x509 -noout -purpose -in {directory}/client.crt")

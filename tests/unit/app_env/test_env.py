@@ -501,7 +501,7 @@ def test_env_file_contains_the_citus_database_url(mode, options, ca):
     assert psycopg.conninfo.conninfo_to_dict(file["values"]["DATABASE_URL"])["password"] == "it's: sixteen/@ lett?rs #"
 
 
-def test_database_url_lists_the_present_coordinator_members():
+def test_database_url_lists_the_coordinator_and_its_standbys_except_those_being_removed():
     host, hostvars, deployments, baseline = inventory()
     hostvars |= {f"db{number}": {"citus_password": "sixteen letters."} for number in range(1, 5)}
     member = {**COORDINATOR, "is_coordinator": True, "state": "present"}

@@ -50,7 +50,7 @@ def test_example_app_validation_ignores_hosts_that_do_not_run_the_app():
     assert errors(["app1", "app2"], {"app1": VALID, "app2": {"app_example": "no"}}, GROUPS) == []
 
 
-def test_rejects_transaction_pooling():
+def test_example_app_rejects_pgbouncer_in_transaction_pooling_mode():
     coordinator = {"citus_pgbouncer": True, "citus_pgbouncer_pool_mode": "transaction"}
     [text] = errors(["app1"], {"app1": VALID, "db1": coordinator}, GROUPS)
     assert "[APP_EXAMPLE_POOL_MODE]" in text

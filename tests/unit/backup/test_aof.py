@@ -154,7 +154,7 @@ def test_selecting_a_backup_by_time_skips_safety_backups_taken_before_a_restore(
 # -- Retention
 
 
-def test_manual_backups_have_separate_retention():
+def test_manual_backups_have_a_different_retention_policy_than_scheduled_backups():
     called = []
     restic = types.SimpleNamespace(call=lambda *words: called.append(words), snapshots=lambda _series: [])
     take._apply_retention(types.SimpleNamespace(restic=restic, series="cache", keep={"hourly": 24, "daily": 0}))

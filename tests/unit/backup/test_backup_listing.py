@@ -153,11 +153,11 @@ def list_hourly(*tag_lists):
         ("keys=5000", "keys=0 kept", None),
     ],
 )
-def test_detects_backup_that_is_much_smaller_than_the_previous_one(older, newer, measure):
+def test_detects_a_backup_that_is_much_smaller_than_the_previous_backup(older, newer, measure):
     assert (list_hourly(older, newer)[0]["shrunk"] or {}).get("measure") == measure
 
 
-def test_retention_keeps_the_backup_before_a_sharp_drop_in_key_count_until_the_operator_accepts_the_drop():
+def test_retention_keeps_the_last_backup_from_before_a_large_key_loss_until_the_operator_accepts_the_loss():
     found = list_hourly("keys=900 taken=1", "keys=800 taken=2", "keys=0 taken=3 accepted", "keys=0 taken=4")
     assert retention.build_restic_keep_options(found) == ["--keep-tag", "redis,keys=0,taken=3"]
     found = list_hourly("keys=900", "keys=800 bytes=7", "keys=0 taken=3")

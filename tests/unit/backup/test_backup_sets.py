@@ -56,7 +56,7 @@ def test_slot_that_moved_during_a_backup_is_restored_from_the_later_shard_snapsh
     assert found["lacks"] == ["9000-9999"]
 
 
-def test_duplicate_shard_snapshot_counts_once():
+def test_two_snapshots_of_the_same_shard_count_as_one():
     twice = [
         make_snapshot("1", "0-9999", second=1),
         make_snapshot("2", "0-9999", second=2),
@@ -89,7 +89,7 @@ def test_point_in_time_recovery_of_a_cluster_is_limited_to_times_that_every_shar
     assert "aof_since" not in list_backups(copies)[0]
 
 
-def test_each_shard_snapshot_is_verified_by_exactly_one_shard_after_resharding():
+def test_after_resharding_each_snapshot_of_a_cluster_backup_is_verified_by_exactly_one_current_shard():
     backup = list_backups([make_snapshot(str(number), slots) for number, slots in enumerate(SHARDS)])[0]
     now = (["0-4095"], ["4096-8191"], ["8192-12287"], ["12288-16383"])
     found = [[part["id"] for part in sets.select_snapshots_for_shard_to_verify(backup, slots)] for slots in now]

@@ -131,7 +131,7 @@ def test_shard_backup_is_repeated_if_slots_migrated_during_the_copy(fake_cluster
         shards.copy_shard_and_retry_if_slots_moved(job(3), fake_cluster.client(3), moving)
 
 
-def test_backup_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch):
+def test_backup_reports_a_cluster_node_that_rejects_the_login_of_the_backup_user(fake_cluster, monkeypatch):
     def refuse(*_words, **_options):
         raise shards.redis.AuthenticationError("WRONGPASS")
 

@@ -27,7 +27,7 @@ def make_job(directory, repository=None, **settings):
 
 
 @pytest.mark.parametrize("operation", [stanza, take, check, point, verify])
-def test_standby_skips_the_job_and_deletes_its_results_as_a_primary(tmp_path, operation):
+def test_standby_skips_backup_jobs_and_deletes_the_results_it_recorded_while_it_was_primary(tmp_path, operation):
     job = make_job(tmp_path, metrics=str(tmp_path / "backup.prom"))
     outdated = [tmp_path / "backup.prom", tmp_path / "data" / retention.REQUIRED_POINTS]
     for path in (*outdated, tmp_path / "data/standby.signal"):
@@ -38,7 +38,7 @@ def test_standby_skips_the_job_and_deletes_its_results_as_a_primary(tmp_path, op
     assert (job.load_state()["run"], job.load_state()["names"]) == ({}, ["used"])
 
 
-def test_member_that_cannot_be_queried_skips_the_job_and_keeps_its_metrics(tmp_path):
+def test_node_whose_postgresql_cannot_be_queried_skips_the_backup_and_keeps_its_metrics_file(tmp_path):
     def refuse():
         raise BackupFailed("[BACKUP_QUERY_FAILED] down")
 
@@ -52,7 +52,7 @@ def test_member_that_cannot_be_queried_skips_the_job_and_keeps_its_metrics(tmp_p
     ("has_stanza", "timeline", "commands"),
     [(True, 1, ["check"]), (True, 2, ["check", "backup"]), (False, 1, ["stanza-create", "check", "backup"])],
 )
-def test_check_creates_a_missing_stanza_and_backs_up_each_timeline(
+def test_archiving_check_creates_a_missing_stanza_and_takes_a_backup_on_each_new_timeline(
     tmp_path, monkeypatch, has_stanza, timeline, commands
 ):
     answers = {check.WAL_FILE_QUERY: f"{timeline:08X}0000000000000009"}
@@ -65,7 +65,7 @@ def test_check_creates_a_missing_stanza_and_backs_up_each_timeline(
     assert [call[0] for call in job.pgbackrest.calls] == commands
 
 
-def test_new_coordinator_reports_the_restore_points_of_the_previous_one(tmp_path):
+def test_promoted_coordinator_reports_the_restore_points_created_by_the_previous_coordinator(tmp_path):
     job = make_job(tmp_path)
     backup = {**make_backup("20261128-120000F"), "annotation": {"point.noon": '{"at": 77}'}}
     job.pgbackrest.info = lambda: {"db1": make_stanza("db1", backup)}
@@ -74,7 +74,9 @@ def test_new_coordinator_reports_the_restore_points_of_the_previous_one(tmp_path
 
 
 @pytest.mark.parametrize("later", ["00000002", "00000003"])
-def test_restore_point_maps_nodes_by_group_and_fails_after_a_failover(tmp_path, monkeypatch, later):
+def test_restore_point_records_each_citus_group_and_fails_if_a_failover_interrupts_its_creation(
+    tmp_path, monkeypatch, later
+):
     timelines = iter(["00000002", later])
 
     def query(_connection, command):

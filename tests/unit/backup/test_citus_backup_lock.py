@@ -61,7 +61,7 @@ def test_waiting_for_the_cluster_wide_backup_lock_times_out(tmp_path, coordinato
         nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"))).__enter__()
 
 
-def test_query_on_all_nodes_names_unreachable_node(monkeypatch):
+def test_error_of_a_query_on_all_nodes_names_the_unreachable_node(monkeypatch):
     row = {"nodename": "10.0.0.2", "nodeport": 5432, "groupid": 1, "success": True, "result": '{"a": 1}'}
     rows = [row]
     monkeypatch.setattr(nodes.client, "fetch_rows", lambda *_words: rows)

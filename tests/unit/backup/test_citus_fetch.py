@@ -81,7 +81,9 @@ def test_fetching_a_citus_backup_reports_how_many_tables_and_rows_it_contains(tm
         ({"missing": ["messages_102008", "messages_102009"]}, ("BACKUP_SHARDS_MISSING", 2, "messages_102008")),
     ],
 )
-def test_restore_rejects_a_backup_of_another_citus_node_or_with_missing_shards(tmp_path, fake_server, counted, why):
+def test_restore_rejects_a_backup_that_belongs_to_another_citus_node_or_lacks_shards(
+    tmp_path, fake_server, counted, why
+):
     fake_server.counted.update(counted)
     with raises(BackupFailed, *why):
         fetch.restore_and_verify(Job(tmp_path, Repository("db2")), Repository("db2"), request(tmp_path))

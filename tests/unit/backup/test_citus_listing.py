@@ -94,7 +94,7 @@ def test_base_backup_must_precede_the_restore_point_in_the_timeline_history(time
     assert (found and found["label"]) == label
 
 
-def test_uses_backup_with_checksum_errors_as_last_resort():
+def test_backup_with_checksum_errors_is_used_only_if_no_other_backup_qualifies():
     damaged = [{**each, "error": each["label"] != "a"} for each in BACKUPS]
     assert base_backup.find_base_backup(["db1", 1, "0/9000000", []], damaged, 5)["label"] == "a"
     assert base_backup.find_base_backup(["db1", 1, "0/9000000", []], damaged[1:], 5)["label"] == "b"

@@ -129,7 +129,7 @@ def test_backup_interval_metric_is_omitted_for_a_disabled_schedule(tmp_path, mon
             assert (f"cistern_citus_backup_{name}{{" in file.read_text("utf-8")) is coordinates
 
 
-def test_accepts_old_pgbackrest_info_without_error_field(tmp_path):
+def test_accepts_output_of_older_pgbackrest_info_that_lacks_the_error_field(tmp_path):
     old = {name: value for name, value in NEWEST.items() if name != "error"}
     assert (
         metrics.record_job_results(Job(tmp_path, Repository("db1", make_stanza("db1", old))))["label"]

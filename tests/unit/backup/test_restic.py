@@ -161,7 +161,7 @@ def test_unresponsive_repository_times_out(monkeypatch, tmp_path, complaint, sen
     assert raised.value == sentence and called.options[0]["timeout"] == 9
 
 
-def test_existence_check_fails_for_unreachable_repository(monkeypatch, tmp_path):
+def test_checking_whether_a_repository_exists_fails_if_it_is_unreachable(monkeypatch, tmp_path):
     for answer, there in (((0, "{}", ""), True), ((1, "", ABSENT[0]), False)):
         assert fake_restic(monkeypatch, tmp_path, answer)[0].repository_exists() is there
     for complaint in (UNREACHABLE[0], "Fatal: wrong password or no key found\n"):

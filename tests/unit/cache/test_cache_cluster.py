@@ -186,7 +186,7 @@ def connection(text, enabled="1"):
     return types.SimpleNamespace(info=lambda _section: {"cluster_enabled": enabled}, call=lambda *_words: text.encode())
 
 
-def test_cache_warming_writes_only_keys_of_owned_slots():
+def test_cache_warming_writes_only_keys_in_slots_that_the_node_owns():
     slots = Slots(connection(CLUSTER_NODES))
     assert [slots.owns_key(key) for key in (OWN, MIGRATING, IMPORTING, STRAY)] == [True, True, False, False]
     assert (

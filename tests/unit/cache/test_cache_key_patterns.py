@@ -29,7 +29,7 @@ OVERLAPS = [
 
 
 @pytest.mark.parametrize(("one", "other", "overlaps"), OVERLAPS)
-def test_finds_a_key_that_matches_two_overlapping_patterns(one, other, overlaps):
+def test_finds_an_example_key_that_matches_both_of_two_overlapping_key_patterns(one, other, overlaps):
     for first, second in ((one, other), (other, one)):
         key = find_key_matching_both_patterns(Pattern(first), Pattern(second))
         assert (key is not None) == overlaps
@@ -137,5 +137,5 @@ def test_invalid_pattern_error_names_the_placeholder(text, message):
     assert str(error.value) == message
 
 
-def test_no_key_matches_a_family_if_the_cache_policy_is_empty():
+def test_no_key_is_assigned_to_a_key_family_if_the_cache_policy_is_empty():
     assert Families({"families": {}}).find_family_matching_key(b"a") is None

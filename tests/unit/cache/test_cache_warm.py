@@ -99,7 +99,7 @@ def test_ttl_jitter_is_uniformly_distributed():
     assert values.Packer(family(jitter=0)).compute_jittered_ttl_ms() == 100_000
 
 
-def test_estimated_memory_of_a_row_exceeds_its_command_size():
+def test_estimated_redis_memory_for_a_row_is_larger_than_the_command_that_writes_it():
     for kind, value in (("string", "x" * 1000), ("hash", {str(n): "x" * 10 for n in range(100)})):
         command, cost = values.Packer(family(type=kind), script="sha").encode_row_as_write_command(
             {"user_id": 7, "value": value}
@@ -352,7 +352,7 @@ class Rows:
             raise self.error
 
 
-def test_cache_warming_counts_written_kept_and_failed_keys(tmp_path):
+def test_cache_warming_counts_keys_that_were_written_or_already_existed_or_failed(tmp_path):
     answers = [b"+OK", b"$-1", b"-WRONGTYPE no", b"+OK"]
     _server, _checkpoints, report = warm_family(tmp_path, lambda number: answers[number % 4], 400)
     assert (report["written"], report["kept"], report["failed"], report["state"]) == (200, 100, 100, "done")
@@ -431,7 +431,7 @@ def test_cache_warming_starts_over_if_the_keys_it_already_wrote_are_gone(tmp_pat
     assert (report["state"], report["from"], report["read"]) == ("done", resumed_at, 3500 - resumed_at)
 
 
-def test_warming_checkpoint_expires_with_the_shortest_ttl(tmp_path, monkeypatch):
+def test_warming_checkpoint_expires_when_the_shortest_ttl_of_the_written_keys_has_passed(tmp_path, monkeypatch):
     """A TTL of 100 s with 10% jitter gives 90 s, counted from the start of warming, not from the first checkpoint."""
     server, source, now = Server(lambda _number: b"+OK"), Rows(3500, sources.SourceLost("lost")), [1000.0]
     checkpoints = functools.partial(checkpoint.Checkpoint, now=lambda: now[0])
@@ -760,7 +760,7 @@ def test_warming_defaults_to_the_only_deployment_that_has_data_sources():
         ("cache", "message", Message("CACHE_FAMILY_NOT_WARMED", "cache_warm_families", ["message", "user_profile"])),
     ],
 )
-def test_rejects_deployment_or_family_without_a_warming_source(deployment, names, error_message):
+def test_warming_rejects_a_deployment_or_key_family_that_has_no_data_source(deployment, names, error_message):
     assert deployments.resolve_cache_warming_request(policies(), deployment, names)["errors"] == [error_message]
 
 
@@ -792,7 +792,7 @@ def test_warming_acl_user_can_write_only_the_keys_of_the_families_it_warms():
     )
 
 
-def test_progress_line_shows_the_current_family_and_counts():
+def test_warming_progress_line_shows_the_current_key_family_and_key_counts():
     reports = [
         {**warm.create_progress_report("a"), "state": "done"},
         {**warm.create_progress_report("b"), "state": "filling", "read": 7},

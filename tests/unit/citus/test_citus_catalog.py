@@ -46,7 +46,7 @@ def resolve(observed=None, **play):
         ([PASSWORD], ["VAR_WRONG_TYPE"]),
     ],
 )
-def test_validates_users(users, codes):
+def test_validates_the_citus_users_variable(users, codes):
     assert validate(citus_users=users) == codes
 
 
@@ -62,11 +62,11 @@ def test_validates_users(users, codes):
         ({"name": "pg_cron"}, ["citus", "pg_cron"], []),
     ],
 )
-def test_validates_extensions(extension, libraries, codes):
+def test_validates_the_citus_extensions_variable(extension, libraries, codes):
     assert validate(citus_extensions=[extension], citus_config={"shared_preload_libraries": libraries}) == codes
 
 
-def test_present_users_can_connect_from_their_networks_and_between_nodes():
+def test_pg_hba_admits_declared_users_from_their_networks_and_from_other_citus_nodes():
     users = [USER, {**USER, "name": "writer", "networks": ["10.1.0.0/16"]}, {"name": "former", "state": "absent"}]
     variables = resolve(citus_users=users, citus_client_networks=["192.0.2.0/24"])
     public = {name: variables[name] for name in variables if name.startswith(node.PREFIXES)}
@@ -81,12 +81,12 @@ def test_present_users_can_connect_from_their_networks_and_between_nodes():
     assert "reader   192.0.2.0/24" in text and "former" not in text and PASSWORD not in text
 
 
-def test_tasks_receive_password_hashes():
+def test_ansible_tasks_receive_user_passwords_as_scram_hashes():
     hashes = SPECS["password_hashes"](resolve(citus_users=[USER]))
     assert roles.password_matches_scram_hash(PASSWORD, hashes["reader"])
 
 
-def test_missing_database_plans_all_changes(tmp_path):
+def test_all_users_extensions_and_grants_are_planned_if_the_database_does_not_exist_yet(tmp_path):
     declared = {"citus_users": [USER], "citus_extensions": [{"name": "pg_trgm"}]}
     request = SPECS["observation"](resolve(**declared))["catalog"]
     report = host_catalog.detect_catalog_drift({**request, "socket_dir": str(tmp_path)})
@@ -96,7 +96,7 @@ def test_missing_database_plans_all_changes(tmp_path):
     ]
 
 
-def test_cluster_without_users_and_extensions_runs_no_task():
+def test_no_user_or_extension_task_runs_if_the_inventory_declares_none():
     plan = SPECS["catalog"](resolve())
     assert plan["steps"] == [] and not plan["needs_grants"]
 

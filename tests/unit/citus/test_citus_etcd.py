@@ -59,17 +59,17 @@ def build_states(want=None, unit=None, ca=None, **have):
         ("192.0.2.9", {"etcd_peer_port": "2379"}, "other", ["VAR_OUT_OF_RANGE"]),
     ],
 )
-def test_validates_addresses_ports_and_machines(address, values, machine, codes):
+def test_validates_the_addresses_ports_and_machines_of_etcd_members(address, values, machine, codes):
     members = [*describe_members("1"), etcd.describe_member("e9", address, values)]
     assert list_codes(etcd.validate_members(members, {"e1": "first", "e9": machine})) == codes
 
 
 @pytest.mark.parametrize("changes", [{}, {"e3": None}])
-def test_unchanged_cluster_needs_no_run_even_without_a_dead_member(changes):
+def test_etcd_cluster_without_drift_needs_no_changes_even_if_a_member_is_down(changes):
     assert plan_cluster(changes, listed=list_members(down="3")) == (etcd.NO_CHANGES, [])
 
 
-def test_bootstraps_if_no_member_has_data():
+def test_new_etcd_cluster_is_created_if_no_member_has_data():
     result, errors = plan_cluster({"e1": EMPTY, "e2": EMPTY, "e3": EMPTY})
     assert (result["new_cluster_id"], result["empty"], result["remover"], errors) == ("unique", [], "", [])
 
@@ -90,7 +90,7 @@ def test_reinstalled_member_joins_the_existing_cluster():
         ({"e1": {"version": "", "release": "jammy"}}, None, "ETCD_TOO_OLD"),
     ],
 )
-def test_refuses_before_any_change(changes, listed, code):
+def test_unsafe_etcd_changes_are_refused_during_planning(changes, listed, code):
     assert plan_cluster(changes, listed=listed)[1] == [code]
 
 
@@ -115,14 +115,14 @@ def test_replacing_a_dead_member_needs_confirmation(confirm, codes):
         ({"want": {"confirm": ["e2"]}}, []),
     ],
 )
-def test_plans_the_steps_of_a_member(changes, steps):
+def test_etcd_member_plan_has_the_expected_steps(changes, steps):
     assert [f"{step.phase} {step.operation}" for step in plan.plan_member(*build_states(**changes))] == steps
 
 
 @pytest.mark.parametrize(
     ("numbers", "down", "is_safe"), [("123", "", True), ("123", "2", False), ("123", "1", True), ("12345", "2", True)]
 )
-def test_restart_must_keep_the_quorum(numbers, down, is_safe):
+def test_etcd_member_may_restart_only_if_the_cluster_keeps_its_quorum(numbers, down, is_safe):
     assert plan.is_restart_safe(build_states()[0], list_members(numbers, down)) is is_safe
 
 
@@ -135,7 +135,7 @@ def test_restart_must_keep_the_quorum(numbers, down, is_safe):
         ([[], []], ["ETCD_NO_QUORUM"], True),
     ],
 )
-def test_only_a_lost_quorum_fails_the_run(views, codes, fails):
+def test_etcd_health_problems_fail_the_run_only_if_quorum_is_lost(views, codes, fails):
     hosts = {
         f"e{index}": {"__observed": {"etcd": {"health": plan.find_health_problems(*build_states(members=view))}}}
         for index, view in enumerate(views)

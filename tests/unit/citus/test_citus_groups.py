@@ -52,7 +52,7 @@ STATES = {
 
 
 @pytest.mark.parametrize(("members", "primary", "codes"), STATES.values(), ids=STATES)
-def test_selects_the_primary_and_refuses_unsafe_members(members, primary, codes):
+def test_selects_the_primary_of_a_citus_group_and_reports_nodes_that_cannot_safely_join_it(members, primary, codes):
     nodes, reports = make_group(members)
     assert [node["host"] for node in groups.select_primaries(nodes, reports)] == [primary]
     assert extract_codes(groups.find_member_errors(nodes, reports, True)) == codes
@@ -69,7 +69,7 @@ def test_selects_the_primary_and_refuses_unsafe_members(members, primary, codes)
         ([None, STANDBY], "b", ["CITUS_PRIMARY_UNKNOWN"]),
     ],
 )
-def test_removes_a_member_only_if_another_one_is_the_running_primary(members, absent, codes):
+def test_node_can_be_removed_from_its_group_only_if_another_node_is_the_running_primary(members, absent, codes):
     assert extract_codes(groups.find_member_errors(*make_group(members, absent), True)) == codes
 
 
@@ -77,7 +77,7 @@ def test_removes_a_member_only_if_another_one_is_the_running_primary(members, ab
     ("members", "codes"),
     [([STANDBY, None], ["CITUS_PRIMARY_UNKNOWN"]), ([PRIMARY, None], []), ([STOPPED, STOPPED], [])],
 )
-def test_removes_a_group_only_if_the_run_includes_its_primary(members, codes):
+def test_citus_group_can_be_removed_only_if_the_run_includes_its_primary(members, codes):
     nodes, reports = make_group(members, "ab")
     reports["a"]["metadata"] = {"nodes": [{"address": "b", "port": 5432, "group": 0}]}
     assert extract_codes(groups.find_member_errors(nodes, reports, True)) == codes
@@ -87,13 +87,15 @@ def test_removes_a_group_only_if_the_run_includes_its_primary(members, codes):
     ("number", "may_restart", "codes"),
     [(0, True, []), (0, False, ["CITUS_HA_NEEDS_RESTART"]), (2, True, ["CITUS_GROUP_MISMATCH"])],
 )
-def test_conversion_needs_a_restart_and_the_registered_group_number(number, may_restart, codes):
+def test_enabling_ha_on_a_running_node_requires_a_restart_and_a_citus_group_that_matches_pg_dist_node(
+    number, may_restart, codes
+):
     nodes, reports = make_group([ORDINARY, EMPTY])
     reports["a"]["metadata"] = {"nodes": [{"address": "a", "port": 5432, "group": number}]}
     assert extract_codes(groups.find_member_errors(nodes, reports, may_restart)) == codes
 
 
-def test_new_primary_is_compared_under_the_address_that_is_still_registered():
+def test_promoted_standby_is_matched_to_the_old_primary_address_that_pg_dist_node_still_lists():
     nodes, reports = make_group([EMPTY, PRIMARY])
     reports["b"]["metadata"] = {"nodes": [{"address": "a", "port": 5432, "group": 0}]}
     [node] = groups.select_registered_endpoints(nodes, reports)
@@ -108,7 +110,7 @@ def test_every_node_is_a_primary_without_high_availability():
 @pytest.mark.parametrize(
     ("version", "is_old"), [("3.0.2-1", True), ("3.2.1-9", True), ("3.2.2-2", False), ("4.0.7-3~deb13u1", False)]
 )
-def test_rejects_old_patroni(version, is_old):
+def test_rejects_a_patroni_version_that_is_too_old(version, is_old):
     assert extract_codes(groups.check_patroni_version("a", version)) == ["CITUS_PATRONI_TOO_OLD"] * is_old
 
 
@@ -146,7 +148,7 @@ def validate(nodes, etcd=ETCD):
         ({"citus_etcd_endpoints": ["a:1", "b:1", "c:1"]}, "CITUS_ETCD_AMBIGUOUS"),
     ],
 )
-def test_validates_cluster_wide_variables(common, code):
+def test_validates_the_cluster_wide_high_availability_variables(common, code):
     assert validate(make_nodes(common)) == {code} - {None}
 
 
@@ -162,7 +164,7 @@ def test_validates_cluster_wide_variables(common, code):
         ({"w2": {"citus_host_config": {"work_mem": "8MB"}}}, None),
     ],
 )
-def test_validates_the_members_of_a_group(hosts, code):
+def test_validates_the_variables_of_the_primary_and_standbys_in_a_citus_group(hosts, code):
     assert validate(make_nodes(**hosts)) == {code} - {None}
 
 
@@ -188,6 +190,6 @@ def test_requires_three_etcd_members(endpoints, hosts, code):
         ("w1,w9", ["CITUS_REMOVE_TARGET_UNKNOWN"]),
     ],
 )
-def test_removal_accepts_standbys_and_worker_groups(target, codes):
+def test_standbys_and_whole_worker_groups_are_valid_removal_targets(target, codes):
     errors = [*removal.validate_target(make_nodes(), schema.load_role_argument_spec(), target)]
     assert extract_codes(errors) == codes

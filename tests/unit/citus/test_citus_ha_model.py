@@ -75,7 +75,7 @@ def test_patroni_cannot_create_an_empty_cluster():
     assert bootstrap[bootstrap["method"]] == {"command": "/bin/false"}
 
 
-def test_every_member_may_replicate():
+def test_pg_hba_allows_replication_connections_from_every_citus_node():
     rules = [line.split() for line in render("w1", "pg_hba.conf").splitlines() if "replication,postgres" in line]
     assert [rule[3:5] for rule in rules] == [[f"{name}.net", "cert"] for name in GROUPS]
 
@@ -84,12 +84,12 @@ def test_needrestart_does_not_restart_patroni():
     assert "patroni" in render("w1", "cistern-citus-citus.conf")
 
 
-def test_only_the_current_primaries_change_the_database():
+def test_database_setup_tasks_run_only_on_the_current_primaries():
     assert tuple(host for host in GROUPS if SPECS["changes"](resolve(host))["needs_database"]) == PRIMARIES
     assert [host for host in GROUPS if SPECS["node"](resolve(host))["is_coordinator"]] == ["c2"]
 
 
-def test_health_check_follows_a_switchover():
+def test_health_check_runs_on_the_new_primary_coordinator_after_a_switchover():
     assert SPECS["verifier"](resolve("w1")) == "c2"
 
 
@@ -99,12 +99,12 @@ def test_standbys_restart_first_and_the_coordinator_last():
     assert SPECS["restart_targets"](resolve("c1", cistern_target="c2, w1")) == ["w1", "c2"]
 
 
-def test_standbys_restart_after_a_primary_that_lowers_limits():
+def test_primary_restarts_before_its_standbys_if_a_limit_such_as_max_connections_is_lowered():
     configured = {"w2": {"pending": ["restart"], "lowers_limits": True}}
     assert SPECS["changes"](resolve("c1", configured))["restarts"] == ["w2", "w1"]
 
 
-def test_leaving_group_is_drained_before_patroni_stops_and_removed_afterwards():
+def test_worker_group_being_removed_is_drained_before_patroni_stops_and_unregistered_afterwards():
     variables = resolve("c2", absent=("w1", "w2"))
     [drained], [removed] = (SPECS[part](variables)["nodes"] for part in ("topology", "final_topology"))
     assert (drained["state"], drained["shards"], removed["state"]) == ("present", False, "absent")
@@ -119,6 +119,6 @@ def test_shards_do_not_move_before_a_new_standby_has_started():
     assert is_rebalancing(unmanaged=("w1",), ansible_check_mode=True)
 
 
-def test_leaving_standby_does_not_drain_its_group():
+def test_removing_a_standby_does_not_move_shards_off_its_worker_group():
     [worker] = SPECS["final_topology"](resolve("c2", absent=("w1",)))["nodes"]
     assert (worker["host"], worker["group"], worker["state"]) == ("w2", 1, "present")

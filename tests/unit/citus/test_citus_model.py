@@ -150,7 +150,7 @@ def test_all_hosts_agree_on_where_the_cluster_lock_is_stored():
     assert derive("locks", "cache") == [{"name": "citus-cluster", "host": host} for host in HOSTS[:3]]
 
 
-def test_topology_includes_the_free_disk_space_of_reachable_nodes():
+def test_topology_passed_to_the_citus_node_module_includes_the_free_disk_space_of_reachable_nodes():
     registers = {"db1": observed(free_bytes=0), "db2": {"__citus_observed": {"unreachable": True}}}
     topology = derive("topology", "db1", registers)
     assert topology["free_bytes"] == {"10.0.0.1 5432": 0}
@@ -246,7 +246,7 @@ def test_systemd_timers_are_installed_only_for_the_backup_jobs_scheduled_on_the_
         ("worker1", "worker1", "DNS:worker1"),
     ],
 )
-def test_formats_addresses_for_hba_and_certificates(address, network, name):
+def test_formats_addresses_for_pg_hba_conf_and_for_certificates(address, network, name):
     assert server_model.format_pg_hba_address(address) == network
     assert certificates.format_subject_alternative_name(address) == name
 

@@ -176,7 +176,7 @@ def test_diff_shows_that_the_coordinator_keeps_shouldhaveshards_false():
     ] == diff_line("c", group=0, takes=False)
 
 
-def test_diff_lists_a_moved_coordinator_once_under_its_new_address():
+def test_diff_lists_a_coordinator_whose_address_changed_only_under_its_new_address():
     want, have = load_case({"have": {"nodes": {"c": None, "10.0.0.9 5432": COORDINATOR}}})
     workers = [diff_line(host) for host in ("w1", "w2", "w3")]
     assert format_nodes(predict_node_states_after_plan(want, have), map_endpoints_to_hosts(want)).splitlines() == [

@@ -85,7 +85,7 @@ PLANS = {
 
 
 @pytest.mark.parametrize(("want", "have", "steps"), PLANS.values(), ids=PLANS)
-def test_plans_server_changes_under_patroni(want, have, steps):
+def test_plans_postgresql_changes_for_a_node_that_patroni_manages(want, have, steps):
     assert [step["do"] for step in plan_server_changes(*make_state(want, have))] == steps
 
 
@@ -97,7 +97,7 @@ def test_plans_server_changes_under_patroni(want, have, steps):
         ({}, {**UNMANAGED, **STANDBY}, "CITUS_SERVER_IS_STANDBY"),
     ],
 )
-def test_refuses_unsupported_changes(want, have, code):
+def test_refuses_postgresql_changes_that_are_unsupported_with_patroni(want, have, code):
     with raises(Refused, code):
         plan_server_changes(*make_state(want, have))
 
@@ -109,7 +109,7 @@ def test_refuses_unsupported_changes(want, have, code):
         ("restart", {"is_moving_shards": True}, "CITUS_SHARD_MOVE_RUNNING"),
     ],
 )
-def test_refuses_hazardous_steps(step, change, code):
+def test_refuses_patroni_steps_that_could_lose_data(step, change, code):
     assert refuse_unconfirmed_risks([{"do": step}], STEP_HAZARDS, *make_state()) == []
     with raises(LosesData, code):
         refuse_unconfirmed_risks([{"do": step}], STEP_HAZARDS, *make_state({"patroni": change}))
@@ -118,7 +118,7 @@ def test_refuses_hazardous_steps(step, change, code):
 @pytest.mark.parametrize(
     ("value", "have", "expected"), [(50, {}, True), (200, {}, False), (50, STANDBY, False), (50, UNMANAGED, False)]
 )
-def test_only_a_primary_lowers_limits(value, have, expected):
+def test_lowering_max_connections_is_detected_only_on_a_primary(value, have, expected):
     assert drift.is_lowering_limits(*make_state(set_max_connections(value), have)) is expected
 
 
@@ -126,7 +126,9 @@ def test_only_a_primary_lowers_limits(value, have, expected):
     ("want", "expected"),
     [({}, "/switchover"), (set_max_connections(50), "/restart"), ({"patroni": {"members": ["a", "c"]}}, "/restart")],
 )
-def test_primary_restarts_in_place_if_it_lowers_limits_or_its_standby_is_leaving(monkeypatch, want, expected):
+def test_primary_restarts_without_a_switchover_if_max_connections_is_lowered_or_its_standby_is_being_removed(
+    monkeypatch, want, expected
+):
     paths = []
     monkeypatch.setattr(api, "read_group", lambda _want: HEALTHY)
     monkeypatch.setattr(api, "send_request", lambda _want, _method, path, *_more: paths.append(path))
@@ -165,7 +167,7 @@ def test_primary_restarts_in_place_if_it_lowers_limits_or_its_standby_is_leaving
         ("stop", {}, {}, {}, ["UNIT_STOP"]),
     ],
 )
-def test_plans_or_refuses_an_operation(monkeypatch, operation, want, have, group, codes):
+def test_each_patroni_operation_has_the_expected_steps_or_refusal(monkeypatch, operation, want, have, group, codes):
     monkeypatch.setattr(api, "read_group", lambda _want: HEALTHY._replace(**group))
     try:
         texts = [text for text, _apply in citus_patroni.PLANNERS[operation](*make_state(want, have), "")]
@@ -175,7 +177,7 @@ def test_plans_or_refuses_an_operation(monkeypatch, operation, want, have, group
 
 
 @pytest.mark.parametrize(("is_synchronous", "candidates"), [(True, ["b"]), (False, ["b", "c"])])
-def test_only_synchronous_standbys_are_candidates_in_synchronous_mode(is_synchronous, candidates):
+def test_only_synchronous_standbys_can_be_promoted_in_synchronous_mode(is_synchronous, candidates):
     rows = ["a leader running", "b sync_standby streaming", "c replica streaming", "d replica starting"]
     members = [dict(zip(("name", "role", "state"), row.split())) for row in rows]
     assert api.parse_group({"members": members}, is_synchronous) == Group("a", [*"abcd"], [*"bc"], candidates, False)
@@ -189,5 +191,5 @@ def test_only_synchronous_standbys_are_candidates_in_synchronous_mode(is_synchro
         ({"streaming": [], "candidates": []}, ["CITUS_STANDBY_NOT_STREAMING", "CITUS_FAILOVER_UNAVAILABLE"]),
     ],
 )
-def test_warns_of_reduced_redundancy(group, codes):
+def test_health_check_warns_if_a_citus_group_has_reduced_redundancy(group, codes):
     assert extract_codes(observe.evaluate_group_health(HEALTHY._replace(**group), 1, ["a", "b"])) == codes

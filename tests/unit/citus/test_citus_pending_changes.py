@@ -76,13 +76,13 @@ def test_detects_missing_extension_or_monitoring_role():
         ({"citus": False, "postgresql": False, "other": True}, ["citus"], False, False),
     ],
 )
-def test_detects_missing_packages_and_wrong_holds(installed, held, hold, differs):
+def test_detects_missing_packages_and_wrong_apt_hold_states(installed, held, hold, differs):
     installed = {name: {"hold": is_held} for name, is_held in installed.items()}
     apt = {"packages": ["citus", "postgresql"], "held": held, "hold": hold}
     assert citus_due.has_package_drift(installed, apt) is differs
 
 
-def test_lists_packages_with_wrong_hold_state():
+def test_lists_packages_with_the_wrong_apt_hold_state():
     installed = {"a": {"hold": True}, "b": {"hold": False}, "c": {"hold": True}}
     assert citus_due.find_apt_hold_mismatches(installed, ["a", "b"], False) == ["a"]
     assert citus_due.find_apt_hold_mismatches(installed, ["a", "b"], True) == ["b"]

@@ -29,13 +29,13 @@ def make_node(**values):
 
 
 @pytest.mark.parametrize(("host", "play"), [("db2", ENABLED), ("db1", {})])
-def test_service_is_removed_from_workers_and_when_disabled(host, play):
+def test_pgbouncer_is_removed_if_it_is_disabled_or_the_node_is_a_worker(host, play):
     request, args = (SPECS[part](resolve(host, **play)) for part in ("observation", "pgbouncer"))
     assert "pgbouncer" not in request and request["needs_changes"]["node"]["pgbouncer"] == UNIT
     assert args["units"] == [{"name": UNIT, "absent": True}] and all(file["absent"] for file in args["files"])
 
 
-def test_service_replaces_the_default_instance_and_reloads_with_the_certificate():
+def test_pgbouncer_unit_replaces_the_packaged_unit_and_reloads_when_the_certificate_changes():
     variables = resolve("db1", **ENABLED)
     args = SPECS["observation"](variables)["pgbouncer"]
     default, own = args["units"]
@@ -46,7 +46,7 @@ def test_service_replaces_the_default_instance_and_reloads_with_the_certificate(
     assert "default_pool_size = 100\n" in config and "\nUser=postgres\n" in unit
 
 
-def test_port_is_claimed():
+def test_pgbouncer_port_is_included_in_the_port_conflict_check():
     claimed = claims.list_required_citus_resources([make_node()], schema.load_role_argument_spec())["db1"]
     assert [each["port"] for each in claimed["ports"]] == [5432, 6432] and UNIT in claimed["ours"]
 
@@ -62,6 +62,6 @@ def test_port_is_claimed():
         ({"citus_database": "pgbouncer"}, ["CITUS_NAME_RESERVED"]),
     ],
 )
-def test_rejects_conflicting_variables(values, codes):
+def test_rejects_citus_variables_that_are_incompatible_with_pgbouncer(values, codes):
     errors = pgbouncer.validate_variables(make_node(**values), schema.load_role_argument_spec())
     assert [*map(extract_error_code, errors)] == codes

@@ -74,7 +74,7 @@ def test_rolls_back_restore_interrupted_at_any_step(make_node):
 
 
 @pytest.mark.parametrize("phases", [("fetch", "close"), ("fetch", "close", "replace")], ids=len)
-def test_interrupted_restore_rollback_can_be_followed_by_another_rollback_or_by_a_restore(make_node, phases):
+def test_after_an_interrupted_rollback_the_next_run_can_either_roll_back_or_restore(make_node, phases):
     """If the next run is a restore, the node must end up with the restored data, like the other nodes."""
     for then, has in ((["roll_back"], ("now", [])), ([], ("noon", ["now"]))):
         steps = 1
@@ -96,7 +96,7 @@ def test_rollback_does_not_use_the_data_directory_saved_by_an_older_restore(node
     assert node.has() == ("noon", ["now"]) and node.serves()
 
 
-def test_resumed_restore_skips_a_node_that_has_already_finished(node):
+def test_resumed_restore_skips_a_node_that_has_already_been_restored(node):
     node.go()
     (node.data / "moment").write_text("noon, and what was written since", "utf-8")
     node.go(is_resumed=True)

@@ -57,7 +57,7 @@ def derive(part, host, primaries=("c2", "w2"), stanzas=None, changes=None, fetch
     return SPECS[part](local_role.resolve_host_variables("citus", host, hosts, groups, results, **{**PLAY, **play}))
 
 
-def test_backup_units_do_not_change_with_a_failover():
+def test_failover_does_not_change_the_systemd_backup_units():
     units = derive("backup_units", "c1")
     assert units == derive("backup_units", "c1", primaries=("c1", "w1"))
     [job] = [file["vars"]["job"] for file in units["files"] if "job" in (file.get("vars") or {})]
@@ -66,13 +66,13 @@ def test_backup_units_do_not_change_with_a_failover():
 
 
 @pytest.mark.parametrize("stanzas", [{"0": "chat-group0", "4": "chat-group4"}, {"0": "c1", "4": "w1"}])
-def test_primaries_restore_the_timeline_of_the_restore_point(stanzas):
+def test_each_primary_is_restored_to_the_timeline_recorded_in_the_restore_point(stanzas):
     plan = derive("restore", "w2", stanzas=stanzas)["plan"]
     assert (plan["stanza"], plan["label"], plan["timeline"], plan["has_ha"]) == (stanzas["4"], "base", 2, True)
     assert plan["addresses"] == {"0": ["c2.lan", 5432], "4": ["w2.lan", 5432]}
 
 
-def test_resumes_on_the_member_with_the_unfinished_restore():
+def test_interrupted_restore_resumes_on_the_node_where_it_started_even_if_that_is_not_the_primary():
     changes = {"c1": {"journal": {"state": "closed", "point": "noon"}}}
     statuses = {host: derive("restore_status", host, changes=changes) for host in GROUPS}
     assert [host for host, status in statuses.items() if status["is_target"]] == ["c1", "w2"]
@@ -93,7 +93,7 @@ def test_resumes_on_the_member_with_the_unfinished_restore():
         ("problems", {"fetched": ("c2", "w1")}, ["RESTORE_PRIMARY_CHANGED"]),
     ],
 )
-def test_reports_unsafe_restores(key, options, codes):
+def test_restore_status_reports_conditions_that_make_a_high_availability_restore_unsafe(key, options, codes):
     assert extract_codes(derive("restore_status", "c1", **options)[key]) == codes
 
 
@@ -110,7 +110,9 @@ def test_refuses_unsupported_restores_before_contacting_hosts(play, codes):
 
 
 @pytest.mark.parametrize(("is_resumed", "fetches"), [(False, 2), (True, 1)])
-def test_fetches_again_unless_the_restore_is_resumed(tmp_path, monkeypatch, is_resumed, fetches):
+def test_backup_is_downloaded_again_unless_an_interrupted_restore_is_being_resumed(
+    tmp_path, monkeypatch, is_resumed, fetches
+):
     node = Node(tmp_path)
     node.act(monkeypatch)
     node.go("fetch", has_ha=True)
@@ -118,7 +120,7 @@ def test_fetches_again_unless_the_restore_is_resumed(tmp_path, monkeypatch, is_r
     assert len(node.requests) == fetches
 
 
-def test_keeps_the_data_of_a_standby(tmp_path, monkeypatch):
+def test_restore_renames_the_data_directory_of_a_standby_instead_of_deleting_it(tmp_path, monkeypatch):
     node = Node(tmp_path)
     monkeypatch.setattr(apply.systemd, "run_systemctl", lambda *_words: None)
     monkeypatch.setattr(apply.shutil, "chown", lambda *_words: None)
@@ -126,7 +128,7 @@ def test_keeps_the_data_of_a_standby(tmp_path, monkeypatch):
     assert node.has() == ("", ["now"]) and node.data.is_dir()
 
 
-def test_reserves_the_timelines_of_the_own_stanza_during_recovery(tmp_path):
+def test_recovery_does_not_reuse_timeline_numbers_that_are_already_in_the_wal_archive(tmp_path):
     job, wal = Job(tmp_path, Repository("db1"), ha=True), tmp_path / "pg_wal"
     job.pgbackrest.info = lambda: {"db1": {"archive": [{"max": None}, {"max": "0000000A0000000000000007"}]}}
     wal.mkdir()

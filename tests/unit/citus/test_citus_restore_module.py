@@ -131,14 +131,14 @@ def test_restore_in_check_mode_reports_same_steps_without_running_them(module, p
         ),
     ],
 )
-def test_restore_module_reports_the_steps_that_fetch_data_block_clients_and_replace_data(module, plan, steps):
+def test_restore_module_reports_its_steps_for_downloading_blocking_clients_and_replacing_data(module, plan, steps):
     assert [module(citus_restore, True, phase=phase, plan=plan)["steps"] for phase in PHASES[1:4]] == [
         [s] for s in steps
     ]
 
 
 @pytest.mark.parametrize("phase", ["fetch", "close", "replace"])
-def test_restore_module_returns_errors_before_the_final_phase_instead_of_failing_the_task(module, phases, phase):
+def test_restore_module_returns_errors_as_results_instead_of_failing_until_the_final_phase(module, phases, phase):
     phases.fails[phase] = Refused("no room")
     found = module(citus_restore, phase=phase)
     assert (found["failed"], found["changed"], found["problem"]) == (False, True, Message("RESTORE_FAILED", "no room"))

@@ -110,7 +110,7 @@ def test_no_restart_steps_are_selected_unless_postgresql_needs_a_restart(steps, 
     assert citus_server.select_restart_steps(steps, reports_only) == taken
 
 
-def test_restart_under_patroni_keeps_the_reload():
+def test_patroni_is_still_reloaded_when_postgresql_is_restarted():
     assert citus_server.select_restart_steps([WRITE, RELOAD, RESTART], False, True) == [WRITE, RELOAD, RESTART]
 
 

@@ -25,7 +25,7 @@ def megabytes(text):
 
 @pytest.mark.parametrize("clients", [1, 100, 1000])
 @pytest.mark.parametrize("nodes", range(1, 61))
-def test_max_connections_is_large_enough_for_clients_and_connections_from_all_citus_nodes(nodes, clients):
+def test_max_connections_covers_clients_plus_the_connections_from_all_citus_nodes(nodes, clients):
     found = citus_settings.compute_connection_limits(cluster(nodes=nodes, clients=clients))
     pools, reserved = nodes * found["citus.max_shared_pool_size"], found["superuser_reserved_connections"]
     assert found["max_connections"] >= pools + clients + reserved
@@ -40,7 +40,7 @@ def test_max_connections_is_large_enough_for_clients_and_connections_from_all_ci
     ("nodes", "clients", "pool", "most"),
     [(3, 100, 100, 910), (3, 10, 20, 180), (16, 100, 62, 1102), (60, 100, 20, 1390)],
 )
-def test_connection_pools_shrink_as_node_count_grows(nodes, clients, pool, most):
+def test_connection_pool_sizes_decrease_as_the_number_of_nodes_grows(nodes, clients, pool, most):
     found = citus_settings.compute_connection_limits(cluster(nodes=nodes, clients=clients))
     assert (found["citus.max_shared_pool_size"], found["max_connections"]) == (pool, most)
 
@@ -133,7 +133,7 @@ def test_worker_process_settings_scale_with_cores_and_nodes(cores, nodes, querie
     assert found["citus.max_background_task_executors"] == 4
 
 
-def test_renders_all_settings_for_4gb_2_core_host():
+def test_renders_all_settings_for_a_host_with_4_gb_of_memory_and_2_cores():
     found = citus_settings.compute_settings(MACHINE, cluster())
     assert citus_settings.render_settings(found).splitlines() == [
         "checkpoint_completion_target = 0.9",

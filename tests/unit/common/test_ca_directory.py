@@ -164,7 +164,9 @@ def test_creates_ca_only_if_no_host_has_a_certificate(tmp_path, has_ca, reports,
         ({"watch1": {}}, Message("TLS_CA_HOSTS_UNCHECKED", "old1")),
     ],
 )
-def test_new_deployment_does_not_replace_a_shared_ca(tmp_path, observed, error):
+def test_new_deployment_does_not_create_a_ca_if_another_deployment_used_the_same_ca_directory(
+    tmp_path, observed, error
+):
     declared = {
         "old": {"name": "old", "tls": "required", "nodes": [{"host": "old1"}], "sentinels": [{"host": "watch1"}]},
         "new": {"name": "new", "tls": "required", "nodes": [{"host": "new1"}], "sentinels": []},

@@ -52,7 +52,7 @@ def test_rejects_damaged_ca_certificate(directory, name, damage):
     ]
 
 
-def test_rejects_ca_certificate_that_is_not_pem(directory):
+def test_rejects_ca_certificate_that_is_not_in_pem_format(directory):
     (directory / "trusted/new.crt").write_bytes(bytes(range(256)))
     assert [*certificates.find_ca_errors(directory, "citus_ca_dir")] == [
         Message("TLS_CA_UNREADABLE", "citus_ca_dir", directory / "trusted/new.crt")

@@ -133,7 +133,7 @@ def test_failed_connection_check_names_the_role_endpoint_and_error():
         redis_prove.verify_connections([check], timeout=0)
 
 
-def test_health_reports_inactive_unreachable_and_unsynced_citus_nodes():
+def test_health_check_reports_citus_nodes_that_are_inactive_or_unreachable_or_have_unsynced_metadata():
     node = {"group": 1, "active": True, "synced": True, "takes": True}
     answer = {"ok": True, "message": ""}
     have = {
@@ -212,7 +212,7 @@ def registers(observed=(), verified=(), pending=()):
         ),
     ],
 )
-def test_run_fails_on_critical_problems_or_on_warnings_in_strict_mode(hosts, fails, fails_if_strict):
+def test_run_always_fails_on_critical_problems_and_fails_on_warnings_only_in_strict_mode(hosts, fails, fails_if_strict):
     for strict, expected in ((False, fails), (True, fails_if_strict)):
         result = health.build_health_check_result(dict(zip("ab", hosts, strict=False)), strict)
         assert result.get("failed", False) is expected

@@ -50,7 +50,7 @@ def test_lock_is_refused_while_a_run_on_another_controller_keeps_renewing_it(con
     assert contend(REMOTE, lambda: lease.acquire_lease(tmp_path, REMOTE, DURATION)) == (REMOTE, locking.POLL_SECONDS)
 
 
-def test_waiting_run_is_refused_the_deployment_lock_even_if_the_holder_then_finishes(contend, tmp_path):
+def test_run_that_waited_for_the_deployment_lock_is_refused_even_if_the_other_run_then_finishes(contend, tmp_path):
     assert contend(REMOTE, lease.get_lease_path(tmp_path, REMOTE).unlink) == (REMOTE, locking.POLL_SECONDS)
 
 
@@ -63,7 +63,7 @@ def test_corrupt_lock_file_is_replaced(tmp_path, content):
 @pytest.mark.parametrize(
     ("targets", "hosts"), [([""], []), (["b"], ["b1"]), (["a2"], ["a1", "a2"]), (["shared"], ["a1", "a2", "b1"])]
 )
-def test_locks_affected_deployments_in_a_fixed_order(targets, hosts):
+def test_locks_of_the_affected_deployments_are_acquired_in_a_fixed_order(targets, hosts):
     members = {
         "b": {"instances": ["b1"], "sentinels": ["shared"]},
         "a": {"instances": ["a2", "a1"], "sentinels": ["shared"]},

@@ -132,7 +132,7 @@ def test_reports_every_invalid_variable_with_its_location():
         (1234, []),
     ],
 )
-def test_password_must_have_16_characters_and_no_line_break(value, problems):
+def test_password_must_have_at_least_16_characters_and_no_line_break(value, problems):
     assert list(variables.validate_password(host(secret=value), "secret")) == problems
 
 

@@ -27,13 +27,13 @@ NO_LEADER = {"citus": {"member": {"group": {"leader": ""}}}}
     ],
     ids=["healthy", "stopped standby", "empty standby", "stopped primary", "read-only", "other data", "limit"],
 )
-def test_findings_follow_the_current_primaries(have, findings):
+def test_doctor_findings_are_based_on_the_current_primary_of_each_citus_group(have, findings):
     found, _evidence = evaluate_changes({"have": have}, make_healthy_citus_groups)
     assert [f"{each.severity} {each.host} {each.id}" for each in found] == findings
 
 
 @pytest.mark.parametrize(("failing", "error"), [("", None), ("/patroni", "api_error"), ("/cluster", "etcd_error")])
-def test_probe_distinguishes_patroni_from_etcd_failures(monkeypatch, failing, error):
+def test_doctor_distinguishes_a_patroni_api_failure_from_an_etcd_failure(monkeypatch, failing, error):
     def send_request(_want, _method, path):
         if path == failing:
             raise api.ApiError("[CITUS_PATRONI_UNAVAILABLE] timed out")

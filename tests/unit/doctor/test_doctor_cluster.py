@@ -115,7 +115,7 @@ def test_doctor_reports_broken_replication_link_in_a_cluster():
     }
 
 
-def test_doctor_reports_bus_vulnerability_only_if_the_bus_is_exposed():
+def test_doctor_reports_a_cluster_bus_vulnerability_only_if_the_bus_is_exposed():
     """The distribution has fixed all other vulnerabilities, so an upgrade would not help."""
     closed = [each["id"] for each in advisories.load_advisories()["advisories"] if each["id"] != "CVE-2026-92925"]
     package = {"version": "5:8.0.2-3+deb13u3", "offered": "", "closed": closed}

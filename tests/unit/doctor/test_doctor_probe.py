@@ -50,7 +50,7 @@ def test_doctor_parses_hand_written_env_files_like_python_dotenv(text):
 @pytest.mark.parametrize(
     ("text", "wrong"), [("A=1\nnonsense\nB=2", [2]), ("A='open\nB=2", [1]), ("\n\nA='x' y\n", [3])]
 )
-def test_doctor_reports_the_numbers_of_invalid_env_file_lines(text, wrong):
+def test_doctor_reports_the_line_numbers_of_invalid_lines_in_an_env_file(text, wrong):
     assert doctor_dotenv.parse_env_file(text)[1] == wrong
 
 
@@ -190,7 +190,7 @@ def test_doctor_checks_directory_write_permission(tmp_path):
     assert doctor_machine.is_writable_by("/of/nothing", "nobody") is None
 
 
-def test_doctor_accepts_a_replica_as_a_cluster_startup_node(monkeypatch):
+def test_doctor_accepts_a_replica_in_the_startup_node_list_of_a_cluster_client(monkeypatch):
     monkeypatch.setattr(
         doctor_app, "_probe_redis_server", lambda end, *_who: {"connects": True, "role": "slave", "end": end}
     )

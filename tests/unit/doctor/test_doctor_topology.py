@@ -149,7 +149,7 @@ def test_doctor_detects_clock_skew_with_only_two_hosts():
     assert evaluate_changes({"have": {"redis2": off, "redis1": {"clock": "gone"}, **rest}})[0] == []
 
 
-def test_doctor_reports_a_full_directory_once_per_machine():
+def test_doctor_reports_a_full_disk_once_per_directory_and_machine():
     want, evidence = make_healthy_deployment()
     want["hosts"]["db1"]["machine"] = want["hosts"]["redis1"]["machine"]
     for host, directories in (("redis1", ["/srv"]), ("db1", ["/srv", "/var/lib/postgresql"])):

@@ -84,7 +84,7 @@ def test_firewall_port_order_stays_the_same_while_tls_is_being_enabled(allowed_s
     assert [*allowed_sources["h1"]] == [6379, 7379, 9100, 9121] == [*allowed_sources["h4"]]
 
 
-def test_firewall_rule_of_a_listening_server_takes_precedence_over_an_unused_tls_port(allowed_sources):
+def test_port_in_use_keeps_its_firewall_rule_if_it_equals_the_unused_tls_port_of_another_instance(allowed_sources):
     assert allowed_sources["h5"] == allowed_sources["second"] == {6379: [APP], 7379: [APP], 8379: [APP], **EXPORTERS}
 
 
@@ -94,7 +94,7 @@ def test_exporter_ports_allow_only_the_monitoring_hosts(allowed_sources):
     assert allowed_sources["h9"] == {9100: []}
 
 
-def test_patroni_port_allows_only_citus_nodes_and_postgresql_port_allows_standbys(tmp_path):
+def test_firewall_opens_the_patroni_port_only_to_citus_nodes_and_the_postgresql_port_also_to_standbys(tmp_path):
     common = {"cistern_firewall": True, "citus_ha": True, "citus_patroni_port": 8009, "firewall_allow": [APP]}
     peers = ["192.0.2.2", "192.0.2.3", "192.0.2.4"]
     members = {

@@ -48,7 +48,7 @@ def test_firewall_state_is_read_once_per_machine():
 
 
 @pytest.mark.parametrize(("programs", "expected"), [(None, True), ([UNIT_FILE], True), ([], False)])
-def test_disabling_the_firewall_triggers_removal_unless_it_is_known_to_be_absent(programs, expected):
+def test_disabling_the_firewall_runs_the_removal_tasks_unless_no_firewall_is_known_to_be_installed(programs, expected):
     observed = {} if programs is None else {"__observed": {"facts": {"programs": programs}}}
     state = SPECS["state"](resolve_host("a", [], a=observed))
     assert (state["is_needed"], state["needs_inspection"]) == (expected, programs is None)

@@ -112,7 +112,7 @@ def test_certificate_from_another_ca_is_untrusted_unless_that_ca_is_in_the_ca_bu
     assert renewal_reason({**node(), "issued": True, "certificate_content": "another"}) == Message("TLS_CERT_REISSUED")
 
 
-def test_renews_certificate_of_the_previous_ca_during_rotation(node, tmp_path):
+def test_renews_a_certificate_signed_by_the_previous_ca_during_a_ca_rotation(node, tmp_path):
     tls = node(issuer=OTHER_CA)
     tls["ca_content"] = CA[1] + OTHER_CA[1]
     (tmp_path / "ca.crt").write_text(tls["ca_content"], encoding="utf-8")
@@ -130,7 +130,7 @@ def test_reports_existing_certificate_whose_ca_is_lost(node):
     assert renewal_reason({**node(), "authority": ""}) == host_certificate.CA_MISSING
 
 
-def test_certificate_of_an_intermediate_ca_needs_no_renewal(node):
+def test_certificate_signed_by_an_intermediate_ca_needs_no_renewal(node):
     """The controller does not have the root that signed the operator's CA."""
     key, root = ec.generate_private_key(ec.SECP256R1()), authority("root")
     constraints = [x509.BasicConstraints(ca=True, path_length=0)]

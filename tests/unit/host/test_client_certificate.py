@@ -48,7 +48,7 @@ def test_certificate_and_key_are_replaced_together(authority, tmp_path):
     assert Path(pair["certificate"]).read_text() == text and not (tmp_path / "has/client.key.new").exists()
 
 
-def test_client_certificate_moves_to_a_new_ca_only_after_servers_trust_it(authority, tmp_path):
+def test_client_certificate_is_reissued_by_a_new_ca_only_after_the_servers_trust_that_ca(authority, tmp_path):
     """Otherwise the servers would reject the new certificate, and the run could not connect to update them."""
     client_files = authority.certificate_for(tmp_path / "programs", "programs", until=90 * DAY)
     another, trusted = certificates.Authority.unknown(), tmp_path / "ca.crt"

@@ -121,7 +121,7 @@ def test_interrupted_atomic_write_keeps_the_old_file(tmp_path):
     assert os.listdir(tmp_path) == ["file"]
 
 
-def test_temporary_file_of_an_atomic_write_is_hidden_and_does_not_end_in_the_final_extension(tmp_path):
+def test_temporary_file_of_an_atomic_write_is_hidden_and_lacks_the_extension_of_the_target_file(tmp_path):
     """The node exporter reads every *.prom file in a directory, and a module reads every *.jsonl file."""
     with atomic.open_for_atomic_replace(tmp_path / "a.prom", 0o644, modified=9):
         (name,) = os.listdir(tmp_path)

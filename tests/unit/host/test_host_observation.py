@@ -124,7 +124,7 @@ def test_parses_addresses_from_proc_net_tcp(text, address):
     assert ports.decode_proc_net_address(text) == address
 
 
-def test_finds_bind_addresses_that_the_machine_lacks():
+def test_finds_bind_addresses_that_are_not_assigned_to_the_machine():
     wanted = ["127.0.0.1", "203.0.113.11", "a.example.net", "0.0.0.0"]
     assert addresses.find_unbindable_addresses(wanted) == ["203.0.113.11"]
     assert (
@@ -177,7 +177,7 @@ def test_bind_name_that_resolves_to_no_local_address_is_unusable(monkeypatch):
     assert found["unusable"] == ["nat.net", "gone.net"]
 
 
-def test_observes_postgresql_clusters_from_their_configuration(tmp_path):
+def test_finds_postgresql_clusters_by_reading_their_configuration_files(tmp_path):
     directory = tmp_path / "15/main"
     (directory / "conf.d").mkdir(parents=True)
     (directory / "postgresql.conf").write_text(
@@ -237,7 +237,7 @@ def test_systemd_unit_overrides_are_read_in_systemd_order_of_precedence(tmp_path
     assert unit_overrides.find_custom_unit_overrides(unit, directories) == {}
 
 
-def test_custom_systemd_drop_in_is_reported_only_if_it_takes_precedence_over_cistern_conf(tmp_path):
+def test_custom_systemd_drop_in_is_reported_only_if_it_overrides_the_drop_in_of_the_role(tmp_path):
     directory = tmp_path / "prometheus.service.d"
     directory.mkdir()
     for name in ("a.conf", "cistern.conf"):

@@ -64,7 +64,7 @@ def cases():
 
 
 @pytest.mark.parametrize("name", ALERTS)
-def test_each_alert_has_a_promtool_test_that_fires_and_one_that_does_not(name):
+def test_each_alert_has_promtool_tests_for_firing_and_for_not_firing(name):
     fires = {bool(case["exp_alerts"]) for case in cases() if case["alertname"] == name}
     assert fires == ({True} if name in ALWAYS_FIRING else {True, False})
 
@@ -85,7 +85,7 @@ def test_alert_rules_use_exactly_the_thresholds_that_recording_rules_define():
     assert set(recorded_thresholds()) == used_thresholds()
 
 
-def test_missing_thresholds_alert_compares_against_the_number_of_defined_thresholds():
+def test_alert_for_missing_thresholds_expects_as_many_thresholds_as_the_rules_define():
     rule = ALERTS["MonitoringThresholdsMissing"]
     number = str(len(recorded_thresholds()))
     assert rule["expr"].endswith(f"< {number}") and number in re.findall(r"\d+", rule["annotations"]["summary"])
@@ -98,7 +98,7 @@ def test_promtool_thresholds_match_the_role_defaults():
 # -- Metrics that the rules use
 
 
-def test_rules_template_defines_exactly_the_cistern_series_that_prometheus_rules_query():
+def test_rules_template_defines_exactly_the_cistern_time_series_that_the_prometheus_rules_use():
     text = (ROOT / "roles/monitoring/templates/etc/prometheus/rules/thresholds.yml.j2").read_text(encoding="utf-8")
     written = set(re.findall(r"'(cistern:\w+)'", text))
     used = {name for rule in queries.iter_rules() for name in re.findall(r"\bcistern:\w+\b(?!:)", rule["expr"])}

@@ -198,7 +198,7 @@ def test_unset_exporter_ports_use_their_defaults():
 
 
 @pytest.mark.parametrize(("is_synchronous", "mode"), [(True, "sync"), (False, "async")])
-def test_target_with_high_availability_is_labeled_with_its_group_and_replication_mode(is_synchronous, mode):
+def test_scrape_target_of_a_citus_ha_node_is_labeled_with_its_group_and_replication_mode(is_synchronous, mode):
     [host] = [each for each in hosts({}) if each.node]
     member = host._replace(node={**host.node, "group": 0, "is_synchronous": is_synchronous})
     [target] = monitoring_inventory.build_scrape_targets([member], OPTIONS)["postgresql"]

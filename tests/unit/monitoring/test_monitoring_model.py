@@ -91,7 +91,7 @@ def test_monitoring_error_counts_and_lists_the_resource_conflicts():
 
 
 @pytest.mark.parametrize("group", [None, 0])
-def test_exporter_queries_replication_only_with_high_availability(group):
+def test_postgres_exporter_has_replication_queries_only_with_high_availability(group):
     machine = {**MACHINE, "postgresql": {**MACHINE["postgresql"], "group": group}}
     variables = resolve_host("a", {"__monitoring_check": {**CHECK, "machines": {"a": machine}}})
     [file] = [each for each in SPECS["units"](variables)["files"] if each["path"].endswith("exporter-citus.yml")]

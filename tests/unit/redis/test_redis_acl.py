@@ -111,7 +111,7 @@ def test_accepts_acl_commands_and_categories_of_a_loaded_module(rules, message):
     assert found == ([message] if message else [])
 
 
-def test_acl_selector_starts_without_channels_regardless_of_pubsub_default():
+def test_acl_selector_may_add_a_channel_even_if_acl_pubsub_default_is_allchannels():
     assert errors_for("user", "app (&news)", "7.0", **{"acl-pubsub-default": "allchannels"}) == []
 
 

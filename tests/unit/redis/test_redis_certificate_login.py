@@ -73,7 +73,7 @@ def whoami(authority, default, tmp_path, monkeypatch):
     server.wait()
 
 
-def test_certificate_logs_in_as_the_user_in_its_common_name(whoami, default):
+def test_client_certificate_authenticates_the_acl_user_named_in_its_common_name(whoami, default):
     assert whoami("chat") == "chat"
     for name in ("programs of redis1", "redis1", *(["default"] if default == "off" else [])):
         with pytest.raises(redis_connection.ErrorReply, match="NOAUTH"):

@@ -153,7 +153,7 @@ def test_no_cluster_node_is_reported_as_missing_from_the_inventory_if_no_server_
     assert find_nodes_not_in_inventory(want, {"nodes": {}}) == []
 
 
-def test_weighted_slot_counts_add_up_to_16384():
+def test_slot_counts_assigned_to_weighted_shards_add_up_to_16384():
     assert moves.divide_slots_by_weight({"a": 1, "b": 1, "c": 1}) == {"a": 5462, "b": 5461, "c": 5461}
     assert moves.divide_slots_by_weight({"a": 3, "b": 1}) == {"a": 12288, "b": 4096}
 

@@ -112,7 +112,7 @@ def test_atomic_slot_migration_keeps_the_importing_state_of_other_slots(moved_ke
     assert moved_key_by_key == []
 
 
-def test_slot_batch_size_grows_after_a_fast_migration():
+def test_more_slots_are_migrated_per_batch_after_a_fast_batch():
     moves = mover(Server(), Server())
     moves.move(list(range(moves.chunk)))
     assert moves.chunk == 4 * 64
@@ -163,7 +163,7 @@ def test_waits_for_a_migration_started_by_an_interrupted_run():
     assert not tasks.wait_for_slot_import(server)
 
 
-def test_wait_for_a_stuck_migration_has_a_deadline(monkeypatch):
+def test_waiting_for_a_stuck_slot_migration_times_out(monkeypatch):
     monkeypatch.setattr(tasks, "TIMEOUT_SECONDS", 0)
     server = Server()
     server.task = status(state="wait-stream-eof")

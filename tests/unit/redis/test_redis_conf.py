@@ -64,7 +64,7 @@ def test_rejects_redis_conf_line_with_malformed_quotes(line):
     assert list(redis_conf.parse_directives(f"# x\n{line}\n")) == [("x", None, line)]
 
 
-def test_last_value_wins_and_directive_names_are_case_insensitive():
+def test_last_value_of_a_repeated_directive_applies_and_directive_names_are_case_insensitive():
     assert redis_conf.get_directive_value("# port 1\nport 2\nPort 3\n", "port") == "3"
     assert redis_conf.get_directive_value("save 1 1\n", "port", "none") == "none"
 
@@ -95,7 +95,7 @@ def test_last_line_of_redis_conf_needs_no_trailing_newline():
     assert redis_conf.split_lines("a\n\n") == ["a", ""] and redis_conf.split_lines("") == []
 
 
-def test_ignores_directive_without_a_value():
+def test_redis_conf_parser_ignores_a_directive_without_a_value():
     text = "dir\ndir /a\ndir\nrequirepass\n"
     assert (
         redis_conf.get_directive_value(text, "dir") == "/a"
@@ -141,7 +141,7 @@ def test_rewriting_redis_conf_preserves_the_lines_of_unmanaged_acl_users():
     )
 
 
-def test_resolves_symlinks_in_configured_paths(tmp_path):
+def test_resolves_symlinks_in_the_paths_configured_in_redis_conf(tmp_path):
     (tmp_path / "data").mkdir()
     (tmp_path / "link").symlink_to(tmp_path / "data")
     text = f'dir {tmp_path}/link\ndbfilename dump.rdb\nappenddirname aof\nlogfile {tmp_path}//log\nunixsocket ""\n'

@@ -87,7 +87,7 @@ def test_extra_lines_in_a_custom_template_are_validated_without_showing_secrets(
 
 
 @pytest.mark.parametrize("name", ["requirepass", "save"])
-def test_rejects_a_custom_template_that_puts_a_directive_on_the_wrong_side_of_the_include_line(name):
+def test_rejects_a_custom_template_that_orders_a_directive_wrongly_relative_to_the_include_line(name):
     text = render_default(SETTINGS)
     parts = [conf.select_directives(text, [name]), conf.remove_directives(text, [name])]
     text = "".join(reversed(parts) if name == "save" else parts)

@@ -403,7 +403,7 @@ def test_returns_directive_default_for_the_version(name, version, value):
     assert redis.get_default(name, SCHEMA, version) == value
 
 
-def test_validating_a_single_config_variable_accepts_tls_port_without_a_certificate():
+def test_tls_port_without_a_certificate_is_accepted_when_a_config_variable_is_validated_on_its_own():
     """Another layer of the inventory may provide them."""
     assert redis.find_invalid_settings({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
 

@@ -111,7 +111,7 @@ def test_certificate_must_match_the_server_address(directory, certificate_errors
         ("cluster", "password", False),
     ],
 )
-def test_server_certificate_needs_client_auth_for_mtls_between_servers(
+def test_server_certificate_needs_the_client_auth_key_usage_for_mtls_between_servers(
     directory, certificate_errors, mode, clients, is_valid
 ):
     issue_certificate(directory, "ca", more=["extendedKeyUsage=serverAuth"])
@@ -119,7 +119,7 @@ def test_server_certificate_needs_client_auth_for_mtls_between_servers(
     assert found == [Message("TLS_CERT_NO_CLIENT_AUTH")] * (not is_valid)
 
 
-def test_rejects_certificate_without_server_auth(directory, certificate_errors):
+def test_rejects_a_certificate_without_the_server_auth_key_usage(directory, certificate_errors):
     issue_certificate(directory, "ca", more=["extendedKeyUsage=clientAuth"])
     assert certificate_errors() == [Message("TLS_CERT_NO_SERVER_AUTH")]
 

@@ -20,7 +20,7 @@ def directory(tmp_path):
     return tmp_path
 
 
-def test_included_file_is_expanded_in_place(directory):
+def test_include_directive_is_replaced_by_the_content_of_the_included_file(directory):
     text = redis_include.expand_includes(f"maxclients 400\nINCLUDE {directory}/a.conf\nport 6380\n")
     assert (
         redis_conf.get_directive_value(text, "maxclients") == "600"
@@ -35,7 +35,7 @@ def test_included_file_is_expanded_in_place(directory):
     assert "include" not in text.lower()
 
 
-def test_include_glob_expands_in_order_and_may_match_nothing(directory):
+def test_include_with_a_glob_expands_to_the_matching_files_in_order_and_may_match_none(directory):
     (directory / "z").mkdir()
     for number in (2, 1):
         (directory / "z" / f"{number}.conf").write_text(f"hz {number}0\n", encoding="utf-8")
@@ -134,7 +134,7 @@ def test_acl_file_copy_used_for_validation_keeps_all_users_and_adds_a_passwordle
     ]
 
 
-def test_acl_error_from_the_server_names_the_original_file():
+def test_acl_error_from_redis_names_the_original_acl_file_instead_of_the_temporary_copy():
     output = (
         "7:M 27 Nov 2026 22:08:13.343 # Aborting Redis startup because of ACL errors: /proc/self/fd/5:1: Error in "
         "applying operation '+@foo': Unknown command or category name in ACL. WARNING: ACL errors detected, no change\n"

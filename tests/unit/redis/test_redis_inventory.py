@@ -255,7 +255,7 @@ def test_replaced_host_is_removed_from_the_redis_cluster_but_is_not_uninstalled(
 
 
 @pytest.mark.parametrize("replaces", [{"g": "g"}, {"f": "g", "g": "f"}, {"h": "a"}, {"g": "nobody"}])
-def test_no_cluster_node_is_removed_if_a_host_names_an_invalid_node_to_replace(replaces):
+def test_invalid_redis_cluster_replaces_value_removes_no_cluster_node(replaces):
     remaining, _removed = split_replaced(**replaces)
     assert [node["host"] for node in remaining["deployments"]["cache"]["nodes"]] == list("abcdefg")
 

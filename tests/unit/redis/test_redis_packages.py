@@ -74,7 +74,7 @@ def test_immutable_directives_differ_between_redis_versions():
 
 
 @pytest.mark.parametrize("version, series", [("7.0.15", "7.0"), ("7.3.0", "7.2"), ("9.1.0", "8.0"), ("", None)])
-def test_unknown_redis_version_uses_the_directives_of_the_next_older_release(version, series):
+def test_unknown_redis_version_uses_the_directives_of_the_closest_older_known_release(version, series):
     assert get_immutable_directives({"7.0": ["7.0"], "7.2": ["7.2"], "8.0": ["8.0"]}, version) == (
         [series] if series else []
     )

@@ -71,7 +71,7 @@ def test_password_rotation_creates_missing_acl_users_and_keeps_certificate_users
     assert redis_password.list_users_with_old_passwords(server, module_params) == ["feed"]
 
 
-def test_rotation_ignores_the_old_password_of_a_disabled_default_user():
+def test_password_rotation_ignores_the_old_password_of_a_disabled_default_user():
     server = Server(default=[OLD], chat=[OLD, NEW])
     assert redis_password.list_users_with_old_passwords(server, params(default_user=False)) == ["chat"]
 

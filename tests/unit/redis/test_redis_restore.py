@@ -755,7 +755,7 @@ def test_restore_verifies_the_key_count_of_every_instance(compare_with_backup, h
     assert found == (Message("RESTORE_KEY_COUNT_MISMATCH", host, outcome) if outcome else "")
 
 
-def test_database_with_only_expiring_keys_may_be_empty_after_restore(compare_with_backup):
+def test_restore_verification_accepts_an_empty_database_if_all_its_keys_had_a_ttl(compare_with_backup):
     assert compare_with_backup(keyspace={"db0": {"keys": 5, "expires": 0}, "db7": {"keys": 2, "expires": 2}}) == ""
     assert compare_with_backup(keyspace={}, redis1={}, redis2={}, redis3={}) == ""
 
@@ -776,7 +776,7 @@ def test_restore_verifies_sampled_values_against_the_backup(compare_with_backup,
     assert found == outcome
 
 
-def test_value_that_expires_during_verification_is_not_a_mismatch(compare_with_backup, monkeypatch):
+def test_restore_verification_does_not_report_a_key_that_expires_while_it_is_checked(compare_with_backup, monkeypatch):
     gone = iter(["one", "other", ""])
     monkeypatch.setattr(restore_apply.value, "hash_value", lambda *_: next(gone))
     assert compare_with_backup(source={"a": "1"}) == ""

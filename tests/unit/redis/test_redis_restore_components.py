@@ -191,7 +191,7 @@ def test_result_file_of_an_earlier_backup_job_is_ignored(unit, failure, outcome,
 
 
 @pytest.mark.parametrize("failure", [RuntimeError("Unit x not found."), KeyboardInterrupt(), None])
-def test_unread_backup_job_request_file_is_deleted(unit, failure):
+def test_request_file_is_deleted_even_if_the_backup_job_never_read_it(unit, failure):
     """The request can contain repository secrets, and the next job would execute it."""
     unit.found, unit.failure = None, failure
     with pytest.raises((Refused, KeyboardInterrupt)):

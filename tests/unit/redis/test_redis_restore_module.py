@@ -360,20 +360,20 @@ def digest(kind, reply):
         ("string", "\udcff", "\udcfe", False),
     ],
 )
-def test_value_checksum_ignores_element_order_only_for_unordered_redis_types(kind, one, other, same):
+def test_checksum_of_a_value_ignores_element_order_only_for_unordered_redis_types(kind, one, other, same):
     assert digest(kind, one) and digest(kind, other)
     assert (digest(kind, one) == digest(kind, other)) is same
     # A client may return the type as bytes.
     assert digest(kind.encode(), one) == digest(kind, one)
 
 
-def test_value_checksum_differs_between_redis_data_types():
+def test_same_elements_in_different_redis_data_types_have_different_checksums():
     found = {digest(kind, [b"a", b"1"]) for kind in ("list", "set", "hash", "zset")}
     assert len(found) == 4 and all(re.fullmatch("[0-9a-f]{32}", each) for each in found)
 
 
 @pytest.mark.parametrize("empty", [b"", ""])
-def test_empty_string_has_a_distinct_value_checksum(empty):
+def test_empty_string_has_a_checksum_that_differs_from_that_of_a_space(empty):
     assert digest("string", empty) and digest("string", empty) != digest("string", b" ")
 
 
@@ -393,18 +393,18 @@ def test_empty_string_has_a_distinct_value_checksum(empty):
         (b"hash", redis.ResponseError("WRONGTYPE Operation against a key holding the wrong kind of value")),
     ],
 )
-def test_missing_key_or_unsupported_type_has_no_value_checksum(kind, found):
+def test_no_checksum_is_computed_for_a_missing_key_or_an_unsupported_type(kind, found):
     assert digest(kind, found) == ""
 
 
 @pytest.mark.parametrize("error", [RedisError("NOPERM"), ConnectionError("gone"), redis.TimeoutError("timed out")])
-def test_computing_a_value_checksum_propagates_redis_errors(error):
+def test_computing_the_checksum_of_a_value_propagates_redis_errors(error):
     with pytest.raises(type(error)):
         digest("string", error)
 
 
 @pytest.mark.parametrize("key", ["ü\udcff", b"\xff\x00"])
-def test_value_checksum_supports_binary_key_names(key):
+def test_checksum_of_a_value_can_be_computed_for_a_binary_key_name(key):
     names_read = []
 
     def call(command, name, *_more):

@@ -108,7 +108,7 @@ def test_yaml_test_cases_for_cluster_restore_exist():
     assert len(CASES) >= 10
 
 
-def test_refuses_shard_backup_that_exceeds_the_maxmemory_of_its_node():
+def test_refuses_a_shard_backup_that_exceeds_the_maxmemory_of_the_node_that_would_receive_it():
     want, have = usual()
     size = 100 << 20
     have["nodes"][F1]["maxmemory"] = size

@@ -118,7 +118,7 @@ def test_enforces_length_of_string_directives(name):
     )
 
 
-def test_every_bound_in_the_directive_schema_has_a_test():
+def test_every_numeric_limit_in_the_directive_schema_has_a_test():
     others = {"bind", "oom-score-adj-values", "requirepass"}
     named = {name for name, line in SCHEMA.items() if {"min", "max"} & set(line)}
     assert named == {*BOUNDS, *LENGTHS, *others}
@@ -154,7 +154,7 @@ def test_schema_lists_the_choices_of_enum_directives(names, words):
         assert redis.get_schema_entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
 
 
-def test_loglevel_value_nothing_is_rejected_before_redis_7_2():
+def test_setting_loglevel_to_nothing_is_rejected_before_redis_7_2():
     [found] = redis.find_invalid_settings({"loglevel": "nothing"}, SCHEMA, "6.0")
     assert found.message == Message("VAR_INVALID_CHOICE", "debug, verbose, notice, warning", "'nothing'")
 

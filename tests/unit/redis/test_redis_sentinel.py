@@ -130,7 +130,7 @@ def test_sentinel_plan_has_the_expected_steps_or_refusals(path):
     assert (want, have) == untouched
 
 
-def test_sentinel_announces_a_new_tls_port_only_after_its_restart():
+def test_sentinel_announces_a_new_tls_port_only_after_sentinel_restarts():
     want, have = usual()
     running = CONTENT.replace("\nport 26379", "\nport 0\ntls-port 26379")
     have["settings"] = conf.parse_config(running)["settings"]

@@ -102,7 +102,7 @@ def test_background_jobs_send_the_password_only_to_a_server_with_a_trusted_certi
     assert receives_job_password(server) == gets
 
 
-def test_running_background_job_uses_the_client_certificate_after_it_is_renewed(server, tmp_path):
+def test_running_background_job_picks_up_a_renewed_client_certificate(server, tmp_path):
     server.shows(OURS)
     for name in ("first", "second"):
         pair = OURS.certificate_for(tmp_path / name, name)

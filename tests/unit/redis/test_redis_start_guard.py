@@ -95,7 +95,7 @@ def test_refuses_to_start_stopped_instances_with_conflicting_data(first, second,
     )
 
 
-def test_file_that_bypasses_the_redis_startup_check_works_only_once_and_expires(tmp_path, monkeypatch):
+def test_override_file_for_the_redis_startup_check_works_only_once_and_expires(tmp_path, monkeypatch):
     monkeypatch.setattr(state, "DIRECTORY", str(tmp_path))
     (tmp_path / "unit.override").touch()
     assert [state.consume_start_override_file("unit") for _ in range(2)] == [state.OVERRIDE, None]

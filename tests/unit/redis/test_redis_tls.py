@@ -149,7 +149,7 @@ def test_reports_blocked_tls_port_before_replication_switches_to_it(monkeypatch)
         ([False, None], [True, False], "yes"),
     ],
 )
-def test_requires_client_certificates_only_when_every_machine_has_one(
+def test_mtls_is_enforced_only_once_every_machine_has_a_client_certificate(
     has_certificates, requires_certificates, auth_clients
 ):
     members = [

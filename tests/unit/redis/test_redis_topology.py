@@ -291,7 +291,7 @@ IN_SYNC = {"link": True, "loading": False, "syncs": False, "offset": 5000000}
         ({"link": False}, [Message("REDIS_REPLICA_LINK_DOWN", ["b", "a"])]),
     ],
 )
-def test_reports_why_a_replica_is_out_of_sync(replica_state, problems):
+def test_reports_why_a_replica_is_out_of_sync_with_its_primary(replica_state, problems):
     nodes = {A: primary(**IN_SYNC), B: {**replica(A, **IN_SYNC), **replica_state}}
     assert topology.find_replication_problems(DEPLOYMENT, {"nodes": nodes}, A) == problems
 
@@ -338,7 +338,7 @@ def test_polls_until_all_replicas_are_in_sync(clock):
     assert observations == []
 
 
-def test_sync_timeout_names_each_replica_that_is_out_of_sync(clock):
+def test_timeout_while_waiting_for_replicas_names_each_replica_that_is_out_of_sync(clock):
     late = {"nodes": {A: primary(**IN_SYNC), B: replica(A, **IN_SYNC) | {"link": False}, C: UNREACHABLE}}
     with raises(
         TimeoutError, "REDIS_SYNC_TIMEOUT", 5, ["REDIS_REPLICA_LINK_DOWN", "b", "REDIS_REPLICA_UNREACHABLE", "c"]

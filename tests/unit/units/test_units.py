@@ -109,7 +109,7 @@ def test_backing_up_an_unmanaged_file_does_not_overwrite_earlier_backups(tmp_pat
     assert plan_unit_changes(want, read_units_files_and_users(want)) == []
 
 
-def test_unmodified_package_conffile_is_overwritten_without_a_copy():
+def test_unmodified_package_config_file_is_overwritten_without_a_backup_copy():
     """Every Debian machine has /etc/debconf.conf, unmodified."""
     path = "/etc/debconf.conf"
     want = {
@@ -122,7 +122,7 @@ def test_unmodified_package_conffile_is_overwritten_without_a_copy():
     assert summarize_steps(plan_unit_changes(want, read_units_files_and_users(want))) == [Message("FILE_WRITE", path)]
 
 
-def test_summary_of_many_file_writes_keeps_the_position_of_the_first_write_in_the_output():
+def test_summary_line_for_many_file_writes_appears_where_the_first_write_would_be_listed():
     steps = [{"do": "write", "path": f"/usr/local/lib/x/{name}.py", "file": {}} for name in "abcdef"]
     steps.insert(1, {"do": "remove", "path": "/etc/old"})
     assert summarize_steps(steps) == [Message("FILE_WRITE", 6, "/usr/local/lib/x"), Message("FILE_REMOVE", "/etc/old")]

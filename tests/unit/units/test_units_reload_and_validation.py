@@ -72,7 +72,7 @@ def test_config_validator_runs_when_its_files_change_or_its_unit_starts():
     assert units_checks.select_validation_commands(want, [{"do": "start", "unit": "p.service"}])
 
 
-def test_config_validation_command_sees_a_copy_of_only_the_files_that_it_checks():
+def test_config_validation_command_receives_copies_of_only_the_files_that_it_checks():
     units_checks.validate_files_before_install(
         check('test "$(cat $0)" = good && test ! -e $(dirname $0)/../q'), WANTED, False
     )
