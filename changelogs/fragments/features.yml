@@ -41,6 +41,8 @@ added:
     ``app_env_doctor_libraries`` is false. The doctor reports a missing library as ``redis-py-missing``, ``env-not-inspected`` or
     ``env-database-not-inspected``.
 fixed:
+  - A Redis data directory or log file directly in a shared directory, such as ``/var/log``, is refused instead of changing that directory's owner.
+  - A Redis Cluster node with its own ``cluster-config-file`` is refused instead of being restarted without its node ID.
   - >-
     Installing a missing library or pgBackRest no longer upgrades the PostgreSQL and Citus packages.
   - >-

@@ -6,7 +6,11 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_systemd_calendar_expression
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path, validate_backup_path
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import (
+    SYSTEM_DIRECTORIES,
+    normalize_path,
+    validate_backup_path,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     MIN_PASSWORD_LENGTH,
     format_variable_with_location,
@@ -91,8 +95,6 @@ OPTIONS = (
 )
 # The parts of a data directory that belong to PostgreSQL itself.
 REQUIRED_FILES = r"(base|global|PG_VERSION|pg_(?!log\b)\w+)(/|$)"
-# postgres becomes the owner of the repository, so these shared directories cannot be used.
-SYSTEM_DIRS = ("/", "/etc", "/media", "/mnt", "/opt", "/srv", "/usr", "/var", "/var/backups", "/var/lib")
 # The default path in a bucket or on an SFTP server.
 PATH = "/cistern-citus"
 CALENDARS = {"full": False, "differential": False, "restore_point": False, "verify": True}
@@ -164,7 +166,7 @@ def _validate_repository(declared, data_dir):
         yield f"[VAR_INVALID_FORMAT] repository: `path` must start with / and must not contain //, not '{path}'"
     elif path is not None and kind == "posix":
         yield from (add_context_to_message("repository", text) for text in validate_backup_path(path, data_dir))
-        if normalize_path(path) in SYSTEM_DIRS:
+        if normalize_path(path) in SYSTEM_DIRECTORIES:
             yield (
                 f"[BACKUP_PATH_IS_SYSTEM_DIR] repository: {path} is a shared system directory; use a dedicated one, "
                 "such as /srv/backup"

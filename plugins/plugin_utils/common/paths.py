@@ -5,6 +5,11 @@ import re
 
 # The systemd sandbox hides these directories from the backup services.
 HIDDEN_DIRECTORIES = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
+# Other software uses these directories, so a role must not change their owner or mode.
+SYSTEM_DIRECTORIES = (
+    *("/", "/etc", "/media", "/mnt", "/opt", "/run", "/srv", "/usr", "/usr/local"),
+    *("/var", "/var/backups", "/var/cache", "/var/lib", "/var/log", "/var/run"),
+)
 
 
 def normalize_path(path, real=()):

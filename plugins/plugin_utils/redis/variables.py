@@ -3,10 +3,16 @@
 Each error states the variable, its file and line, the problem and the remedy.
 """
 
+import posixpath
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
+from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import (
+    HIDDEN_DIRECTORIES,
+    SYSTEM_DIRECTORIES,
+    normalize_path,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     format_variable_with_location,
     parse_integer_or_default,
@@ -42,8 +48,6 @@ MANAGED_DIRECTIVES = {
 PORTS = ("redis_port", "redis_tls_port", "redis_sentinel_port", "redis_sentinel_tls_port")
 HIGHEST_PORT = 65535
 VERSION = r"\d+\.\d+(\.\d+)?"
-# The packaged unit hides these directories from the server.
-HIDDEN_DIRECTORIES = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
 
 
 def validate_instance_variables(instance, options):
@@ -196,7 +200,7 @@ def _get_package_version(facts):
 
 
 def validate_data_and_log_paths(instance, options):
-    for name in ("redis_data_dir", "redis_log_file"):
+    for name in ("redis_data_dir", "redis_log_file", "redis_sentinel_log_file"):
         path = instance.values.get(name)
         if not isinstance(path, str) or path == "":
             continue
@@ -204,6 +208,13 @@ def validate_data_and_log_paths(instance, options):
             yield (
                 f"[VAR_PATH_NOT_ABSOLUTE] {format_variable_with_location(instance, name)}: must start with /, "
                 f"not '{path}'"
+            )
+        owned = normalize_path(path) if name == "redis_data_dir" else posixpath.dirname(normalize_path(path))
+        if owned in SYSTEM_DIRECTORIES:
+            yield (
+                f"[REDIS_PATH_IN_SYSTEM_DIR] {format_variable_with_location(instance, name)}: the redis user would "
+                f"become the owner of the shared directory {owned}. Use a dedicated directory, such as "
+                f"{posixpath.join(owned, 'redis')}"
             )
         for directory in HIDDEN_DIRECTORIES:
             if f"{path}/".startswith(f"{directory}/"):

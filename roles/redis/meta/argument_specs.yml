@@ -64,6 +64,7 @@ argument_specs:
       redis_log_file:
         description:
           - File the server logs to, rotated by logrotate. Empty logs to the journal.
+          - The redis user becomes the owner of the file's directory, so a shared directory such as C(/var/log) is refused.
           - For syslog, set V(syslog-enabled) in O(redis_config).
         type: str
         default: /var/log/redis/redis-server.log, or /var/log/redis/redis-server-NAME.log for a named instance

@@ -101,6 +101,18 @@ def test_cluster_nodes_must_restart_to_move_the_cluster_bus_to_a_new_ip_address(
     assert count_keys(nodes) == 30
 
 
+def test_refuses_to_change_the_cluster_config_file_of_an_existing_node(network):
+    deployment = Deployment(network, 3, name="feed", redis_mode="cluster", redis_cluster_replicas=0).converge()
+    node = deployment.instances[0]
+    assert node.observe()["wrong"] == []
+    node.service.stop()
+    (node.data_directory / "nodes.conf").rename(node.data_directory / "nodes-6379.conf")
+    node.config_file.write_text(node.config_file.read_text() + "cluster-config-file nodes-6379.conf\n")
+    assert Message("CLUSTER_CONFIG_FILE_DIFFERS", "nodes-6379.conf") in node.observe()["wrong"]
+    node.service.start()
+    assert Message("CLUSTER_CONFIG_FILE_DIFFERS", "nodes-6379.conf") in node.observe()["wrong"]
+
+
 def test_standalone_server_with_keys_needs_confirmation_to_join_a_cluster(network):
     deployment = Deployment(network).converge()
     [server] = deployment.instances

@@ -43,6 +43,24 @@ def _build_state_of_stopped_node(want: Want, have: Have) -> NodeView:
     }
 
 
+def check_cluster_config_file(want: Want, have: Have) -> list[str]:
+    """Return an error if a node would restart with another cluster-config-file, and so lose its ID and its slots."""
+    path = want["conf"]["path"]
+    found = have["files"].get(path)
+    previous = (found["text"] or "") if found else ""
+    old, new = (
+        redis_conf.get_directive_value(text, "cluster-config-file", "nodes.conf")
+        for text in (previous, want["conf"]["content"] or "")
+    )
+    if old == new or redis_conf.get_directive_value(previous, "cluster-enabled") != "yes":
+        return []
+    return [
+        f"[CLUSTER_CONFIG_FILE_DIFFERS] This node stores its ID and its slots in {old}, but would restart with {new}. "
+        f"Stop {want['unit']}, move that file to {new} in the data directory, remove cluster-config-file from {path}, "
+        "and start the server again. If the node is a primary, fail over to its replica first."
+    ]
+
+
 def check_cluster_bus_address(want: Want, have: Have) -> list[str]:
     """Return an error if changing a running node's address or port would make its cluster bus unreachable.
 

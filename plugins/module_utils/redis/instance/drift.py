@@ -56,6 +56,7 @@ def detect_instance_drift(want: Want) -> dict:
             "" if have["unread"] else certificate.detect_client_certificate_from_old_ca(want["certificate"])
         )
         errors += check_tls_ports(want, have) + cluster_node.check_cluster_bus_address(want, have)
+        errors += cluster_node.check_cluster_config_file(want, have)
         health = redis_health.check_instance(want, have)
         # If there are steps, the connections are tested after the change instead.
         health["instance"] += [] if steps else redis_prove.find_instances_rejecting_new_connections(want, have)
