@@ -262,21 +262,28 @@ class SecuredSentinel(CisternSentinel):
 
 
 class Citus(Cistern):
-    """A Citus coordinator and two workers, compared with three standalone Redis servers."""
+    """A Citus coordinator, with a worker on each other host."""
 
     can_change = False
+    has_ha = False
+    archive_scripts: tuple[str, ...] = ("citus_archive.py",)
+
+    def build_groups(self, names):
+        """Return {inventory group: {host: its variables}}."""
+        return {"citus_coordinator": {names[0]: {}}, "citus_worker": {name: {} for name in names[1:]}}
 
     def prepare(self, count, maxmemory):
         hosts = self.hosts(count)
-        first, *others = hosts
-        groups = {"citus_coordinator": {"hosts": {first: {}}}, "citus_worker": {"hosts": {name: {} for name in others}}}
+        first = next(iter(hosts))
+        groups = {group: {"hosts": members} for group, members in self.build_groups([*hosts]).items()}
         variables = {
+            "citus_ha": self.has_ha,
             "lab_network": "bench",
             "postgresql_version": "15",
             "postgresql_package_source": "distribution",
             "citus_password": PASSWORD,
             "citus_client_networks": [f"{SUBNET}.0/24"],
-            "citus_ca_dir": str(STATE / "citus-ca"),
+            "citus_ca_dir": str(STATE / f"{self.slug}-ca"),
             "citus_apt_repository": {
                 "uri": f"http://{hosts[first]}:8099/archive",
                 "suite": "bookworm",
@@ -289,11 +296,26 @@ class Citus(Cistern):
         citus = {"children": groups, "vars": variables}
         children = {"citus": citus, "archive": {"hosts": {first: {}}}}
         write_json(inventory, {"all": {"hosts": all_hosts, "children": children}})
-        publish = [sys.executable, ROOT / "tests/support/citus_archive.py", inventory]
-        subprocess.run(publish, check=True, stdout=subprocess.DEVNULL)
+        for script in self.archive_scripts:
+            publish = [sys.executable, ROOT / "tests/support" / script, inventory]
+            subprocess.run(publish, check=True, stdout=subprocess.DEVNULL)
 
     def playbook(self):
         return ROOT / "playbooks" / "citus.yml"
+
+
+class HighlyAvailableCitus(Citus):
+    """Two coordinators and one worker group, with etcd on three of the hosts."""
+
+    has_ha = True
+    archive_scripts = ("citus_archive.py", "patroni_archive.py")
+
+    def build_groups(self, names):
+        return {
+            "citus_coordinator": {name: {} for name in names[:2]},
+            "citus_worker": {name: {"citus_group": 1} for name in names[2:]},
+            "citus_etcd": {name: {} for name in names[:3]},
+        }
 
 
 class Peer(Ansible):
@@ -324,6 +346,11 @@ def create_three_host_setups(selection):
     others = {"sentinel": CisternSentinel("Sentinel", 3), "tls": SecuredSentinel("TLS", 7), "citus": Citus("Citus", 4)}
     wanted = {*selection, *(["sentinel"] if "tls" in selection else [])}
     return [Cistern("Cistern", 2), *[other for word, other in others.items() if word in wanted]]
+
+
+def create_high_availability_setups():
+    """Return the provisioners that compare Citus without and with high availability."""
+    return [Citus("Citus plain", 12), HighlyAvailableCitus("Citus HA", 13)]
 
 
 def create_scaling_setups():

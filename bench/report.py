@@ -18,6 +18,8 @@ LIMITS = {"unchanged": 0.35, "change": 0.5, "first": 0.95}
 LIMITED_HOSTS = 4
 # An unchanged site.yml, as a multiple of a ping.
 SITE_LIMIT = 3.0
+# An unchanged run of Citus with high availability, as a multiple of a run without it on as many hosts.
+HA_LIMIT = 1.3
 # {kind: (the provisioner that its unchanged run on three hosts is compared with, label, label of that baseline)}
 KINDS = {
     "Sentinel": ("Cistern", "Sentinel", "standalone Redis"),
@@ -30,7 +32,7 @@ BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench
 
 
 def collect_results(benches, sizes, repeat, elapsed_seconds):
-    """Return the content of results.json. `benches` maps runs, three, many and site to a Bench."""
+    """Return the content of results.json. `benches` maps runs, three, many, site and ha to a Bench."""
     bench = benches["runs"]
     with open("/proc/meminfo", encoding="utf-8") as file:
         memory = int(re.search(r"MemTotal:\s+(\d+)", file.read()).group(1)) // 1024
@@ -70,7 +72,7 @@ def summarize_runs(bench):
 
 
 def index_medians(data, key="runs"):
-    return {(run["contender"], run["hosts"], run["case"]): run["median"] for run in data[key]}
+    return {(run["contender"], run["hosts"], run["case"]): run["median"] for run in data.get(key, [])}
 
 
 def compare_three_host_setups(data):
@@ -175,6 +177,11 @@ def compute_ratios(data):
     if ("site", 8, "unchanged") in median:
         ratio = median["site", 8, "unchanged"] / median["ping", 8, "unchanged"]
         yield "Lab, no change: site.yml vs. ping", ratio, SITE_LIMIT
+    with_ha, without_ha = (
+        index_medians(data, "ha").get((name, 4, "unchanged")) for name in ("Citus HA", "Citus plain")
+    )
+    if with_ha and without_ha:
+        yield "4 hosts, no change: Citus with vs. without high availability", with_ha / without_ha, HA_LIMIT
     median = index_medians(data, "many")
     if ("many", 32, "unchanged") in median:
         reference, ping = (median[name, 32, "unchanged"] - median[name, 8, "unchanged"] for name in ("many", "ping"))

@@ -6,7 +6,8 @@
     BENCH_PEERS=~/roles make bench        also time each role in ~/roles
     BENCH_HOSTS="4 site" BENCH_PEERS=~/roles python bench/run.py      only the runs that have limits
 
-Setups: sentinel, tls and citus (3 hosts each), many (32 instances on 8 machines) and site (the lab).
+Setups: sentinel, tls and citus (3 hosts each), many (32 instances on 8 machines), site (the lab) and ha (Citus with
+and without high availability, on 4 hosts).
 
 Ansible runs with its default callback. The limits are in report.py; three need geerlingguy.redis in BENCH_PEERS.
 The tools alternate within each round, so background load affects all of them; the table shows medians. Each tool has
@@ -32,7 +33,7 @@ HOSTS_PY = provisioners.ROOT / "lab" / "hosts.py"
 ALL_HOSTS = provisioners.INVENTORY / "all.yml"
 DEFAULT_HOST_COUNTS = [1, 4, 8]
 KINDS = ["sentinel", "tls", "citus"]
-LARGE_SETUPS = ["many", "site"]
+LARGE_SETUPS = ["many", "site", "ha"]
 # The maxmemory setting alternates between these values.
 SMALL, BIG = "128mb", "192mb"
 BYTES = {SMALL: 128 << 20, BIG: 192 << 20}
@@ -159,6 +160,14 @@ class Bench:
             for count in (8, 32):
                 self.run_round("unchanged", count, SMALL, f"{count} hosts on 8 machines, {round_index + 1} of {repeat}")
 
+    def run_high_availability(self, repeat):
+        """Time unchanged runs of Citus on 4 hosts."""
+        print("Citus on 4 hosts: creating hosts", flush=True)
+        recreate_hosts(self.participants, 4)
+        self.run_round("first", 4, SMALL, "Citus on 4 hosts, first run")
+        for round_index in range(repeat):
+            self.run_round("unchanged", 4, SMALL, f"Citus on 4 hosts, unchanged {round_index + 1} of {repeat}")
+
     def run_lab(self, repeat):
         """Time unchanged runs of site.yml and pings on the lab."""
         print("Lab: running make up", flush=True)
@@ -183,20 +192,19 @@ class Bench:
 
 
 def main():
-    selection = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus many site").split()
+    selection = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus many site ha").split()
     sizes = [int(word) for word in selection if word.isdigit()]
     repeat = int(os.environ.get("BENCH_REPEAT", "5"))
     peers = os.environ.get("BENCH_PEERS", "")
     if not selection or {*selection} - {*map(str, range(1, 9)), *KINDS, *LARGE_SETUPS} or repeat < 1:
-        sys.exit(
-            "bench: BENCH_HOSTS accepts 1 to 8, sentinel, tls, citus, many and site. BENCH_REPEAT must be at least 1."
-        )
+        sys.exit(f"bench: BENCH_HOSTS accepts 1 to 8, {', '.join(KINDS + LARGE_SETUPS)}. BENCH_REPEAT must be above 0.")
     if peers and not Path(peers).is_dir():
         sys.exit(f"bench: BENCH_PEERS ({peers}) is not a directory.")
     provisioners.STATE.mkdir(exist_ok=True)
     participants = provisioners.create_provisioners(peers)
     bench, three = Bench(participants), Bench(provisioners.create_three_host_setups(selection))
     many, site = Bench(provisioners.create_scaling_setups()), Bench(provisioners.create_lab_setups())
+    ha = Bench(provisioners.create_high_availability_setups())
     start = time.monotonic()
     try:
         install_pyinfra()
@@ -208,6 +216,8 @@ def main():
             many.run_many_instances(repeat)
         if "site" in selection:
             site.run_lab(repeat)
+        if "ha" in selection:
+            ha.run_high_availability(repeat)
     except subprocess.CalledProcessError as error:
         sys.exit(f"bench: `{' '.join(map(str, error.cmd))}` failed")
     finally:
@@ -215,13 +225,13 @@ def main():
             "down",
             {
                 name: address
-                for each in [*participants, *three.participants, *many.participants[:1]]
+                for each in [*participants, *three.participants, *many.participants[:1], *ha.participants]
                 for name, address in each.hosts(8).items()
             },
         )
-    bench.failed |= three.failed | many.failed | site.failed
+    bench.failed |= three.failed | many.failed | site.failed | ha.failed
     results = report.collect_results(
-        {"runs": bench, "three": three, "many": many, "site": site}, sizes, repeat, time.monotonic() - start
+        {"runs": bench, "three": three, "many": many, "site": site, "ha": ha}, sizes, repeat, time.monotonic() - start
     )
     is_complete = selection == [*map(str, DEFAULT_HOST_COUNTS), *KINDS, *LARGE_SETUPS] and not bench.failed
     report.save_and_print_results(
