@@ -19,7 +19,6 @@ from write_ledger import find_longest_gap
 ACCOUNTS, OPENING_BALANCE = 64, 1000
 TOTAL = ACCOUNTS * OPENING_BALANCE
 WRITERS, PAUSE_SECONDS = 3, 0.1
-# Citus completes the prepared transactions of a failed node once a minute (citus.recover_2pc_interval).
 RECOVERY_SECONDS = 180
 SCHEMA = (
     "CREATE TABLE currencies (code text PRIMARY KEY)",

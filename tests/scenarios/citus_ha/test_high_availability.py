@@ -102,6 +102,16 @@ def test_killed_coordinator_is_replaced_and_returns_as_a_standby(playbook, clust
     assert read_start_times(cluster) == before
 
 
+def test_writes_resume_while_the_former_worker_primary_is_still_partitioned(cluster, primaries):
+    primary, standby = cluster.find_roles(WORKERS)
+    with cluster.create_load() as load:
+        faults.partition_host(primary)
+        citus_groups.wait_until_promoted(standby)
+    faults.heal_partition(primary)
+    assert cluster.wait_until_redundant() == {**primaries, WORKERS: standby}
+    load.assert_nothing_lost()
+
+
 def test_rebuild_replaces_the_data_of_a_standby(playbook, cluster, primaries):
     _primary, standby = cluster.find_roles(WORKERS)
     marker = f"{standby.vars['citus_data_dir']}/before-rebuild"

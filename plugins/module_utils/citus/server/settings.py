@@ -28,6 +28,15 @@ PATRONI_PARAMETERS = (
 )
 # With Patroni, max_worker_processes is sized for this many cores, because it must not depend on a member's hardware.
 PATRONI_CORES = 32
+# A backend that waits for a partitioned primary cannot be terminated, and blocks citus_update_node() after the
+# failover. These libpq options close its connection after 20 s, which is the lowest ttl that Patroni allows.
+FAILOVER_CONNECTION_OPTIONS = "keepalives_idle=10 keepalives_interval=2 keepalives_count=5 tcp_user_timeout=20000"
+FAILOVER_SETTINGS = {
+    # A failover leaves prepared transactions, which keep their row locks until Citus completes them (default: 60 s).
+    "citus.recover_2pc_interval": "2s",
+    # The process that completes them also connects to the failed primary (default: 30 s).
+    "citus.node_connection_timeout": "5s",
+}
 
 
 def compute_settings(machine, cluster):
@@ -54,6 +63,8 @@ def compute_mandatory_settings(cluster):
         # A node also verifies its certificate when it connects to itself, and the default, localhost, is not in it.
         "citus.local_hostname": cluster["address"],
     }
+    if cluster.get("patroni"):
+        found["citus.node_conninfo"] += f" {FAILOVER_CONNECTION_OPTIONS}"
     if cluster["archive_command"]:
         found.update(archive_mode=True, archive_command=cluster["archive_command"])
     if supports_output_plugin_libraries(cluster["version"]):
@@ -74,7 +85,7 @@ def compute_default_settings(machine, cluster):
         **_compute_memory_settings(machine["memory_mb"], compute_connection_limits(cluster)["max_connections"]),
         **compute_connection_limits(cluster),
         **_compute_background_worker_settings(machine["cores"], cluster["nodes"]),
-        **(compute_patroni_parameters(cluster, []) if cluster.get("patroni") else {}),
+        **({**compute_patroni_parameters(cluster, []), **FAILOVER_SETTINGS} if cluster.get("patroni") else {}),
         "checkpoint_completion_target": 0.9,
         "max_wal_size": "4GB",
         "min_wal_size": "512MB",
