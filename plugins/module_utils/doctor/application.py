@@ -49,6 +49,8 @@ def check_env_file_and_connections(want):
     }
     if "DATABASE_URL" in values:
         result["database"] = _probe_database(values["DATABASE_URL"])
+    if not {"REDIS_URL", "REDIS_SENTINELS", "REDIS_CLUSTER_NODES"} & {*values}:
+        return result
     try:
         result.update(_probe_redis(values))
     except LibraryMissing:

@@ -84,6 +84,13 @@ def test_doctor_accepts_a_database_url_with_either_login_role_used_in_password_r
     assert not doctor_app._has_expected_env_value("REDIS_PASSWORD", "//a_b:", "//a:")
 
 
+@pytest.mark.parametrize(("text", "kind"), [("CACHE_ENABLED=true\n", None), ("REDIS_URL=redis://\n", "none")])
+def test_doctor_requires_a_redis_host_only_if_the_env_file_has_a_redis_url(tmp_path, text, kind):
+    (tmp_path / ".env").write_text(text)
+    result = doctor_app.check_env_file_and_connections({"path": tmp_path / ".env", "values": {}, "secrets": {}})
+    assert result.get("kind") == kind
+
+
 # -- replies
 
 
