@@ -92,6 +92,9 @@ class Cluster:
         for primary, standby in roles.values():
             streams = primary.rows("SELECT application_name FROM pg_stat_replication WHERE sync_state = 'sync'")
             assert streams == [{"application_name": standby.name}], f"{standby} is not a synchronous standby"
+        for node in self.nodes.values():
+            # Shard moves connect to this address, and Patroni overrides it when it starts.
+            assert node.value("SELECT current_setting('citus.local_hostname') AS v") == node.address, node
         members = self.list_patroni_members()
         for primary, standby in roles.values():
             found = [members.get(node.name, {}).get("Role") for node in (primary, standby)]
