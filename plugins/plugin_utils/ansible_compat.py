@@ -24,6 +24,7 @@ __all__ = [
     "TaskVariableSource",
     "format_source_location",
     "get_source_position",
+    "get_vault",
     "preload_jinja_plugins",
     "trust_as_template",
 ]
@@ -33,6 +34,11 @@ def preload_jinja_plugins():
     """Load Jinja's built-in filters and tests before Ansible forks, so that each worker need not load them again."""
     filter_loader.get("bool")
     test_loader.get("match")
+
+
+def get_vault(loader):
+    """Return the VaultLib of a DataLoader. Its `secrets` are the run's Vault passwords, and the first one encrypts."""
+    return loader._vault
 
 
 def get_source_position(value):

@@ -486,6 +486,20 @@ argument_specs:
         description: The inventory host to promote. Empty selects the best replica. Required for a cluster.
         type: str
         default: ''
+  adopt:
+    short_description: Write an inventory for existing servers
+    description:
+      - Inspects the servers and Sentinels of one deployment without changing them, and writes an inventory that describes them.
+      - Used by C(playbooks/redis_adopt.yml).
+    options:
+      cistern_target:
+        description: The name of the deployment in the new inventory.
+        type: str
+        required: true
+      redis_adopt_dir:
+        description: Directory on the controller for the new inventory. It must not exist.
+        type: path
+        required: true
   audit:
     short_description: Audit ACL users and their permissions
     description:

@@ -1,0 +1,146 @@
+"""Inspect a Redis server and a Sentinel that Cistern does not manage yet. Read-only. The results contain secrets."""
+
+import os
+
+from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import include, temporary_server, topology, users
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parse_cluster_nodes
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import required_commands
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import list_replicas_or_sentinels
+
+
+def inspect_instance(unit, path, password):
+    """Return the state of the server of a systemd unit, or None if the unit is not in use.
+
+    `path` is its redis.conf, and `password` may be "". Raises Refused. The result has:
+
+    * settings, defaults: {directive: string} of the running server and of the installed Redis.
+    * lines: {directive: [arguments]} for the directives that only the configuration file shows.
+    * password: the password of `default`, or "".
+    * users: {name: {rules, is_saved, passwords}}. `passwords` are the plaintext passwords in the files.
+    * state: a topology.NodeState. cluster: {nodes, own} from CLUSTER NODES, or None.
+    * sentinels: the number of Sentinels that monitor the server.
+    """
+    pid = _read_pid(unit)
+    if not pid:
+        return None
+    main = _read_text(path)
+    text = "\n".join(line for _path, _number, line in include.iter_lines_with_location(path, main))
+    acl_file = redis_conf.get_directive_value(text, "aclfile")
+    # The first run keeps the users in redis.conf and in the ACL file, but not those in included files.
+    saved = users.parse_users(_read_text(acl_file) if acl_file else main)
+    passwords = [password, *_list_plaintext_passwords(saved.get(users.DEFAULT, []))]
+    link = redis_server.Link()
+    with required_commands.fail_on_renamed_commands(unit, required_commands.find_renamed_commands(path, main), link):
+        link.client, password = _connect(unit, pid, path, text, passwords, sentinel=False)
+        settings = redis_server.read_running_settings(link.client)
+    client, info = link.client, link.client.info()
+    modules = redis_conf.select_directives(text, ("loadmodule",))
+    channels = f"acl-pubsub-default {settings['acl-pubsub-default']}\n" if "acl-pubsub-default" in settings else ""
+    on_disk, running = temporary_server.parse_settings(modules + channels, saved), users.read_users(client)
+    cluster = None
+    if info["cluster_enabled"]:
+        nodes, own, _open_slots = parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())
+        cluster = {"nodes": nodes, "own": own}
+    return {
+        "settings": settings,
+        "defaults": temporary_server.parse_settings(modules),
+        "lines": {
+            directive: [args for name, args, _line in redis_conf.parse_directives(text) if name == directive]
+            for directive in ("include", "loadmodule", "rename-command", "cluster-config-file")
+        },
+        "password": password,
+        "users": {
+            name: {
+                "rules": rules,
+                "is_saved": on_disk.get(users.KEY + name) == running[name],
+                "passwords": _list_plaintext_passwords(saved.get(name, [])),
+            }
+            for _user, name, *rules in map(str.split, client.execute_command("ACL", "LIST"))
+        },
+        "state": topology.parse_node_state(info),
+        "cluster": cluster,
+        "sentinels": client.execute_command("PUBSUB", "NUMSUB", "__sentinel__:hello")[1],
+    }
+
+
+def inspect_sentinel(unit, path, password):
+    """Return the state of the Sentinel of a systemd unit, or None if the unit is not in use. Raises Refused.
+
+    The result is sentinel.conf.parse_config() with `password`, `version` and `run_id`. Each monitor also has the
+    fields of SENTINEL MASTER, and the endpoints of the other Sentinels in `peers`.
+    """
+    pid = _read_pid(unit)
+    if not pid:
+        return None
+    text = _read_text(path)
+    client, password = _connect(unit, pid, path, text, [password], sentinel=True)
+    found, info = sentinel_conf.parse_config(text), client.info("server")
+    monitors = {
+        each["name"]: {
+            **found["monitors"].get(each["name"], sentinel_conf.DEFAULTS),
+            **each,
+            "peers": list(list_replicas_or_sentinels(client, "SENTINELS", each["name"])),
+        }
+        for each in map(parse_pairs, client.execute_command("SENTINEL", "MASTERS"))
+    }
+    return {
+        **found,
+        "monitors": monitors,
+        "password": password,
+        "version": info["redis_version"],
+        "run_id": info["run_id"],
+    }
+
+
+def _read_pid(unit):
+    """Return the process ID of a unit, or 0 if it is neither running nor enabled."""
+    state = systemd.read_service_state(unit)
+    if state["active"] == "active":
+        return state["pid"]
+    if state["enabled"] == "enabled":
+        raise Refused(f"[ADOPT_SERVER_STOPPED] {unit} is enabled but not running. Start it or disable it, and rerun")
+    return 0
+
+
+def _read_text(path):
+    return (files.read_file_states([path])[path] or {}).get("text") or ""
+
+
+def _list_plaintext_passwords(rules):
+    return [rule[1:] for rule in rules if rule.startswith(">")]
+
+
+def _connect(unit, pid, path, text, passwords, sentinel):
+    """Return (client, accepted password) for the server that the configuration `text` describes."""
+    port = redis_conf.get_directive_value(text, "port", "26379" if sentinel else "6379")
+    uses_tls = [redis_conf.get_directive_value(text, name, "no").lower() for name in ("tls-replication", "tls-cluster")]
+    if port == "0" or "yes" in uses_tls:
+        raise Refused(
+            f"[ADOPT_TLS_UNSUPPORTED] {unit} has no plaintext port, or uses TLS between servers. Write its inventory "
+            "manually; see docs/redis-tls.md"
+        )
+    addresses = redis_conf.get_directive_value(text, "bind", "127.0.0.1").split()
+    known = filter(None, [*passwords, redis_conf.get_directive_value(text, "requirepass")])
+    for password in [*dict.fromkeys(known), ""]:
+        try:
+            client = redis_server.connect_to_server(addresses, [port], [password], 0, sentinel)
+        except redis_server.WrongPassword:
+            continue
+        info = client.info("server")
+        if info["process_id"] != pid or os.path.realpath(info["config_file"]) != os.path.realpath(path):
+            raise Refused(
+                f"[ADOPT_SERVICE_UNSUPPORTED] port {port} is not served by {unit} with {path}. Cistern manages only "
+                "the packaged units and configuration files; see docs/migrating.md"
+            )
+        return client, password
+    variable = "redis_sentinel_password" if sentinel else "redis_password"
+    raise Refused(
+        f"[ADOPT_LOGIN_FAILED] cannot log in to {unit} as the user default with the password in {path}. Enable that "
+        f"user if it is disabled, and set {variable} to its password"
+    )
