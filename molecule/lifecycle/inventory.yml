@@ -1,0 +1,33 @@
+# The deployment that prepare.yml builds by hand. The tests verify that it is equivalent to the inventory that redis_adopt.yml generates.
+all:
+  vars:
+    lab_network: lifecycle
+    lab_subnet: 10.213.41.0/24
+    lab_suite: bookworm
+    redis_password: throw-away#1-of-molecule
+    redis_sentinel_password: throw-away#2-of-the-Sentinels
+  children:
+    redis:
+      children:
+        cache:
+          vars:
+            redis_deployment: cache
+            redis_mode: sentinel
+            redis_tune_kernel: false
+            redis_oom_score_adjust: 0
+            redis_users:
+              - {name: orders, rules: '~orders:* resetchannels -@all +get +set', password: throw-away#3-of-the-orders}
+            redis_group_config:
+              maxmemory: 128mb
+              maxmemory-policy: noeviction
+              repl-diskless-sync-delay: 0
+              slowlog-max-len: 64
+              # The server's defaults, which differ from Cistern's.
+              latency-monitor-threshold: 0
+              repl-backlog-size: 1mb
+              save: [3600 1, 300 100, 60 10000]
+              timeout: 0
+          hosts:
+            life1: {ansible_host: 10.213.41.11}
+            life2: {ansible_host: 10.213.41.12}
+            life3: {ansible_host: 10.213.41.13}
