@@ -95,6 +95,7 @@ nav:
       - Integration:
           - own-project.md
           - awx-ci.md
+          - redis-adopt.md
           - migrating.md
       - Diagnosis:
           - doctor.md

@@ -6,6 +6,9 @@ added:
   - >-
     Redis in standalone, replication, Sentinel and Cluster mode, with live configuration changes, rolling restarts, planned switchover,
     online resharding and instance removal.
+  - >-
+    ``playbooks/redis_adopt.yml`` inspects existing Redis servers and Sentinels, and writes an inventory that describes them, with the
+    secrets in a Vault file.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.
   - >-
