@@ -15,13 +15,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import rollout, stopped_members
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import rollout, stopped_members, upgrade
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection import (
     select_health_check_hosts,
     select_hosts_to_change,
+    select_hosts_to_upgrade,
 )
 
 # The operations whose first check requires cistern_target. They claim no new ports or directories.
@@ -31,7 +32,8 @@ TARGETED_OPERATIONS = ("redis_rebalance", "redis_remove", "redis_restart", "redi
 class ActionModule(InventoryCheck):
     """Validates the Redis inventory and returns the topology of all deployments.
 
-    With `machines`, also validates against the hosts' observations (the register `observed`), and returns `selected`.
+    With `machines`, also validates against the hosts' observations (the register `observed`), and returns `selected`
+    and `upgrades` (see redis/upgrade.py).
 
     During a removal, the hosts in cistern_target are returned as `leaving`, and the rest is validated without them.
     """
@@ -56,11 +58,13 @@ class ActionModule(InventoryCheck):
         errors, warnings = redis_inventory.validate_inventory(
             schema=redis_schema.load_directives(), options=options, **staying
         )
-        if is_targeted or (self.operation == "redis_audit" and target):
+        is_upgrade = self.operation == "redis_upgrade"
+        if is_targeted or is_upgrade or (self.operation == "redis_audit" and target):
             all_deployments = redis_deployments.build_deployments(instances, sentinel_hosts, options)
             allowed_modes = modes.SHARDED if self.operation == "redis_rebalance" else None
             for each in targets or [target]:
                 errors += redis_deployments.validate_target_deployment(each, all_deployments, is_removal, allowed_modes)
+        errors += upgrade.validate_upgrade_request(instances, target) if is_upgrade else []
         if self.operation == "redis_rotate_scope":
             applications = {
                 name: uses.get("app_env_deployment") for name, uses in self._read_application_redis_settings().items()
@@ -84,7 +88,16 @@ class ActionModule(InventoryCheck):
         servers = [*staying["instances"], *redis_inventory.list_sentinel_only_hosts(*remaining)]
         reached = (*remaining[:2], redis_deployments.select_replicated_deployments(staying["deployments"]))
         claims = {} if is_targeted else host_claims.list_required_redis_resources(*reached, options)
+        scope = {each.name for each in [*instances, *sentinel_hosts]}
+        upgrades: dict = {}
         if self._task.args.get("machines"):
+            if is_upgrade:
+                scope &= select_hosts_to_upgrade(instances, staying["deployments"], target)
+            if self.operation != "redis_restart":
+                register = self._get_observation_variable_name()
+                states = {name: self.find_observed_host_state(name, register) for name in scope}
+                upgrades, upgrade_errors, notices = upgrade.plan_upgrades(instances, staying["deployments"], states)
+                errors, warnings = [*errors, *upgrade_errors], [*warnings, *notices]
             observed = host_checks.collect_observed_resource_usage(
                 claims, self.vars["hostvars"], self._get_observation_variable_name()
             )
@@ -138,7 +151,8 @@ class ActionModule(InventoryCheck):
                 "unjudged": [
                     each.name for each in servers if redis_advisories.needs_vulnerability_check_after_install(each)
                 ],
-                "selected": self._select_hosts_to_change_and_verify(*remaining)
+                "upgrades": upgrades,
+                "selected": self._select_hosts_to_change_and_verify(*remaining, scope)
                 if self._task.args.get("machines")
                 else {},
             },
@@ -157,9 +171,10 @@ class ActionModule(InventoryCheck):
         }
         return {name: result for name, result in results.items() if result or name not in active}
 
-    def _select_hosts_to_change_and_verify(self, instances, sentinel_hosts, deployments):
+    def _select_hosts_to_change_and_verify(self, instances, sentinel_hosts, deployments, scope):
         names = {each.name for each in [*instances, *sentinel_hosts]}
-        observed = {name: found for name, found in self._collect_observed_host_states().items() if name in names}
+        inspected = {name: found for name, found in self._collect_observed_host_states().items() if name in names}
+        observed = {name: found for name, found in inspected.items() if name in scope}
         found = select_hosts_to_change(
             [each for each in instances if each.name in observed], deployments, observed, self._clusters
         )
@@ -167,7 +182,7 @@ class ActionModule(InventoryCheck):
         hosts = sorted({*found["instances"], *found["sentinels"]})
         found["moved_primaries"] = rollout.find_primaries_with_changed_endpoint(deployments, observed)
         found["unreachable"] = [
-            name for name in observed if not self.find_observed_host_state(name, self._get_observation_variable_name())
+            name for name in inspected if not self.find_observed_host_state(name, self._get_observation_variable_name())
         ]
         found["verify"] = select_health_check_hosts(deployments, observed, found, applies)
         others = [name for name, result in observed.items() if any(result.get("needs_changes", {}).values())]

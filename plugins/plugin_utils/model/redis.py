@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost, RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories, upgrade
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
 
 DEFAULT_GRACE_SECONDS = 300
@@ -75,6 +75,22 @@ def describe_switchover(variables):
     name = candidate if candidate in members else next(iter(members), host.host)
     password = host.inventory[name]["redis_password"]
     return {"host": name, "password": password, "sentinel_password": host.get_sentinel_password(deployment)}
+
+
+def has_failed_upgrade(variables):
+    """Whether this run upgrades the deployment of this host's instance, and another of its hosts has failed."""
+    instance = RedisInstance(variables)
+    return instance.has_instance and instance.deployment_name in instance.plan["upgrades"] and instance.is_halted
+
+
+def describe_upgrade_progress(variables):
+    """Return the versions that this host's deployment runs, and whether its upgrade can be rolled back."""
+    instance = RedisInstance(variables)
+    name, results = instance.deployment_name, instance.collect_registered_results("__redis_observed")
+    # A failed host may have restarted since it was inspected.
+    current = {host: result for host, result in results.items() if host not in instance.failed_hosts}
+    hosts = instance.check["members"][name]["instances"]
+    return upgrade.describe_progress_and_rollback(instance.plan["upgrades"][name], hosts, current)
 
 
 def build_uninstall_options(variables):
@@ -167,6 +183,8 @@ SPECS = {
     "restore_errors": _wrap_model_method_as_function(Backup, Backup.validate_restore_request),
     "drill_errors": _wrap_model_method_as_function(Backup, Backup.validate_restore_test_request),
     "switchover": describe_switchover,
+    "upgrade_failed": has_failed_upgrade,
+    "upgrade_progress": describe_upgrade_progress,
     "removal": build_uninstall_options,
     "rotation": describe_password_rotation_progress,
 }

@@ -45,6 +45,21 @@ def select_hosts_to_change(instances, deployments, observed, clusters=()):
     }
 
 
+def select_hosts_to_upgrade(instances, deployments, target):
+    """Return the set of Redis and Sentinel hosts that an upgrade of the deployment `target` affects.
+
+    All servers of a machine use the same packages, so the result includes the deployments that share a machine with it.
+    """
+    hosts = {each.name for each in instances if each.values.get("redis_deployment") == target}
+    while True:
+        hosts = _add_hosts_sharing_deployment_or_machine(instances, hosts)
+        affected = [each for each in deployments.values() if any(node["host"] in hosts for node in each["nodes"])]
+        sentinels = {sentinel["host"] for each in affected for sentinel in each["sentinels"]}
+        if sentinels <= hosts:
+            return hosts
+        hosts |= sentinels
+
+
 def select_health_check_hosts(deployments, observed, changing, applies):
     """Choose the hosts that run the final Redis health check, and return {host: timeout in seconds}.
 

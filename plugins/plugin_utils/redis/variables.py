@@ -6,6 +6,7 @@ Each error states the variable, its file and line, the problem and the remedy.
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
+from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     format_variable_with_location,
@@ -101,8 +102,17 @@ def _validate_variable_formats_and_ranges(instance, options):
 
 
 def validate_redis_conf_settings(instance, schema):
-    """Yield the errors in an instance's directives: first in each redis_*config variable, then in the merged result."""
-    version = get_redis_version(instance)
+    """Yield the errors in an instance's directives. Before an upgrade, they must be valid in both versions."""
+    current, pinned = get_redis_version(instance), get_pinned_version(instance)
+    errors = list(_validate_directives(instance, schema, current))
+    yield from errors
+    if pinned and not errors and parse_major_minor_version(current) < parse_major_minor_version(pinned):
+        for text in _validate_directives(instance, schema, pinned):
+            yield add_context_to_message(f"after the upgrade to {pinned}", text)
+
+
+def _validate_directives(instance, schema, version):
+    """Yield the errors for one Redis version: first in each redis_*config variable, then in the merged result."""
     # Builds from packages.redis.io support more features than those of the distributions.
     vendor = instance.values.get("redis_package_source", "distribution") != "distribution"
     written = {name for layer in instance.get_directives_by_config_variable().values() for name in layer}
@@ -154,7 +164,7 @@ def validate_redis_conf_settings(instance, schema):
 
 def reject_redis_downgrade(instance):
     """Yield an error for a downgrade, because an older server may be unable to read the data files."""
-    pinned, installed = _get_pinned_version(instance), instance.facts and instance.facts["packages"].get("redis-server")
+    pinned, installed = get_pinned_version(instance), instance.facts and instance.facts["packages"].get("redis-server")
     if not pinned or not installed:
         return
     current = re.findall(r"^(?:\d+:)?([\d.]+)", installed["version"])[0]
@@ -172,10 +182,10 @@ def get_redis_version(instance):
 
     The sources are, in order of preference: the installed package, APT's candidate package, and redis_version.
     """
-    return (instance.facts and _get_package_version(instance.facts)) or _get_pinned_version(instance)
+    return (instance.facts and _get_package_version(instance.facts)) or get_pinned_version(instance)
 
 
-def _get_pinned_version(instance):
+def get_pinned_version(instance):
     """Return redis_version, or None if it is empty or invalid."""
     version = instance.values.get("redis_version")
     return version if isinstance(version, str) and re.fullmatch(VERSION, version) else None

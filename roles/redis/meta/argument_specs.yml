@@ -409,6 +409,16 @@ argument_specs:
         description: The deployment to restart.
         type: str
         required: true
+  upgrade:
+    short_description: Upgrade a deployment to another Redis version
+    description:
+      - Checks the deployment against C(redis_version), takes a backup if C(redis_backup) is set, installs the packages and performs a rolling restart.
+      - Used by C(playbooks/redis_upgrade.yml).
+    options:
+      cistern_target:
+        description: The deployment to upgrade. Set the new C(redis_version) in the inventory first.
+        type: str
+        required: true
   backup:
     short_description: Configure backups, or take one now
     description:

@@ -27,3 +27,8 @@
   ansible.builtin.import_tasks: verify.yml
   # redis_config has already checked a standalone instance.
   when: not (inventory_hostname in __redis_plan.selected.instances and __redis_configured.available | default(false))
+
+- name: Report a failed upgrade
+  ansible.builtin.include_tasks: {file: upgrade_failed.yml, apply: {tags: [always]}}
+  when: lookup('cistern.core.spec', 'redis.upgrade_failed')
+  tags: [always]

@@ -22,5 +22,6 @@
 
 - name: Take a backup now
   ansible.builtin.include_tasks: {file: backup_now.yml, apply: {tags: [redis, redis_backup]}}
+  vars: {__redis_backup_target: "{{ cistern_target }}"}
   when: cistern_target is defined
   tags: [redis, redis_backup]

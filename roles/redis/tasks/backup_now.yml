@@ -1,10 +1,10 @@
 ---
-# Takes a backup now. Each instance runs the job, and only the elected one copies its data.
+# Backs up the deployment __redis_backup_target now. Each instance runs the job, and only the elected one copies its data.
 
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __redis_lock_targets: ["{{ cistern_target }}"]
+    __redis_lock_targets: ["{{ __redis_backup_target }}"]
 
 - name: Record one backup timestamp for all shards
   ansible.builtin.set_fact:
@@ -18,7 +18,7 @@
     timestamp: "{{ __redis_backup_timestamp if __redis_server.is_cluster else omit }}"
     confirm: "{{ cistern_confirm | default([]) }}"
   register: __redis_backup_taken
-  when: redis_deployment == cistern_target and redis_backup | default({}, true) != {}
+  when: redis_deployment == __redis_backup_target and redis_backup | default({}, true) != {}
 
 - name: Fail if no instance took a backup
   ansible.builtin.assert:
@@ -26,7 +26,7 @@
       ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.performed', 'defined')
       | selectattr('__redis_backup_taken.performed') | list != []
     fail_msg: >-
-      [BACKUP_NOT_TAKEN] No instance of {{ cistern_target }} has taken a backup. See the results above, and run
+      [BACKUP_NOT_TAKEN] No instance of {{ __redis_backup_target }} has taken a backup. See the results above, and run
       playbooks/doctor.yml to check the deployment.
     quiet: true
   run_once: true
@@ -37,7 +37,7 @@
       ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.snapshot.id', 'defined')
       | selectattr('__redis_backup_taken.snapshot.id', 'equalto', '%08x' | format(__redis_backup_timestamp | int)) | list != []
     fail_msg: >-
-      [BACKUP_INCOMPLETE] The backup of {{ cistern_target }} is incomplete, because a shard was not copied. See the results above.
+      [BACKUP_INCOMPLETE] The backup of {{ __redis_backup_target }} is incomplete, because a shard was not copied. See the results above.
       A restore uses the newest complete backup.
     quiet: true
-  when: redis_deployment == cistern_target and __redis_server.is_cluster and __redis_server.deployment.nodes[0].host == inventory_hostname
+  when: redis_deployment == __redis_backup_target and __redis_server.is_cluster and __redis_server.deployment.nodes[0].host == inventory_hostname

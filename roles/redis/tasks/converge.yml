@@ -1,6 +1,13 @@
 ---
 # Runs on every instance of a deployment or machine in which one instance needs changes.
 
+- name: Take a backup before an upgrade
+  ansible.builtin.include_tasks: {file: backup_now.yml, apply: {tags: [redis, redis_install]}}
+  loop: "{{ __redis_plan.upgrades | dict2items | selectattr('value.needs_backup') | map(attribute='key') }}"
+  loop_control:
+    loop_var: __redis_backup_target
+  tags: [redis, redis_install]
+
 # One instance installs the packages for its machine.
 - name: Install the packages
   ansible.builtin.include_tasks: {file: "{{ __redis_packages.tasks }}", apply: {tags: [redis, redis_install]}}

@@ -86,7 +86,7 @@ def test_error_for_a_renamed_variable_shows_its_new_name(run, playbook, variable
     ("playbook", "code"),
     [
         *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("audit", "failover", "rebalance", "remove")),
-        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("restart", "restore", "rotate")),
+        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("restart", "restore", "rotate", "upgrade")),
         *((f"citus_{name}", "CITUS_TARGET_REQUIRED") for name in ("rebalance", "rotate", "upgrade")),
         *((f"cache_{name}", "CACHE_DEPLOYMENT_UNKNOWN") for name in ("invalidate", "report")),
         ("cache_warm", "CACHE_WARM_NOT_CONFIGURED"),
@@ -125,6 +125,11 @@ def test_citus_remove_marks_its_target_node_for_removal_but_citus_upgrade_does_n
     clear = {"meta": "clear_host_errors"}
     tasks = [{"block": [entry_point], "ignore_unreachable": True, "rescue": [clear], "always": [show]}]
     assert expected in run([{**play, "tasks": tasks}], CITUS)
+
+
+def test_redis_upgrade_requires_redis_version(run):
+    assert_refused(run("redis_upgrade", REDIS, cistern_target="cache"), "VAR_MISSING", "redis_version")
+    assert_accepted(run("redis_upgrade", REDIS, cistern_target="cache", redis_version="8.0", cistern_firewall=True))
 
 
 def test_cache_flush_contacts_only_the_hosts_of_the_target_deployment(run):

@@ -29,6 +29,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observ
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.required_commands import Unmanageable
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import find_risks_of_restart
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.tls_ports import check_tls_ports
 
 # Errors that only the operator can fix.
@@ -40,7 +41,8 @@ def detect_instance_drift(want: Want) -> dict:
     """Report whether a Redis instance differs from the inventory, with its health, role and configuration errors.
 
     In the result, `differs` is whether changes are needed, `notes` has warnings, and `wrong` has the errors that must
-    stop the playbook before it changes anything.
+    stop the playbook before it changes anything. `version` is the running version or None, and `restart_risks` has the
+    errors that a restart would cause, for example after an upgrade.
     """
     errors = want["template_errors"] + check_path_access(want)
     found = {"differs": True, "notes": [], "paths": redis_conf.resolve_paths_redis_writes_to(want["conf"]["content"])}
@@ -59,6 +61,7 @@ def detect_instance_drift(want: Want) -> dict:
         health = redis_health.check_instance(want, have)
         # If there are steps, the connections are tested after the change instead.
         health["instance"] += [] if steps else redis_prove.find_instances_rejecting_new_connections(want, have)
+        restart_risks = find_risks_of_restart({"do": "restart"}, want, have) if have["running"] else []
         found |= {
             "differs": bool(steps or client_renewal),
             "notes": list_operator_warnings(want, have),
@@ -71,6 +74,8 @@ def detect_instance_drift(want: Want) -> dict:
             "client_certificate": have["client_certificate"] or client_renewal,
             "demands": (have["running"] or {}).get("tls-auth-clients") == "yes",
             "plain": have["plain"],
+            "version": have["running_version"],
+            "restart_risks": [str(risk) for risk in restart_risks],
             "rollout": endpoint_change.summarize_endpoint_change(
                 have, steps, get_immutable_directives(want["immutable"], have["running_version"])
             ),

@@ -5,6 +5,7 @@ import math
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_redis_size, format_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
+from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import TEMPORARY_SAVE_POINT
 
@@ -245,7 +246,14 @@ def find_disk_space_risks(_step: Step, want: Want, have: Have):
 
 
 def find_risks_of_restart(step: Step, want: Want, have: Have):
-    """Yield the risks of a restart: too little disk space to save, or a redis.conf that would not load the data."""
+    """Yield the risks of a restart: too little disk space, or a version or redis.conf that cannot load the data."""
+    running, installed = have["running_version"], have["version"]
+    if running and installed and parse_major_minor_version(installed) < parse_major_minor_version(running):
+        yield Risk(
+            f"[REDIS_DOWNGRADE_REFUSED] {want['host']} runs Redis {running}, but the installed package is {installed}, "
+            "which may be unable to read the data files after a restart.",
+            f"Install {running} or later. To roll back an upgrade, see docs/redis-upgrade.md.",
+        )
     old, new = have["current"], get_settings_after_change(want, have)
     is_primary = have["online_replicas"] is not None
     if data_files.is_persistent(new) or (is_primary and have["keys"]):

@@ -1,0 +1,24 @@
+---
+# Upgrades one deployment to redis_version: preflight checks, a backup if configured, the packages, then a rolling restart of
+# the replicas, the previous primary after a switchover, and the Sentinels. Stops at the first failure.
+#
+#   ansible-playbook -i inventories/<environment> playbooks/redis_upgrade.yml -e cistern_target=<deployment>
+#
+# Set the new redis_version first. redis.yml performs the same steps for all deployments. Page: docs/redis-upgrade.md.
+# Tags: redis, redis_install, redis_configure, redis_sentinel, redis_backup. Validation runs with every tag.
+
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
+- name: Upgrade Redis
+  # A regular expression, because redis_sentinel is optional.
+  hosts: ~^(redis|redis_sentinel)$
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Upgrade the deployment
+      ansible.builtin.import_role:
+        name: cistern.core.redis
+        tasks_from: upgrade
+        rolespec_validate: false

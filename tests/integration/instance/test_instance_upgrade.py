@@ -1,0 +1,134 @@
+"""Upgrades with real servers. Tests that change the series need a redis-server 8.0 or later in REDIS_TEST_SERVER."""
+
+import os
+import shutil
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import upgrade
+from local_deployment import Deployment
+from local_host import ModuleFailed
+from local_sentinel import SentinelDeployment
+from local_services import find_program
+from messages import Message, extract_codes, raises
+from waiting import wait_for
+
+NEW_SERVER = os.environ.get("REDIS_TEST_SERVER", "")
+needs_new_server = pytest.mark.skipif(not NEW_SERVER, reason="REDIS_TEST_SERVER is not set to a newer redis-server")
+
+
+@pytest.fixture
+def install(network):
+    """Return a function that replaces the programs of a deployment's hosts, as a package installation does."""
+
+    def install(deployment, path):
+        for server in deployment.instances + deployment.sentinels:
+            link = server.host.make_directory("/usr/bin") / server.program
+            link.unlink(missing_ok=True)
+            link.symlink_to(path)
+            constant = "SENTINEL" if server.kind == "sentinel" else "BINARY"
+            server.host.overrides[f"module_utils.redis.client.{constant}"] = server.service.command[0] = str(link)
+        temporary_server._query_settings_cached.cache_clear()
+
+    yield install
+    temporary_server._query_settings_cached.cache_clear()
+
+
+def read_version(server):
+    return server.call("INFO", "server")["redis_version"]
+
+
+def restart_replicas_first(deployment):
+    deployment.validate()
+    assert all(result["pending"] for result in deployment.configure())
+    for instance in sorted(deployment.instances, key=lambda each: each.is_primary()):
+        instance.configure("restart")
+
+
+def test_upgrade_is_refused_before_the_installation_when_the_disk_is_full(network, monkeypatch):
+    deployment = Deployment(network, redis_version="99.0").converge()
+    [instance] = deployment.instances
+    instance.call("SET", "key", 1)
+
+    def plan():
+        observed = {instance.name: {"instance": instance.observe(), "facts": {"packages": {}}}}
+        return upgrade.plan_upgrades(deployment.inventory_hosts([instance]), {"cache": deployment.describe()}, observed)
+
+    _upgrades, errors, warnings = plan()
+    assert errors == [] and Message("REDIS_UPGRADE_PENDING", read_version(instance), "99.0") in warnings
+    full = shutil.disk_usage("/")._replace(free=4096)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: full)
+    assert plan()[1] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory)]
+
+
+def test_server_is_not_restarted_with_an_older_series_even_if_confirmed(network, monkeypatch):
+    deployment = Deployment(network, cistern_confirm="cache,cache1").converge()
+    [instance] = deployment.instances
+    pid, query = instance.service.pid, temporary_server.query_version_and_settings
+    monkeypatch.setattr(temporary_server, "query_version_and_settings", lambda *args: ("5.0.14", query(*args)[1]))
+    for run in (deployment.validate, lambda: instance.configure("restart", force_restart=True)):
+        with raises(ModuleFailed, "REDIS_DOWNGRADE_REFUSED", [read_version(instance), "5.0.14"]):
+            run()
+    assert instance.service.pid == pid
+
+
+@needs_new_server
+def test_sentinel_deployment_is_upgraded_without_losing_writes(network, install):
+    cache = SentinelDeployment(network).converge().wait_until_healthy()
+    previous, primary = read_version(cache.primary), cache.primary
+    with cache.create_load() as load:
+        load.wait_steady()
+        install(cache, NEW_SERVER)
+        restart_replicas_first(cache)
+        cache.configure("verify")
+        assert all("restart" in result["phases"] for result in cache.configure_sentinels())
+        for phase in ("restart", "verify"):
+            cache.configure_sentinels(phase)
+        load.wait_steady()
+    assert load.verify() == [] and cache.primary is not primary
+    assert previous not in map(read_version, cache.instances + cache.sentinels)
+    cache.assert_unchanged()
+
+
+@needs_new_server
+@pytest.mark.parametrize(
+    ("size", "variables"),
+    [
+        (1, {"redis_config": {"appendonly": True}}),
+        (2, {"redis_mode": "replication"}),
+        (6, {"redis_mode": "cluster", "redis_cluster_replicas": 1}),
+    ],
+    ids=["standalone", "replication", "cluster"],
+)
+def test_upgrade_keeps_the_keys(network, install, size, variables):
+    deployment = Deployment(network, size, **variables).converge()
+    first = deployment.instances[0]
+    previous = read_version(first)
+    if variables.get("redis_mode") == "cluster":
+        address = min(first.call("CLUSTER", "SLOTS"))[2][0]
+        [first] = [each for each in deployment.instances if each.address == address]
+    # This hash tag maps to slot 0.
+    first.call("SET", "{06S}key", 1)
+    install(deployment, NEW_SERVER)
+    restart_replicas_first(deployment)
+    assert previous not in map(read_version, deployment.instances) and first.call("DBSIZE") == 1
+    assert not any(result["changed"] or result["pending"] for result in deployment.configure())
+
+
+@needs_new_server
+def test_upgraded_replica_can_be_rolled_back_as_documented(network, install):
+    deployment = Deployment(network, 2, redis_mode="replication").converge()
+    primary, replica = deployment.instances
+    primary.call("SET", "key", 1)
+    install(deployment, NEW_SERVER)
+    deployment.configure()
+    assert "UNIT_RESTART" in extract_codes(replica.configure("restart")["steps"])
+
+    install(deployment, find_program("redis-server"))
+    with raises(ModuleFailed, "REDIS_DOWNGRADE_REFUSED", replica.name):
+        deployment.validate()
+    replica.service.stop()
+    (replica.data_directory / "dump.rdb").unlink()
+    deployment.converge()
+    wait_for(lambda: replica.call("GET", "key") == "1", 60)
+    assert read_version(replica) == read_version(primary)
