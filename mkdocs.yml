@@ -60,6 +60,7 @@ nav:
       - Operate Redis:
           - redis-failover.md
           - redis-restart.md
+          - redis-upgrade.md
           - redis-rotate.md
           - redis-audit.md
           - redis-remove.md

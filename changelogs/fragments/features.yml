@@ -6,6 +6,9 @@ added:
   - >-
     Redis in standalone, replication, Sentinel and Cluster mode, with live configuration changes, rolling restarts, planned switchover,
     online resharding and instance removal.
+  - >-
+    ``redis_upgrade.yml`` upgrades one Redis deployment. Before any change of ``redis_version``, Cistern checks the directives, changed
+    defaults, replica versions and disk space, and takes a backup if one is configured.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.
   - >-
