@@ -9,6 +9,9 @@ added:
   - >-
     ``playbooks/redis_adopt.yml`` inspects existing Redis servers and Sentinels, and writes an inventory that describes them, with the
     secrets in a Vault file.
+  - >-
+    ``redis_upgrade.yml`` upgrades one Redis deployment. Before any change of ``redis_version``, Cistern checks the directives, changed
+    defaults, replica versions and disk space, and takes a backup if one is configured.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.
   - The Molecule scenarios record the recovery times of a manual Redis promotion, a Redis restore and a Citus node recovery.

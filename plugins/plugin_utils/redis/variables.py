@@ -7,6 +7,7 @@ import posixpath
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
+from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import (
     HIDDEN_DIRECTORIES,
@@ -105,11 +106,17 @@ def _validate_variable_formats_and_ranges(instance, options):
 
 
 def validate_redis_conf_settings(instance, schema):
-    """Yield the errors in an instance's redis.conf directives.
+    """Yield the errors in an instance's directives. Before an upgrade, they must be valid in both versions."""
+    current, pinned = get_redis_version(instance), get_pinned_version(instance)
+    errors = list(_validate_directives(instance, schema, current))
+    yield from errors
+    if pinned and not errors and parse_major_minor_version(current) < parse_major_minor_version(pinned):
+        for text in _validate_directives(instance, schema, pinned):
+            yield add_context_to_message(f"after the upgrade to {pinned}", text)
 
-    Each of redis_config, redis_group_config and redis_host_config is checked on its own, and then the merged result.
-    """
-    version = get_redis_version(instance)
+
+def _validate_directives(instance, schema, version):
+    """Yield the errors for one Redis version: first in each redis_*config variable, then in the merged result."""
     # Builds from packages.redis.io support more features than those of the distributions.
     vendor = instance.values.get("redis_package_source", "distribution") != "distribution"
     written = {name for layer in instance.get_directives_by_config_variable().values() for name in layer}
@@ -161,7 +168,7 @@ def validate_redis_conf_settings(instance, schema):
 
 def reject_redis_downgrade(instance):
     """Yield an error if redis_version is older than the installed Redis, which may have written newer data files."""
-    pinned, installed = _get_pinned_version(instance), instance.facts and instance.facts["packages"].get("redis-server")
+    pinned, installed = get_pinned_version(instance), instance.facts and instance.facts["packages"].get("redis-server")
     if not pinned or not installed:
         return
     current = re.findall(r"^(?:\d+:)?([\d.]+)", installed["version"])[0]
@@ -178,10 +185,10 @@ def get_redis_version(instance):
 
     The sources are, in order of preference: the installed package, APT's candidate package, and redis_version.
     """
-    return (instance.facts and _get_package_version(instance.facts)) or _get_pinned_version(instance)
+    return (instance.facts and _get_package_version(instance.facts)) or get_pinned_version(instance)
 
 
-def _get_pinned_version(instance):
+def get_pinned_version(instance):
     """Return redis_version, or None if it is empty or invalid."""
     version = instance.values.get("redis_version")
     return version if isinstance(version, str) and re.fullmatch(VERSION, version) else None
