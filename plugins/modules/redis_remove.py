@@ -40,6 +40,10 @@ options:
   conf: {description: Its configuration file., type: path, required: true}
   files: {description: Other files to delete., type: list, elements: path, default: []}
   data: {description: Whether the data is deleted., type: bool, default: false}
+  delete_conf:
+    description: Whether to delete O(conf), and the C(*.removed) file of an earlier removal, instead of renaming it.
+    type: bool
+    default: false
   monitors:
     description: The monitors that may be lost with a Sentinel. Any other monitor prevents its removal.
     type: list
@@ -74,6 +78,7 @@ SPEC = {
     "monitors": {"type": "list", "elements": "str", "default": []},
     "validate_only": {"type": "bool", "default": False},
     "data": {"type": "bool", "default": False},
+    "delete_conf": {"type": "bool", "default": False},
     "data_dir": {"type": "path", "default": ""},
     "deployment": {"type": "dict", "default": {}},
     "password": {"type": "str", "default": "", "no_log": True},

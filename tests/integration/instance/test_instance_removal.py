@@ -3,7 +3,7 @@
 import pytest
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_cluster, start_replica, start_server
-from messages import raises
+from messages import Message, raises
 from waiting import wait_for
 
 
@@ -60,3 +60,20 @@ def test_removal_saves_the_data_of_a_server_without_persistence(network):
     server.call("SET", "precious", 1)
     remove(server)
     assert has_snapshot_with_key(server)
+
+
+@pytest.mark.parametrize("was_removed", [False, True])
+def test_purge_deletes_the_data_and_then_the_configuration(network, was_removed):
+    server = start_server(network)
+    server.call("SET", "precious", 1)
+    server.call("SAVE")
+    if was_removed:
+        remove(server)
+    steps = remove(server, check=True, data=True, delete_conf=True)["steps"]
+    assert steps[-1] == Message("FILE_REMOVE", server.config_file) and has_snapshot_with_key(server)
+    assert remove(server, data=True, delete_conf=True)["steps"] == steps
+    assert not has_snapshot_with_key(server) and not list(server.config_file.parent.glob(f"{server.config_file.name}*"))
+
+    # A server that uses the directory later keeps its data.
+    (server.data_directory / "dump.rdb").write_text("precious")
+    assert not remove(server, data=True, delete_conf=True)["changed"] and has_snapshot_with_key(server)

@@ -15,6 +15,7 @@ class Want(typing.TypedDict):
     conf: str
     files: list[str]
     data: bool
+    delete_conf: bool
     data_dir: str
     # as it will be without the instance
     deployment: Deployment

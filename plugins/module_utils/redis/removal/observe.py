@@ -29,10 +29,13 @@ def read_state_before_removal(want: Want) -> Have:
     if want["deployment"] and unit["active"] == "active":
         _refuse_during_tls_migration(want["deployment"], conf)
     state = _query_local_instance_state(want) if want["data_dir"] and unit["active"] == "active" else None
+    confs = [want["conf"], want["conf"] + ".removed"] if want["delete_conf"] else [want["conf"]]
+    # The configuration is deleted after the data. Without it, files with the default names belong to another server.
+    has_data = want["data_dir"] and (conf or not want["delete_conf"])
     have: Have = {
         "unit": unit,
-        "files": [path for path in [want["conf"], *want["files"]] if os.path.lexists(path)],
-        "data": list_data_files(want["data_dir"], conf, unit["active"] == "active") if want["data_dir"] else [],
+        "files": [path for path in [*confs, *want["files"]] if os.path.lexists(path)],
+        "data": list_data_files(want["data_dir"], conf, unit["active"] == "active") if has_data else [],
         "decision": None,
         "serves": [],
         "membership": [],

@@ -46,13 +46,16 @@ def plan_server_removal(want: Want, have: Have) -> list[Step]:
         steps.append({"do": "stop", "what": want["unit"]})
     if have["unit"]["enabled"] == "enabled":
         steps.append({"do": "disable", "what": want["unit"]})
-    steps += [{"do": "set aside" if path == want["conf"] else "delete", "what": path} for path in have["files"]]
+    # The configuration names the data files, so an interrupted removal needs it until they are deleted.
+    confs = [path for path in have["files"] if want.get("delete_conf") and path not in want["files"]]
+    others = [path for path in have["files"] if path not in confs]
+    steps += [{"do": "set aside" if path == want["conf"] else "delete", "what": path} for path in others]
     if set(have["files"]) & set(want["files"]):
         steps.append({"do": "reload units", "what": ""})
     # A cluster node that started again with its old files would bring back outdated slots and keys.
     renamed = have["data"] if not deletes and (have["membership"] or want["data"]) else []
     steps += [{"do": "set aside", "what": path} for path in [*have["membership"], *renamed]]
-    return steps + [{"do": "delete", "what": path} for path in have["data"] if deletes]
+    return steps + [{"do": "delete", "what": path} for path in [*(have["data"] if deletes else []), *confs]]
 
 
 def describe_step(step: Step) -> str:
