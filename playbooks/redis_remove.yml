@@ -1,20 +1,22 @@
 ---
 # Removes an instance or a whole deployment: stops it, archives its configuration and resets the remaining Sentinels. The data is
-# kept unless redis_remove_data is true. Refuses to stop a primary.
+# kept unless redis_remove_data is true. Refuses to stop a primary. A whole deployment is uninstalled: its cache jobs, certificates,
+# firewall rules and monitoring targets are removed too.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_remove.yml -e cistern_target=<host or deployment>
 #   ... -e cistern_target=<host>,<host>   removes several hosts, such as a Cluster shard
 #   ... -e cistern_confirm=<deployment>   required to remove all instances of a deployment
 #
-# Afterwards remove the host from the inventory, or redis.yml adds it again. Page: docs/redis-remove.md.
-# Tags: redis, redis_remove. Validation runs with every tag.
+# Afterwards remove the host from the inventory, or redis.yml adds it again. Pages: docs/redis-remove.md, docs/redis-uninstall.md.
+# Tags: redis, redis_remove, monitoring. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
 - name: Remove Redis instances
-  hosts: ~^(redis|redis_sentinel)$
+  # Prometheus, and Citus nodes on the same machines, take part if a whole deployment is removed.
+  hosts: ~^(redis|redis_sentinel|citus|monitoring)$
   become: true
   gather_facts: false
   tasks:

@@ -44,6 +44,8 @@ class ActionModule(InventoryCheck):
             *redis_hosts, deployments, redis_schema.load_role_argument_spec()
         )
         names = dict.fromkeys([*instances, *(name for group in self._groups.values() for name in group)])
+        # A host that is being uninstalled is in no group. It has no ports, so the role removes its rules.
+        names |= self.inventory.firewall_hosts
         monitoring = self._describe_monitoring_ports(names, claims)
         hosts = [
             self._read_host_firewall_settings(name, instances.get(name), deployments, claims, monitoring)

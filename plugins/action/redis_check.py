@@ -78,8 +78,9 @@ class ActionModule(InventoryCheck):
             )
         if is_removal:
             errors += redis_clusters.check_node_removal_includes_remaining_node(staying["deployments"], play_hosts)
-            for name in sorted({node["deployment"] for node in left["instances"].values()} - {*staying["deployments"]}):
+            for name in sorted(left["deployments"]):
                 errors += self.require_removal_confirmation(name, "redis_remove_data")
+            errors += redis_deployments.validate_uninstall(all_deployments, left["deployments"], play_hosts)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
         servers = [*staying["instances"], *redis_inventory.list_sentinel_only_hosts(*remaining)]
         reached = (*remaining[:2], redis_deployments.select_replicated_deployments(staying["deployments"]))

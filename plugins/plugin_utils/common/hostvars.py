@@ -103,6 +103,7 @@ class Inventory(Mapping):
 
         The keys are "all" and Cistern's standard group names, such as "redis". The variable cistern_groups can map a
         standard name to another inventory group. The "monitoring" group is empty unless cistern_monitoring is true.
+        The groups omit the servers in `leaving`.
 
         Raises AnsibleError if cistern_groups has an unknown key or names a group that does not exist.
         """
@@ -124,7 +125,14 @@ class Inventory(Mapping):
             groups["citus_coordinator"] = groups["citus"]
         if not self[current["inventory_hostname"]].get_optional_boolean("cistern_monitoring"):
             groups["monitoring"] = []
+        for key, hosts in self.leaving.items():
+            groups[key] = [name for name in groups[key] if name not in hosts]
         return groups
+
+    @functools.cached_property
+    def leaving(self):
+        """The hosts that are being uninstalled, as {group: hosts}, while other roles are applied without them."""
+        return self[self.source.current["inventory_hostname"]].get("__cistern_leaving") or {}
 
     @functools.cached_property
     def servers(self):
@@ -134,8 +142,9 @@ class Inventory(Mapping):
 
     @functools.cached_property
     def firewall_hosts(self):
-        """The servers and the etcd members, as dictionary keys."""
-        return dict.fromkeys([*self.servers, *self.groups["citus_etcd"]])
+        """The servers, the etcd members and the hosts that are being uninstalled, as dictionary keys."""
+        leaving = (name for hosts in self.leaving.values() for name in hosts)
+        return dict.fromkeys([*self.servers, *self.groups["citus_etcd"], *leaving])
 
     def get_registered_result(self, name, register):
         """Return a host's registered result, or {}. This is much cheaper than reading the host's variables."""

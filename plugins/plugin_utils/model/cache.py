@@ -331,6 +331,16 @@ class Operations(Cache):
         return problem
 
 
+def describe_service_removal(variables):
+    """Return the systemd_units arguments that remove the cache services of an instance. Needs no cache_check."""
+    services = Services(variables)
+    services.instance = {"deployment": variables["redis_deployment"], "name": variables["redis_instance"]}
+    services.families = {}
+    options = services.describe_systemd_units()
+    checkpoints = f"/var/lib/cistern/cache-warm/{services.name}/*"
+    return {**options, "remove_unlisted": [*options["remove_unlisted"], checkpoints]}
+
+
 def find_warming_data_files(families):
     """Return {name: data file path on the controller} for the cache key families that are warmed from a file."""
     return {

@@ -79,15 +79,20 @@ def _build_unit_removal_options(units, *paths):
     }
 
 
+REDIS_EXPORTER_REMOVAL = _build_unit_removal_options(
+    [REDIS_EXPORTER], REDIS_WRAPPER, REDIS_PASSWORD, _format_drop_in_path(REDIS_EXPORTER)
+)
+CERTIFICATE_METRICS_REMOVAL = _build_unit_removal_options(
+    ["cistern-certificates.timer"],
+    *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-holes")),
+    *list_installed_python_module_globs(PROGRAM_DIRECTORY),
+    *(f"{LIBRARY}/monitoring/*", f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
+)
+NODE_EXPORTER_REMOVAL = _build_unit_removal_options([NODE_EXPORTER], SYSUSERS, _format_drop_in_path(NODE_EXPORTER))
 REMOVALS = [
-    _build_unit_removal_options([REDIS_EXPORTER], REDIS_WRAPPER, REDIS_PASSWORD, _format_drop_in_path(REDIS_EXPORTER)),
+    REDIS_EXPORTER_REMOVAL,
     _build_unit_removal_options([POSTGRES_EXPORTER], CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)),
-    _build_unit_removal_options(
-        ["cistern-certificates.timer"],
-        *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-holes")),
-        *list_installed_python_module_globs(PROGRAM_DIRECTORY),
-        *(f"{LIBRARY}/monitoring/*", f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
-    ),
+    CERTIFICATE_METRICS_REMOVAL,
     _build_unit_removal_options(
         [PROMETHEUS, ALERTMANAGER],
         *(
@@ -98,7 +103,7 @@ REMOVALS = [
             _format_drop_in_path(PROMETHEUS),
         ),
     ),
-    _build_unit_removal_options([NODE_EXPORTER], SYSUSERS, _format_drop_in_path(NODE_EXPORTER)),
+    NODE_EXPORTER_REMOVAL,
 ]
 
 

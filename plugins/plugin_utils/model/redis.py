@@ -83,6 +83,7 @@ def build_uninstall_options(variables):
     leaving, deployment = instance.check["leaving"], instance.deployments.get(instance.deployment_name)
     affected = {node["deployment"] for node in leaving["instances"].values()}
     stays = instance.has_instance and instance.deployment_name in affected
+    purges = instance.is_enabled("redis_remove_data")
     removal: dict = {
         "instance": {},
         "backup": {},
@@ -96,6 +97,7 @@ def build_uninstall_options(variables):
         removal["instance"] = {
             "unit": instance.unit,
             "conf": instance.conf_path,
+            "delete_conf": purges and not deployment,
             "files": [file["path"] for file in instance.list_service_files()],
             "deployment": {**deployment, "me": node["endpoint"]} if deployment and instance.mode.linked else {},
             "sentinel_password": instance.sentinel_password if deployment and instance.mode.replicated else "",
@@ -103,11 +105,14 @@ def build_uninstall_options(variables):
         removal["backup"] = instance.describe_systemd_units(is_removed=True) if instance.is_backed_up else {}
     if instance.host in leaving["sentinels"]:
         monitored = [*instance.deployments.values(), *leaving["instances"].values()]
+        is_uninstalled = any(instance.host in hosts for hosts in leaving["deployments"].values())
+        shared = sentinel.upgrade_files if instance.select_hosts_on_machine(instance.check["instances"]) else []
         removal["sentinel"] = {
             "unit": SENTINEL_UNIT,
             "conf": SENTINEL_CONF,
+            "delete_conf": purges and is_uninstalled,
             "monitors": list(dict.fromkeys(each["monitor"] for each in monitored)),
-            "files": [file["path"] for file in sentinel.service_files],
+            "files": [file["path"] for file in sentinel.service_files if file not in shared],
         }
     return removal
 

@@ -105,6 +105,11 @@ class RedisHost(Model):
         hosts = set(hosts)
         return {name for name, members in self.check["members"].items() if not hosts.isdisjoint(members["instances"])}
 
+    def select_hosts_on_machine(self, hosts):
+        """Return the inventory hosts among `hosts` that are on this host's machine."""
+        get_machine = self.inventory.get_ssh_address_and_port
+        return [name for name in hosts if get_machine(name) == get_machine(self.host)]
+
     def get_sentinel_password(self, deployment):
         sentinels = deployment.get("sentinels")
         return self.inventory[sentinels[0]["host"] if sentinels else self.host]["redis_sentinel_password"]

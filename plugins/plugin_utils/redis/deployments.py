@@ -160,7 +160,8 @@ def split_remaining_and_removed_servers(instances, sentinel_hosts, names, option
     Return two dictionaries:
 
     * The remaining servers: {instances, sentinel_hosts, deployments}.
-    * The servers to stop: {instances, sentinels}. A Sentinel is stopped if no remaining deployment uses it.
+    * The servers to stop: {instances, sentinels, deployments}. A Sentinel is stopped if no remaining deployment uses
+      it. `deployments` is {name: hosts of its instances and Sentinels} for the deployments that lose every instance.
 
     A host that was replaced (redis_cluster_replaces) and is not in `names` appears in neither.
     """
@@ -168,9 +169,17 @@ def split_remaining_and_removed_servers(instances, sentinel_hosts, names, option
     removed_deployments = [before[name] for name in names if name in before]
     named = {*names, *(node["host"] for each in removed_deployments for node in each["nodes"])}
     gone = named | redis_clusters.find_replaced_hosts(instances)
+    uninstalled = {
+        name: list(dict.fromkeys(server["host"] for server in [*each["nodes"], *each["sentinels"]]))
+        for name, each in before.items()
+        if gone.issuperset(hosts := {node["host"] for node in each["nodes"]}) and hosts & named
+    }
+    # Without their deployments, these Sentinels would be assigned to all others.
+    idle = {host for host, each in list_sentinels(before).items() if {*each["deployments"]} <= {*uninstalled}}
+    sentinels = [_unassign_deployments(each, uninstalled) for each in sentinel_hosts if each.name not in idle]
     staying: dict = {
         "instances": [each for each in instances if each.name not in gone],
-        "sentinel_hosts": [each for each in sentinel_hosts if each.name not in gone or removed_deployments],
+        "sentinel_hosts": [each for each in sentinels if each.name not in gone or removed_deployments],
     }
     staying["deployments"] = build_deployments(staying["instances"], staying["sentinel_hosts"], options)
     for deployment in staying["deployments"].values():
@@ -194,7 +203,41 @@ def split_remaining_and_removed_servers(instances, sentinel_hosts, names, option
             if node["host"] in named
         },
         "sentinels": [host for host in list_sentinels(before) if machines[host] not in needed],
+        "deployments": uninstalled,
     }
+
+
+def _unassign_deployments(sentinel_host, names):
+    """Return a Sentinel host whose redis_sentinel_deployments omits `names`."""
+    assigned = sentinel_host.values.get("redis_sentinel_deployments")
+    if not (assigned and names):
+        return sentinel_host
+    remaining = [name for name in assigned if str(name) not in names]
+    return sentinel_host._replace(values={**sentinel_host.values, "redis_sentinel_deployments": remaining})
+
+
+def validate_uninstall(declared, uninstalled, playing):
+    """Yield the errors that prevent the removal of whole deployments.
+
+    `declared` is {name: deployment} before the removal, `uninstalled` is {name: hosts}, and `playing` lists the hosts
+    in the play.
+    """
+    for name, hosts in uninstalled.items():
+        if missing := [host for host in hosts if host not in playing]:
+            yield (
+                f"[REDIS_REMOVAL_PARTIAL] This run would remove the deployment {name}, but excludes its hosts "
+                f"{', '.join(missing)}. Remove --limit, or include these hosts"
+            )
+    for host, sentinel in list_sentinels(declared).items():
+        # A Sentinel's certificate is stored with the first of its deployments that uses TLS.
+        with_tls = [name for name in sentinel["deployments"] if declared[name]["tls"] != redis_tls.OFF]
+        remaining = [name for name in with_tls if name not in uninstalled]
+        if remaining and remaining[0] != with_tls[0]:
+            yield (
+                f"[SENTINEL_CERTIFICATE_IN_USE] The Sentinel on {host} also monitors {remaining[0]}, but its "
+                f"certificate is stored with {with_tls[0]}. List the hosts of {remaining[0]} before those of "
+                f"{with_tls[0]} in the group redis, run playbooks/redis.yml, then rerun the removal"
+            )
 
 
 def validate_target_deployment(value, declared, hosts=False, modes=None):

@@ -544,6 +544,7 @@ argument_specs:
     short_description: Remove an instance or a deployment
     description:
       - Stops the instance and its Sentinel, and makes the remaining Sentinels forget both. In a cluster, its slots are moved first.
+      - With a whole deployment, also removes its cache jobs, certificates, firewall rules and monitoring targets.
       - Used by C(playbooks/redis_remove.yml).
     options:
       cistern_target:
@@ -553,6 +554,6 @@ argument_specs:
         type: str
         required: true
       redis_remove_data:
-        description: Whether to delete its data too.
+        description: Whether to delete its data too. With a whole deployment, the archived configuration files are also deleted.
         type: bool
         default: false

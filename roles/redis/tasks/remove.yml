@@ -6,6 +6,20 @@
   vars: {__cistern_operation: redis_remove}
   tags: [always]
 
+- name: Validate the firewall variables before removing a whole deployment
+  ansible.builtin.include_role: {name: firewall, tasks_from: validate, rolespec_validate: false, apply: {tags: [always]}}
+  vars: {__cistern_operation: redis_remove, __cistern_leaving: "{{ __redis_leaving_groups }}"}
+  when: __redis_check.leaving.deployments != {} and lookup('cistern.core.spec', 'firewall.is_enabled')
+  run_once: true
+  tags: [always]
+
+- name: Validate the monitoring variables before removing a whole deployment
+  ansible.builtin.include_role: {name: monitoring, tasks_from: validate, rolespec_validate: false, apply: {tags: [always]}}
+  vars: {__cistern_operation: redis_remove, __cistern_leaving: "{{ __redis_leaving_groups }}"}
+  when: __redis_check.leaving.deployments != {} and lookup('cistern.core.spec', 'monitoring.is_enabled')
+  run_once: true
+  tags: [always]
+
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
@@ -38,12 +52,14 @@
     conf: "{{ __redis_removal.instance.conf }}"
     files: "{{ __redis_removal.instance.files }}"
     data: "{{ redis_remove_data | default(false) }}"
+    delete_conf: "{{ __redis_removal.instance.delete_conf }}"
     host: "{{ inventory_hostname }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     data_dir: "{{ redis_data_dir }}"
     deployment: "{{ __redis_removal.instance.deployment }}"
     password: "{{ redis_password }}"
     sentinel_password: "{{ __redis_removal.instance.sentinel_password }}"
+  register: __redis_removed
   when: inventory_hostname in __redis_check.leaving.instances
   ignore_unreachable: true
   tags: [redis, redis_remove]
@@ -78,6 +94,8 @@
         conf: "{{ __redis_removal.sentinel.conf }}"
         monitors: "{{ __redis_removal.sentinel.monitors }}"
         files: "{{ __redis_removal.sentinel.files }}"
+        delete_conf: "{{ __redis_removal.sentinel.delete_conf }}"
+      register: __redis_sentinel_removed
       when: inventory_hostname in __redis_check.leaving.sentinels
       ignore_unreachable: true
 
@@ -93,6 +111,11 @@
       loop_control:
         loop_var: __redis_phase_and_host
       when: inventory_hostname in __redis_check.sentinels
+
+- name: Remove the other components of a whole deployment
+  ansible.builtin.include_tasks: {file: uninstall.yml, apply: {tags: [redis, redis_remove]}}
+  when: __redis_check.leaving.deployments != {} and __redis_uninstall.is_needed
+  tags: [redis, redis_remove]
 
 - name: Check the health of the deployment
   ansible.builtin.import_tasks: health.yml

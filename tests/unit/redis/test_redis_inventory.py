@@ -232,7 +232,7 @@ def test_redis_remove_without_a_target_removes_nothing():
     remaining, removed = split_removed(None)
     assert [each.name for each in remaining["instances"]] == ["a", "b", "c", "d"]
     assert remaining["deployments"]["cache"]["initial_primary"] == "a"
-    assert removed == {"instances": {}, "sentinels": []}
+    assert removed == {"instances": {}, "sentinels": [], "deployments": {}}
 
 
 def split_replaced(names=(), **replaces):
@@ -281,13 +281,13 @@ def test_removed_sentinel_host_monitors_no_deployment():
     assert [each["host"] for each in remaining["deployments"]["cache"]["sentinels"]] == ["a", "w"]
     assert removed["instances"]["b"]["endpoint"] == "10.0.0.2 6379"
     remaining, removed = split_two_deployments("w", sentinels)
-    assert removed == {"instances": {}, "sentinels": ["w"]} and len(remaining["instances"]) == 5
+    assert removed == {"instances": {}, "sentinels": ["w"], "deployments": {}} and len(remaining["instances"]) == 5
 
 
 def test_removing_a_deployment_keeps_the_sentinels_that_other_deployments_use():
     cache_only = {"machine": "10.0.0.9", "says": {"redis_sentinel_deployments": ["cache"]}}
     remaining, removed = split_two_deployments("cache", {"a": None, "w": cache_only})
-    assert [each.name for each in remaining["sentinel_hosts"]] == ["a", "w"]
+    assert [each.name for each in remaining["sentinel_hosts"]] == ["a"]
     assert [each["host"] for each in remaining["deployments"]["other"]["sentinels"]] == ["a"]
     assert removed["sentinels"] == ["w"] and set(removed["instances"]) == {"a", "b", "c"}
 

@@ -36,5 +36,11 @@ __redis_restore: "{{ lookup('cistern.core.spec', 'redis.restore') }}"
 __redis_switchover: "{{ lookup('cistern.core.spec', 'redis.switchover') }}"
 # The options and conditions of tasks/remove.yml
 __redis_removal: "{{ lookup('cistern.core.spec', 'redis.removal') }}"
+# The options and conditions of tasks/uninstall.yml, from plugins/plugin_utils/model/redis_uninstall.py
+__redis_uninstall: "{{ lookup('cistern.core.spec', 'redis_uninstall.plan') }}"
+# The input of __cistern_leaving, with which other roles read the inventory without the removed servers
+__redis_leaving_groups:
+  redis: "{{ __redis_check.leaving.instances | list }}"
+  redis_sentinel: "{{ __redis_check.leaving.sentinels }}"
 # The progress of a password rotation
 __redis_rotation: "{{ lookup('cistern.core.spec', 'redis.rotation') }}"
