@@ -63,6 +63,7 @@ nav:
           - redis-rotate.md
           - redis-audit.md
           - redis-remove.md
+          - redis-uninstall.md
       - Citus:
           - citus.md
           - citus-ha.md

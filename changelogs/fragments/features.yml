@@ -6,6 +6,9 @@ added:
   - >-
     Redis in standalone, replication, Sentinel and Cluster mode, with live configuration changes, rolling restarts, planned switchover,
     online resharding and instance removal.
+  - >-
+    With a deployment as its target, ``redis_remove.yml`` also removes the cache jobs, certificates, firewall rules, exporters and
+    monitoring targets. ``redis_remove_data`` then deletes the configuration files too.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.
   - >-
