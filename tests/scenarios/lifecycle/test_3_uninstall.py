@@ -22,7 +22,8 @@ def members(all_instances):
 @pytest.fixture(scope="module")
 def overlay(members, tmp_path_factory):
     """The path of an inventory that adds the standalone deployment `other` to the machine of life1."""
-    shared = ("ansible_host", "redis_package_source", "redis_apt_repository", "redis_version", "redis_package_hold")
+    packages = ("redis_package_source", "redis_apt_repository", "redis_version", "redis_package_hold")
+    shared = ("ansible_host", "redis_tune_kernel", "redis_oom_score_adjust", *packages)
     variables = {
         **{name: members["life1"].vars[name] for name in shared},
         # The default is relative to the inventory that defines the host.
