@@ -12,6 +12,9 @@ added:
   - >-
     ``redis_upgrade.yml`` upgrades one Redis deployment. Before any change of ``redis_version``, Cistern checks the directives, changed
     defaults, replica versions and disk space, and takes a backup if one is configured.
+  - >-
+    With a deployment as its target, ``redis_remove.yml`` also removes the cache jobs, certificates, firewall rules, exporters and
+    monitoring targets. ``redis_remove_data`` then deletes the configuration files too.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.
   - The Molecule scenarios record the recovery times of a manual Redis promotion, a Redis restore and a Citus node recovery.
