@@ -78,7 +78,7 @@ class Uninstall(RedisInstance):
         if self.select_hosts_on_machine(leaving["sentinels"]):
             paths += [path for _variable, path in HOOKS.values()]
         if not self.has_remaining_redis:
-            paths += [file["path"] for file in self.upgrade_files]
+            paths += [file["path"] for file in self.upgrade_exclusion_files]
         patterns = [f"{trust.DIRECTORY}/{glob.escape(name)}/*" for name in leaving["deployments"]]
         if self.is_enabled("redis_remove_data"):
             # These files describe the data as the server left it.
